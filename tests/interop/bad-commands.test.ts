@@ -4,8 +4,8 @@
  * similar text. Refused channels are in errors.test.ts. docs/interop.md lists where ours differs.
  */
 import { CommandId, EventId } from '@aeron/codecs/internal';
+import { freePort } from '../support/ports.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { type Field, RawClient } from './support/raw-client.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Adding and removing resources without waiting, and all ways to add destinations, with clients and drivers of both implementations. */
+
+import { freePort } from '../support/ports.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import type { AsyncKind } from './support/interop-client.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';

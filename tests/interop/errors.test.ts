@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Invalid requests: the answer of each driver to each client. docs/interop.md lists where ours differs. */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';

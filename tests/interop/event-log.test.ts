@@ -20,9 +20,9 @@ import {
 } from '@aeron/agent';
 import { EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { freePort } from '../support/ports.ts';
 import { freshDirectory } from './support/driver-directories.ts';
 import { startDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import {
   AGENT_VERSION,
   compileEventRecords,

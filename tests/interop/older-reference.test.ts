@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client on the driver of an older reference, which lacks some features, and the older client on our driver. */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { InteropDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';

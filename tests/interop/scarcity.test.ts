@@ -2,9 +2,9 @@
 /** Temporary refusals: a channel that is being closed (code 10), and a log that does not fit on the disk (code 12). */
 import { join } from 'node:path';
 import { CommandId, EventId } from '@aeron/codecs/internal';
+import { freePort } from '../support/ports.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { RawClient } from './support/raw-client.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';

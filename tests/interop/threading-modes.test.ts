@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The main paths in each threading mode of the driver, with clients of both implementations. ipc.test.ts covers SHARED completely. */
+
+import { freePort } from '../support/ports.ts';
 import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';

@@ -8,10 +8,10 @@ import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import { freshDirectory } from './support/driver-directories.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { peerArguments } from './support/reference-jar.ts';
 import { failureOf, ownTool, referenceTool } from './support/reference-tools.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Kinds of UDP channels beyond plain ones, between drivers of both implementations, in both directions. */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

@@ -3,9 +3,10 @@
  * A publication with manual control and an unreachable destination. An unreachable address blocks the other destinations until it is
  * removed. An unknown host name is skipped until it can be resolved. Drivers of both implementations do the same.
  */
+
+import { freePort } from '../support/ports.ts';
 import { streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

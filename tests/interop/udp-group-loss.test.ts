@@ -3,11 +3,12 @@
  * Losses in groups with receivers of both implementations, which all send NAKs to one publisher, and the parameters of loss recovery.
  * All clients are ours.
  */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { LOSSES } from './support/losses.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 

@@ -3,10 +3,11 @@
  * One publication with receivers on drivers of both implementations at the same time: multicast and multi-destination cast with each
  * kind of flow control. All clients are ours.
  */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

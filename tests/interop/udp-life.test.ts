@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drivers that end and are replaced, and drivers that exchange their names, in both directions. */
 import { existsSync } from 'node:fs';
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

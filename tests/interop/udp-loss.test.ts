@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** UDP with simulated losses in the driver of either side, in both directions. */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { LOSSES } from './support/losses.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 

@@ -3,10 +3,11 @@
  * Parameters of UDP channels, each tested by its effect on the other side, between drivers of both implementations in both directions.
  * All clients are ours.
  */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import { boundAddress, streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS, isKnown, type NewerOperation } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

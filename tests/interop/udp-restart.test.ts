@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drivers that restart with the same session, or move to another address with the same name, in both directions. */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import { systemCounter } from './support/driver-counters.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

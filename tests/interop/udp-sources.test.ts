@@ -3,9 +3,10 @@
  * One subscription with sources on drivers of both implementations at the same time: multi-destination subscriptions, one session from
  * two drivers, and servers that respond to clients of both kinds. All clients are ours.
  */
+
+import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';

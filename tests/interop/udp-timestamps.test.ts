@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Timestamps that drivers of both implementations write into frames. Each is read on the other side. */
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
+import { freePort } from '../support/ports.ts';
 import { type DriverKind, type InteropDriver, startDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
 import { eventually } from './support/wait.ts';
 

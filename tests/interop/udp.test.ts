@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** UDP between drivers of both implementations: the publisher's client on one, the subscriber's on the other. */
+
+import { freePort } from '../support/ports.ts';
 import { connectClient, type InteropClient } from './support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from './support/drivers.ts';
-import { freePort } from './support/ports.ts';
 import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 
 const STREAM_ID = 1001;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Where the drivers of a run have their directories: in shared memory where there is some, named after the run's process. */
+import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,11 +9,12 @@ const NAME_PREFIX = 'aeron-interop-';
 const parent = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 /** Followed by the process id of the run, a hyphen and a number. */
 export const DIRECTORY_PREFIX: string = join(parent, NAME_PREFIX);
-let launches = 0;
+/** Workers of jest have a channel to their parent, which is the process of the run. */
+const runPid = process.send === undefined ? process.pid : process.ppid;
 
 /** A directory that no other test uses. */
 export function freshDirectory(): string {
-  return `${DIRECTORY_PREFIX}${process.pid}-${launches++}`;
+  return `${DIRECTORY_PREFIX}${runPid}-${randomInt(2 ** 40)}`;
 }
 
 /** What there is of the run with this process id: driver directories, and what drivers rescue beside them. */

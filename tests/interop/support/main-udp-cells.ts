@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The main paths over UDP, for files that take each of them with drivers set up in different ways. */
+
+import { freePort } from '../../support/ports.ts';
 import type { InteropClient, MessageRun } from './interop-client.ts';
-import { freePort } from './ports.ts';
 
 export interface UdpCell {
   readonly name: string;
