@@ -170,7 +170,8 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
     }
     offset = entry.offset + entry.length;
   }
-  if (content.bytes.subarray(offset).some((byte) => byte !== 0)) {
+  const rest = content.bytes.subarray(offset);
+  if (!Buffer.alloc(rest.length).equals(rest)) {
     gaps.push({ recordingId: undefined, offset, reason: 'the last entry is incomplete' });
   }
   return gaps;

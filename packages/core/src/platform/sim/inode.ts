@@ -8,6 +8,9 @@ import { FileContent, type PinnedRange } from './file-content.ts';
 import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;
+/** Most sectors of mapped files are empty. They share this content, because allocating it for each would slow down simulations. */
+const EMPTY_SECTOR = new Uint8Array(SECTOR_LENGTH);
+const scratch = new Uint8Array(SECTOR_LENGTH);
 
 /** What happens to unsynced data in a power failure. `random` decides for each sector, and how many of the last name changes are lost. */
 export type UnsyncedFate = 'random' | 'lost' | 'kept';
@@ -32,8 +35,8 @@ export class Inode {
   #durableLength = 0;
   /** For each sector that differs from the disk: its content on the disk. */
   readonly #durableSectors = new Map<number, Sector>();
-  /** Sectors that were written. All others are holes. */
-  readonly #writtenSectors = new Set<number>();
+  /** 1 for each sector that was written. All others are holes. */
+  #writtenSectors = new Uint8Array(0);
 
   constructor(volume: Volume, modifiedMs: number) {
     this.volume = volume;
@@ -86,7 +89,7 @@ export class Inode {
   /** See `OpenFile.nextHole`. */
   nextHole(position: number): number {
     let sector = Math.floor(position / SECTOR_LENGTH);
-    while (this.#writtenSectors.has(sector)) {
+    while (this.#writtenSectors[sector] === 1) {
       sector++;
     }
     return Math.min(Math.max(position, sector * SECTOR_LENGTH), this.length);
@@ -95,7 +98,7 @@ export class Inode {
   /** See `OpenFile.nextData`. */
   nextData(position: number): number {
     let sector = Math.floor(position / SECTOR_LENGTH);
-    while (sector * SECTOR_LENGTH < this.length && !this.#writtenSectors.has(sector)) {
+    while (sector * SECTOR_LENGTH < this.length && this.#writtenSectors[sector] !== 1) {
       sector++;
     }
     return Math.min(Math.max(position, sector * SECTOR_LENGTH), this.length);
@@ -200,7 +203,7 @@ export class Inode {
       if (!keeps() && position < length) {
         bytes.set(durable.bytes.subarray(0, length - position), position);
         if (!durable.isWritten) {
-          this.#writtenSectors.delete(sector);
+          this.#writtenSectors[sector] = 0;
         }
       }
     }
@@ -226,24 +229,24 @@ export class Inode {
   }
 
   #readSector(sector: number): Sector {
-    const bytes = new Uint8Array(SECTOR_LENGTH);
-    this.content.read(sector * SECTOR_LENGTH, bytes, 0, SECTOR_LENGTH);
-    return { bytes, isWritten: this.#writtenSectors.has(sector) };
+    this.content.read(sector * SECTOR_LENGTH, scratch.fill(0), 0, SECTOR_LENGTH);
+    const bytes = Buffer.compare(scratch, EMPTY_SECTOR) === 0 ? EMPTY_SECTOR : scratch.slice();
+    return { bytes, isWritten: this.#writtenSectors[sector] === 1 };
   }
 
   #markWritten(position: number, length: number): void {
-    for (let sector = Math.floor(position / SECTOR_LENGTH); sector * SECTOR_LENGTH < position + length; sector++) {
-      this.#writtenSectors.add(sector);
+    const end = Math.ceil((position + length) / SECTOR_LENGTH);
+    if (end > this.#writtenSectors.length) {
+      const grown = new Uint8Array(2 * end);
+      grown.set(this.#writtenSectors);
+      this.#writtenSectors = grown;
     }
+    this.#writtenSectors.fill(1, Math.floor(position / SECTOR_LENGTH), end);
   }
 
   /** Sectors after the end of the file are holes if it grows again. */
   #forgetWritten(length: number): void {
-    for (const sector of this.#writtenSectors) {
-      if (sector * SECTOR_LENGTH >= length) {
-        this.#writtenSectors.delete(sector);
-      }
-    }
+    this.#writtenSectors.fill(0, Math.ceil(length / SECTOR_LENGTH));
   }
 
   #freeIfUnused(): void {
