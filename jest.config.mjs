@@ -8,9 +8,25 @@ const rootDir = dirname(fileURLToPath(import.meta.url));
 const transform = {
   '^.+\\.ts$': [
     '@swc/jest',
-    { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
+    // Each test file compiles its modules again. Inline source maps would triple their length.
+    { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' }, sourceMaps: true },
   ],
 };
+// In jest's sandbox each use of a global calls into C++. Modules get those of the hot paths as local variables instead.
+const sandboxInjectedGlobals = [
+  'Array',
+  'Atomics',
+  'BigInt',
+  'DataView',
+  'Int32Array',
+  'Map',
+  'Math',
+  'Number',
+  'Object',
+  'Set',
+  'String',
+  'Uint8Array',
+];
 // Unit and simulation tests run on the sources; the others on the built packages, which is what ships.
 const onSources = {
   '^@aeron/([a-z]+)$': '<rootDir>/packages/$1/src/index.ts',
@@ -62,5 +78,5 @@ export default {
   testTimeout: 60_000,
   projects: Object.entries(projects)
     .filter(([name]) => chosen || !onlyWhenChosen.includes(name))
-    .map(([displayName, project]) => ({ displayName, rootDir, transform, ...project })),
+    .map(([displayName, project]) => ({ displayName, rootDir, transform, sandboxInjectedGlobals, ...project })),
 };
