@@ -10,6 +10,8 @@ const MINUTE_MS = 60_000;
 const CLEAN_UP_MS = 10_000;
 /** Enough for the summary that jest prints at the end, whatever follows it. */
 const TAIL_LENGTH = 64 * 1024;
+/** Printed by `progress-reporter.mjs`. These lines are repeated at the end, because long logs are cut. */
+const FAILED_TEST = /^failed: .*$/gm;
 
 /**
  * Prints the output of each step, its result and its duration, then all durations, and as the last line the sum of the tests. A step
@@ -28,6 +30,7 @@ export async function runSteps(steps, cwd) {
     sum.failed += failed;
     sum.skipped += skipped;
     results.push(`${result.isSuccess ? 'ok    ' : 'FAILED'} ${duration(result.durationMs).padStart(12)}  ${step.name}`);
+    results.push(...(result.tail.match(FAILED_TEST) ?? []).map((line) => `    ${line}`));
     console.log(
       `--- ${step.name}: ${result.isSuccess ? 'ok' : `FAILED (${result.reason})`} in ${duration(result.durationMs)}`,
     );

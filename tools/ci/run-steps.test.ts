@@ -54,6 +54,11 @@ describe('steps of CI', () => {
     expect(status).toBe(1);
   });
 
+  it('repeat the failed tests next to the sum', () => {
+    const { lines } = run({ failing: `console.log('failed: a.test.ts waits'); process.exitCode = 1;`, next: '' });
+    expect(lines.slice(-5)).toContain('    failed: a.test.ts waits');
+  });
+
   it('fail when a program does not exist', () => {
     const program = `await runSteps([{ name: 'missing', command: ['no-such-program'], limitMs: 1000 }], '/');`;
     expect(runScript('runSteps', program).stdout).toMatch(/ENOENT[\s\S]*\n0 passed, 1 failed\n$/);
