@@ -7,15 +7,19 @@ import { ensureProgramsLinked } from './link-programs.mjs';
 import { readPackages } from './packages.cjs';
 
 export function ensureBuilt(root, { types, force = false }) {
-  let upstreamMs = newestMs(join(root, 'tools', 'build'));
+  const toolsMs = newestMs(join(root, 'tools', 'build'));
+  let upstreamMs = toolsMs;
   for (const folder of [...readPackages(root).map((one) => one.folder), 'samples', 'bench']) {
     const path = join(root, folder);
     if (!existsSync(join(path, 'tsup.config.ts'))) {
       continue;
     }
-    upstreamMs = Math.max(upstreamMs, newestMs(path));
+    const ownMs = Math.max(toolsMs, newestMs(path));
+    upstreamMs = Math.max(upstreamMs, ownMs);
     const stamp = readStamp(root, folder);
-    if (!force && stamp.builtMs >= upstreamMs && (stamp.types || !types) && existsSync(join(path, 'dist'))) {
+    // Only declarations depend on other packages. The code imports them at run time.
+    const isCurrent = types ? stamp.types && stamp.builtMs >= upstreamMs : stamp.builtMs >= ownMs;
+    if (!force && isCurrent && existsSync(join(path, 'dist'))) {
       continue;
     }
     console.log(`Building ${folder} …`);
@@ -45,7 +49,7 @@ function runTsup(root, path, types) {
 function newestMs(path) {
   let newest = 0;
   for (const entry of readdirSync(path, { withFileTypes: true })) {
-    if (entry.name === 'dist' || entry.name === 'node_modules') {
+    if (entry.name === 'dist' || entry.name === 'node_modules' || entry.name.endsWith('.test.ts')) {
       continue;
     }
     const child = join(path, entry.name);
