@@ -8,6 +8,8 @@ import { PEER_TIMEOUT_MS, PING_LENGTH, type Route } from './protocol.ts';
 const PERCENTILES = [50, 90, 99, 99.9] as const;
 const PINGS_PER_TURN = 1000;
 const POLLS_PER_TURN = 1000;
+/** On a busy machine each round trip can wait for the scheduler. Warm-up and measurement each end after this time. */
+const PHASE_LIMIT_NS = 1_500_000_000n;
 
 /** Number of pings. UDP passes through sockets and event loops, so each ping takes longer. */
 const COUNTS: Record<Route, { readonly warmUp: number; readonly measured: number }> = {
@@ -29,19 +31,22 @@ export async function measureRoundTrips(
   const onPong = (): void => {
     echoes++;
   };
-  for (let count = 0; count < warmUp + measured; count++) {
-    const startNs = process.hrtime.bigint();
-    await untilTrue(() => pings.offer(message, 0, PING_LENGTH) > 0, signal);
-    await untilTrue(() => {
-      pongs.poll(onPong, 1);
-      return echoes > count;
-    }, signal);
-    if (count >= warmUp) {
+  for (const pingCount of [warmUp, measured]) {
+    histogram.reset();
+    echoes = 0;
+    const deadlineNs = process.hrtime.bigint() + PHASE_LIMIT_NS;
+    for (let count = 0; count < pingCount && process.hrtime.bigint() < deadlineNs; count++) {
+      const startNs = process.hrtime.bigint();
+      await untilTrue(() => pings.offer(message, 0, PING_LENGTH) > 0, signal);
+      await untilTrue(() => {
+        pongs.poll(onPong, 1);
+        return echoes > count;
+      }, signal);
       histogram.recordValue(Number(process.hrtime.bigint() - startNs));
-    }
-    if (count % PINGS_PER_TURN === 0) {
-      signal.throwIfAborted();
-      await new Promise(setImmediate);
+      if (count % PINGS_PER_TURN === 0) {
+        signal.throwIfAborted();
+        await new Promise(setImmediate);
+      }
     }
   }
   await pings.offerAsync(new Uint8Array(0), { timeoutMs: PEER_TIMEOUT_MS, signal });
