@@ -5,10 +5,11 @@
  */
 import { createSocket } from 'node:dgram';
 
-const FIRST_PORT = 20_000;
+/** The guides and the defaults use fixed ports below 10,000 and from 20,000. */
+const FIRST_PORT = 10_000;
 /** Each worker of the test run has its own range. */
 const PORTS_PER_WORKER = 1000;
-const WORKERS = 12;
+const WORKERS = 10;
 
 const firstPort = FIRST_PORT + (Number(process.env['JEST_WORKER_ID'] ?? 0) % WORKERS) * PORTS_PER_WORKER;
 let next = process.pid % PORTS_PER_WORKER;

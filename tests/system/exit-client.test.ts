@@ -65,6 +65,7 @@ describe('a subscriber disconnects at once when its program ends', () => {
       'in a worker thread that is terminated',
       `const code = \`(async () => {\${subscribe}
           const { parentPort } = await import('node:worker_threads');
+          setInterval(() => {}, 1000); // an idle client does not keep its thread alive
           parentPort.postMessage('ready'); })()\`;
        const worker = new Worker(code, { eval: true });
        worker.once('message', ready);

@@ -62,9 +62,11 @@ describe.each(queues())('agent queue %s', (_name, proxy, inbox) => {
 
 it('reports a full ring while it still has room for the longest ordinary command', () => {
   const proxy = new RingQueueProxy<{ readonly uris: readonly string[] }>(createQueueMemory());
-  while (!proxy.isFull) {
-    expect(proxy.offer({ uris: [] })).toBe(true);
+  let isAccepted = true;
+  while (isAccepted && !proxy.isFull) {
+    isAccepted = proxy.offer({ uris: [] });
   }
+  expect(isAccepted).toBe(true);
   const longestUri = '"'.repeat(4095); // JSON escapes each character
   expect(proxy.offer({ uris: [longestUri, 'u'.repeat(4095)] })).toBe(true);
 });
