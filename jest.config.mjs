@@ -76,6 +76,8 @@ export default {
   reporters,
   // Enough for slow and busy machines. A test that waits for something has its own limit and says what it waits for.
   testTimeout: 60_000,
+  // A test may start several calls and await them in turn. A rejection that comes before its turn is not a failure.
+  waitForUnhandledRejections: true,
   projects: Object.entries(projects)
     .filter(([name]) => chosen || !onlyWhenChosen.includes(name))
     .map(([displayName, project]) => ({ displayName, rootDir, transform, sandboxInjectedGlobals, ...project })),

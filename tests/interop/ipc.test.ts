@@ -202,9 +202,9 @@ describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => 
     ])(
       'refuses %s to both with the same code',
       async (channel, code) => {
-        const [node, reference] = KINDS.map((kind) => client(kind).addPublication('bad', channel, STREAM_ID));
-        await expect(node).rejects.toMatchObject({ errorCodeValue: code });
-        await expect(reference).rejects.toThrow(`errorCodeValue=${code}`);
+        const add = (kind: (typeof KINDS)[number]) => client(kind).addPublication('bad', channel, STREAM_ID);
+        await expect(add('node')).rejects.toMatchObject({ errorCodeValue: code });
+        await expect(add('reference')).rejects.toThrow(`errorCodeValue=${code}`);
       },
       60 * SECONDS,
     );

@@ -22,12 +22,13 @@ for (const version of REFERENCE_VERSIONS) {
 }
 const hasAllVersions = process.argv.includes(ALL_VERSIONS_OPTION);
 const args = process.argv.slice(2).filter((argument) => argument !== ALL_VERSIONS_OPTION);
+const workers = args.some((argument) => /^(-w|-i|--maxWorkers|--runInBand)/.test(argument)) ? [] : ['--maxWorkers=2'];
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const jest = join(root, 'node_modules', 'jest', 'bin', 'jest.js');
 const config = join(root, 'jest.config.mjs');
 const { status, leftovers } = await guardedRun(
   process.execPath,
-  [jest, '--config', config, '--selectProjects', 'interop', '--runInBand', ...args],
+  [jest, '--config', config, '--selectProjects', 'interop', ...workers, ...args],
   { cwd: root, env: hasAllVersions ? { [ALL_VERSIONS_VARIABLE]: 'true' } : {} },
 );
 for (const leftover of leftovers) {

@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 const NAME_PREFIX = 'aeron-interop-';
 const parent = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
@@ -12,9 +12,10 @@ export const DIRECTORY_PREFIX: string = join(parent, NAME_PREFIX);
 /** Workers of jest have a channel to their parent, which is the process of the run. */
 const runPid = process.send === undefined ? process.pid : process.ppid;
 
-/** A directory that no other test uses. */
+/** A directory that no other test uses. Its name says which test has left it behind. */
 export function freshDirectory(): string {
-  return `${DIRECTORY_PREFIX}${runPid}-${randomInt(2 ** 40)}`;
+  const test = basename(expect.getState().testPath ?? '', '.test.ts');
+  return `${DIRECTORY_PREFIX}${runPid}-${randomInt(2 ** 40)}-${test}`;
 }
 
 /** What there is of the run with this process id: driver directories, and what drivers rescue beside them. */

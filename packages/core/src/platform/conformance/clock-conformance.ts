@@ -31,9 +31,11 @@ export function clockConformance(name: string, make: MakeSubject): void {
       const { clock } = subject.platform;
       const startNs = clock.nanoTime();
       const startMs = clock.epochMs();
-      await eventually(subject, '20 ms pass', () => clock.nanoTime() - startNs >= 20 * NS_PER_MS);
-      const elapsedMs = (clock.nanoTime() - startNs) / NS_PER_MS;
-      expect(Math.abs(clock.epochMs() - startMs - elapsedMs)).toBeLessThan(10 + elapsedMs / 2);
+      const afterStartNs = clock.nanoTime(); // the thread can be paused between two readings
+      await eventually(subject, '20 ms pass', () => clock.nanoTime() - afterStartNs >= 20 * NS_PER_MS);
+      const elapsedMs = clock.epochMs() - startMs;
+      expect(elapsedMs).toBeGreaterThan(15);
+      expect(elapsedMs).toBeLessThan((clock.nanoTime() - startNs) / NS_PER_MS + 5);
     });
   });
 }
