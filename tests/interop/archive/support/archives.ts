@@ -72,6 +72,7 @@ async function startNodeArchive(place: Place, settings: Readonly<Record<string, 
   let archiveId: string | undefined;
   await eventually('an archive', async () => {
     if (!child.isRunning) {
+      rmSync(aeronDirectory, { recursive: true, force: true });
       throw new Error(`the archive has ended: ${child.stderr}`);
     }
     archiveId = /archiveId=(-?\d+)/.exec(child.stdout)?.[1];
@@ -117,6 +118,7 @@ async function startReferenceArchive(
     };
   } catch (error) {
     await close();
+    rmSync(aeronDirectory, { recursive: true, force: true });
     throw error;
   }
 }
