@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // One project per kind of test. `npm test` runs unit, sim and system. Choose the others with --selectProjects.
-import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -33,12 +32,6 @@ const onSources = {
   '^@aeron/([a-z]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
 };
 
-/** System tests with more variants than `npm test` runs: see tests/support/variants.ts. */
-const systemFolder = join(rootDir, 'tests', 'system');
-const withVariants = readdirSync(systemFolder).filter(
-  (name) => name.endsWith('.test.ts') && readFileSync(join(systemFolder, name), 'utf8').includes('/variants.ts'),
-);
-
 const projects = {
   unit: {
     moduleNameMapper: onSources,
@@ -51,19 +44,15 @@ const projects = {
   },
   sim: { moduleNameMapper: onSources, testMatch: ['<rootDir>/tests/sim/**/*.test.ts'] },
   system: { testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
-  variants: { testMatch: withVariants.map((name) => `<rootDir>/tests/system/${name}`) },
-  /** Whole clusters in processes. Not in CI yet: how long an election takes depends too much on the machine. */
+  /** Whole clusters in processes. */
   cluster: { testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
   packaging: { testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'] },
   interop: { testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
   readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'] },
 };
 // These take minutes, or need more than Node and npm.
-const onlyWhenChosen = ['variants', 'cluster', 'packaging', 'interop', 'readme'];
+const onlyWhenChosen = ['cluster', 'packaging', 'interop', 'readme'];
 const chosen = process.argv.some((argument) => argument.startsWith('--selectProjects'));
-if (chosen && process.argv.includes('variants')) {
-  process.env['AERON_TEST_ALL_VARIANTS'] = 'true'; // the workers inherit it
-}
 
 // When CI stops a step it reports the running tests. At the end it lists the slowest files.
 const reporters =

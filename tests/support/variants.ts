@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Many system tests apply to each threading mode, transport or seed. `npm test` runs them for a few of these variants, so that it stays
- * fast. The test project `variants`, a step of CI, runs them for all.
+ * fast. `npm test -- --thorough`, a step of CI, runs them for all.
  */
 
-/** Set by jest.config.mjs for the project `variants`. */
+/** Set by tools/bootstrap/run.mjs. */
 const RUNS_ALL = process.env['AERON_TEST_ALL_VARIANTS'] === 'true';
 
 /** @param few the variants for `npm test`: those for which it returns true. */

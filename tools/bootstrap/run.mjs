@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';
+import { slowTests, thoroughTests } from './thorough-tests.mjs';
 
 const MINIMUM_NODE = [20, 19];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -35,9 +36,14 @@ function build() {
   return 0;
 }
 
+/** Without arguments, the quick tests. With `--thorough`, the rest. All other arguments go to jest. */
 function test() {
   ensureBuilt(root, { types: false });
-  return jest(args);
+  if (args[0] === '--thorough') {
+    process.env['AERON_TEST_ALL_VARIANTS'] = 'true';
+    return jest([...args.slice(1), '--runTestsByPath', ...thoroughTests(root).map((path) => join(root, path))]);
+  }
+  return jest(args.length > 0 ? args : ['--testPathIgnorePatterns', '/node_modules/', ...slowTests(root)]);
 }
 
 function sim() {

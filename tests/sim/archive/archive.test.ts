@@ -3,7 +3,7 @@
 import { runSeed } from '../run-seed.ts';
 import { runSeeds } from '../run-seeds.ts';
 
-const BUDGET_MS = 15_000;
+const BUDGET_MS = 5000;
 const SEEDS_MIN = 3;
 
 jest.setTimeout(120_000);

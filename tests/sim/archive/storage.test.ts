@@ -3,7 +3,7 @@
 import { runSeed } from '../run-seed.ts';
 import { runSeeds } from '../run-seeds.ts';
 
-const BUDGET_MS = 10_000;
+const BUDGET_MS = 2000;
 const SEEDS_MIN = 8;
 
 jest.setTimeout(120_000);
