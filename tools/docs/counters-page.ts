@@ -2,6 +2,7 @@
 /** The page docs/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 import { type CounterFamily, findFamily } from '../../packages/client/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/client/src/metrics/prometheus.ts';
+import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterKeyKind,
@@ -55,6 +56,11 @@ const ARCHIVE = `## Archive
 
 The counters of archives, and those of clients with a \`PersistentSubscription\`. They are in the \`cnc.dat\` of the media driver that the archive uses. Labels end
 with the id of the archive.`;
+
+const CLUSTER = `## Cluster
+
+The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key begins with the int32 cluster id,
+except that of the recovery counter. The int32 service id or the int64 session id follows.`;
 
 /** Fields that all keys have. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {
@@ -110,6 +116,11 @@ export function countersPage(): string {
     markdownTable(
       ['type id', 'label', 'kind', 'key', 'meaning', 'metric'],
       Object.values(ARCHIVE_COUNTERS).map(archiveRow),
+    ),
+    CLUSTER,
+    markdownTable(
+      ['type id', 'label', 'kind', 'owner', 'meaning'],
+      Object.values(CLUSTER_COUNTERS).map((row) => [row.typeId, `\`${row.label}\``, kindText(row), row.owner, row.doc]),
     ),
     KEYS,
     ...Object.values(keyLayouts).map(keyText),

@@ -5,6 +5,9 @@ import { archiveClientSettings } from '../../packages/archive/src/client/config/
 import { launcherSettings } from '../../packages/archive/src/launcher/launcher-settings.ts';
 import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
 import { clientSettings } from '../../packages/client/src/config/client-settings.ts';
+import { clusterClientSettings } from '../../packages/cluster/src/client/config/cluster-client-settings.ts';
+import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
+import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
 import { settingsMarkdown } from '../../packages/core/src/config/settings-text.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { GENERATED } from './markdown.ts';
@@ -46,6 +49,21 @@ export function settingsPage(): string {
     'Options of `ArchiveClient.connect` and `AeronArchive.connect`.',
     '',
     settingsMarkdown(archiveClientSettings, 3),
+    '## Consensus module',
+    '',
+    'Options of `ConsensusModule.launch`, and settings of `aeron-cluster`.',
+    '',
+    settingsMarkdown(consensusModuleSettings, 3),
+    '## Clustered service',
+    '',
+    'Options of `ClusteredServiceContainer.launch`, and settings of `aeron-cluster`.',
+    '',
+    settingsMarkdown(containerSettings, 3),
+    '## Cluster client',
+    '',
+    'Options of `ClusterClient.connect` and `AeronCluster.connect`.',
+    '',
+    settingsMarkdown(clusterClientSettings, 3),
     '## Event logging',
     '',
     'Of a process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',

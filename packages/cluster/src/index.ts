@@ -12,6 +12,7 @@ export {
   type ClusterWaitOptions,
 } from './client/cluster-client.ts';
 export { ClusterMessage } from './client/cluster-message.ts';
+export type { ClusterChannels } from './client/config/cluster-channels.ts';
 export {
   type ClusterClientConfig,
   type ClusterClientOptions,
@@ -19,7 +20,9 @@ export {
   resolveClusterClientOptions,
 } from './client/config/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/config/cluster-client-settings.ts';
+export type { IngressEndpoints } from './client/config/ingress-endpoints.ts';
 export { AsyncConnect, type OpenedSession } from './client/connect/async-connect.ts';
+export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
 export type {
   ClusterAdminResponse,
   ClusterSessionEvent,
@@ -27,10 +30,12 @@ export type {
   NewLeader,
 } from './client/egress/egress-listener.ts';
 export type { ClusterSessionFacts } from './client/exchange.ts';
+export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,
   type ConsensusModuleSettingsOptions,
   consensusModuleSettings,
+  type DerivedModuleSettings,
 } from './config/consensus-module-config.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
 export { ConsensusModule } from './module/consensus-module.ts';
@@ -44,8 +49,12 @@ export type {
   SnapshotContents,
   SnapshotMessages,
 } from './service/clustered-service.ts';
-export type { ContainerConfig } from './service/config/container-config.ts';
-export { containerSettings } from './service/config/container-settings.ts';
+export type {
+  ContainerConfig,
+  ContainerSettingsOptions,
+  DerivedContainerSettings,
+} from './service/config/container-config.ts';
+export { type ContainerSettings, containerSettings } from './service/config/container-settings.ts';
 export type { ContainerOptions, ContainerWiring } from './service/container-options.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ClientSession } from './service/sessions/client-session.ts';

@@ -52,12 +52,16 @@ const STATES = {
 } as const;
 
 /** State of a session. */
-export type AeronClusterState = keyof typeof STATES;
+export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LEADER_CONNECTION' | 'CLOSED';
 
 const SEND_ATTEMPTS = 3;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
-/** @source aeron-cluster/AeronCluster */
+/**
+ * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use {@link ClusterClient}, which does both.
+ *
+ * @source aeron-cluster/AeronCluster
+ */
 export class AeronCluster {
   readonly aeron: Aeron;
   readonly config: ClusterClientConfig;
@@ -120,10 +124,12 @@ export class AeronCluster {
     }
   }
 
+  /** Whether the session has a leader, waits for one, or has ended. */
   get state(): AeronClusterState {
     return this.#state.current;
   }
 
+  /** Whether the session has ended. */
   get isClosed(): boolean {
     return this.state === 'CLOSED';
   }
@@ -133,10 +139,12 @@ export class AeronCluster {
     return this.#closeReason;
   }
 
+  /** The term of the last known leader. */
   get leadershipTermId(): number {
     return this.#header.leadershipTermId;
   }
 
+  /** The last known leader. */
   get leaderMemberId(): number {
     return this.#leaderMemberId;
   }
@@ -146,6 +154,7 @@ export class AeronCluster {
     return this.isClosed ? undefined : this.#ingress.poll();
   }
 
+  /** Receives what the cluster sends. `pollEgress` reads it. */
   get egressSubscription(): Subscription {
     return this.#egress.subscription;
   }
@@ -154,10 +163,10 @@ export class AeronCluster {
    * Offers a message to the cluster, without waiting. The cluster has it when a quorum of the members has stored it; only an answer of the
    * service tells that.
    *
-   * @param offset choose a range of `message`, in bytes, together with `length`.
    * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader is awaited, CLOSED after the session has ended.
    */
   offer(message: MessageBytes | MessageParts): number;
+  /** Offers `length` bytes of `message`, from `offset` on. */
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     return this.#offer((publication) => offerBehind(this.#header, publication, message, offset, length));

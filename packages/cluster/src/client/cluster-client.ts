@@ -59,6 +59,7 @@ export interface ClusterRequestOptions extends ClusterWaitOptions {
   readonly isRepeatable?: boolean | undefined;
 }
 
+/** A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is lost. */
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
@@ -150,6 +151,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#link.session?.state === 'CONNECTED';
   }
 
+  /** Whether `close` was called. */
   get isClosed(): boolean {
     return this.#isClosed;
   }

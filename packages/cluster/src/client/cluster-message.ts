@@ -16,10 +16,12 @@ export class ClusterMessage {
     return this.data.toString('utf8');
   }
 
+  /** A short description for logs. */
   toString(): string {
     return `ClusterMessage{length=${this.data.length} timestamp=${this.timestamp}}`;
   }
 
+  /** The text for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }

@@ -37,7 +37,7 @@ export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusMod
 type Settings = SettingsConfig<typeof consensusModuleSettings>;
 
 /** Settings that are unset in the table and follow from others. */
-interface Derived {
+export interface DerivedModuleSettings {
   /** Absolute path. */
   readonly aeronDirectoryName: string;
   /** Absolute path. */
@@ -52,7 +52,11 @@ interface Derived {
 }
 
 /** Every setting, resolved and checked. */
-export type ConsensusModuleConfig = Omit<Settings, keyof Derived | 'clusterMembers'> & Derived;
+export type ConsensusModuleConfig = Omit<
+  SettingsConfig<typeof consensusModuleSettings>,
+  keyof DerivedModuleSettings | 'clusterMembers'
+> &
+  DerivedModuleSettings;
 
 /** The log continues where its recording ends, so only the module can know these. */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;

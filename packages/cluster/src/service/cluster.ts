@@ -27,7 +27,7 @@ export interface LogState {
   leadershipTermId: number;
 }
 
-/** @source aeron-cluster/Cluster */
+/** The cluster as a service sees it: time, timers, sessions and the log. @source aeron-cluster/Cluster */
 export class Cluster {
   /** For diagnostics and for messages that are not replicated. Do not use it to change the state of the service. */
   readonly aeron: Aeron;
@@ -38,7 +38,7 @@ export class Cluster {
   readonly #sessions: ClientSessions;
   readonly #random = new ClusterRandom();
 
-  /** For the container. */
+  /** @internal For the container. */
   constructor(
     aeron: Aeron,
     serviceId: number,
@@ -62,6 +62,7 @@ export class Cluster {
     return this.#state.memberId;
   }
 
+  /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
     return this.#state.role;
   }
@@ -86,6 +87,7 @@ export class Cluster {
     return this.#sessions.values();
   }
 
+  /** The number of open sessions. */
   get sessionCount(): number {
     return this.#sessions.count;
   }
@@ -149,11 +151,13 @@ export class Cluster {
     this.#sessions.requestClose(session);
   }
 
+  /** A short description for logs. */
   toString(): string {
     const { memberId, role, logPosition, sessionCount } = this;
     return `Cluster{memberId=${memberId} role=${role} logPosition=${logPosition} sessionCount=${sessionCount}}`;
   }
 
+  /** The text for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }

@@ -50,9 +50,13 @@ export interface ClusteredService {
    * @param snapshot what `onTakeSnapshot` has written; undefined if there is no snapshot. Messages are valid until the next one is read.
    */
   onStart?(cluster: Cluster, snapshot: SnapshotMessages | undefined): void | Promise<void>;
+  /** A client has connected. */
   onSessionOpen?(session: ClientSession, timestamp: number): void;
+  /** A session has ended. */
   onSessionClose?(session: ClientSession, timestamp: number, reason: SessionCloseReason): void;
   /**
+   * A message in the log.
+   *
    * @param session undefined for a message that a service has sent by `cluster.offer`.
    * @param timestamp when the leader has received the message, in the unit `cluster.timeUnit`.
    * @param buffer valid only during the call, from `offset` on for `length` bytes.
@@ -65,11 +69,13 @@ export interface ClusteredService {
     length: number,
     header: Header,
   ): void;
-  /** @param correlationId of `scheduleTimer`; a bigint beyond 2^53. */
+  /** A timer has expired. @param correlationId of `scheduleTimer`; a bigint beyond 2^53. */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
+  /** A leader begins its term. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;
-  /** @returns the state. The log waits until all of it is stored, so it does not change meanwhile. */
+  /** Writes a snapshot. @returns the state. The log waits until all of it is stored, so it does not change meanwhile. */
   onTakeSnapshot?(): SnapshotContents;
+  /** This member has another role. The replicated state must not depend on it. */
   onRoleChange?(role: ClusterRole): void;
   /** The node ends. */
   onTerminate?(cluster: Cluster): void;

@@ -75,11 +75,13 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     return this.close();
   }
 
+  /** A short description for logs. */
   toString(): string {
     const { serviceName, clusterDirectoryName } = this.config;
     return `ClusteredServiceContainer{serviceName=${serviceName} clusterDirectoryName=${clusterDirectoryName}}`;
   }
 
+  /** The text for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }

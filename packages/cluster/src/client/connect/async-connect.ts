@@ -39,6 +39,7 @@ export interface OpenedSession {
   readonly subscription: Subscription;
   /** Egress from the leader. */
   readonly image: Image;
+  /** @internal */
   readonly ingress: MemberIngress;
   /** -1 if the cluster is too old to tell. */
   readonly leaderHeartbeatTimeoutNs: number;
@@ -54,6 +55,7 @@ type Answer =
       readonly leaderHeartbeatTimeoutNs: number;
     };
 
+/** Opens a session without waiting. Call `poll` until it returns the session. */
 export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;

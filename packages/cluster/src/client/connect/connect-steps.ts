@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps of connecting to a cluster. The text says what is wrong if the step takes too long, and what to check. */
 
-/** @source aeron-cluster/AeronCluster.AsyncConnect */
+/** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
 export const CONNECT_STEPS = {
   ADD_EGRESS_SUBSCRIPTION: 'the media driver does not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED: 'no member accepts messages: does the cluster run, and are the ingress endpoints right?',

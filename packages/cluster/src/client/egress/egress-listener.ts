@@ -40,8 +40,11 @@ export interface ClusterAdminResponse {
 export interface EgressListener {
   /** A message of a service. @param timestamp cluster time at which the service has sent it, in the time unit of the cluster. */
   onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
+  /** The cluster has closed the session, or reports an error. */
   onSessionEvent?(event: ClusterSessionEvent): void;
+  /** The session goes on with another leader. */
   onNewLeader?(leader: NewLeader): void;
+  /** The answer to a request for a snapshot. */
   onAdminResponse?(response: ClusterAdminResponse): void;
   /** A message of another SBE schema, of an extension of the consensus module. It starts with its message header. */
   onForeignMessage?(buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;

@@ -14,7 +14,7 @@ import { type ContainerSettings, containerSettings } from './container-settings.
 export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;
 
 /** Settings that are unset in the table and follow from others. */
-interface Derived {
+export interface DerivedContainerSettings {
   readonly serviceName: string;
   /** Absolute path, as the next two. */
   readonly aeronDirectoryName: string;
@@ -23,7 +23,7 @@ interface Derived {
 }
 
 /** Every setting, resolved and checked. */
-export type ContainerConfig = Omit<ContainerSettings, keyof Derived> & Derived;
+export type ContainerConfig = Omit<ContainerSettings, keyof DerivedContainerSettings> & DerivedContainerSettings;
 
 /** @throws ConfigurationError with everything that is wrong. */
 export function resolveContainerConfig(

@@ -12,7 +12,7 @@ export interface ClientSessionFacts {
   readonly encodedPrincipal: Uint8Array;
 }
 
-/** @source aeron-cluster/ClientSession */
+/** A client of the cluster, as a service sees it. @source aeron-cluster/ClientSession */
 export class ClientSession {
   readonly id: number;
   readonly responseStreamId: number;
@@ -23,7 +23,7 @@ export class ClientSession {
   isClosing = false;
   readonly #egress: SessionEgress;
 
-  /** For the container. */
+  /** @internal For the container. */
   constructor(facts: ClientSessionFacts, egress: SessionEgress) {
     this.id = facts.clusterSessionId;
     this.responseStreamId = facts.responseStreamId;
@@ -44,11 +44,13 @@ export class ClientSession {
     this.#egress.send(message, offset, length);
   }
 
+  /** A short description for logs. */
   toString(): string {
     const { id, responseChannel, responseStreamId, isClosing } = this;
     return `ClientSession{id=${id} responseChannel=${responseChannel} responseStreamId=${responseStreamId} isClosing=${isClosing}}`;
   }
 
+  /** The text for `console.log`. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
