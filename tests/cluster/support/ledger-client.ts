@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends numbers to the cluster without a pause, and checks what comes back: the cluster has each number once, in order, and at the place that
+ * Sends numbers to the cluster all the time, and checks what comes back: the cluster has each number once, in order, and at the place that
  * it has confirmed. Numbers that were on their way when the leader died may be missing, because nobody has confirmed them.
  */
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ClusterClient, ClusterMessage } from '@aeron/cluster';
-import { until } from '../../support/until.ts';
+import type { ClusterNodes } from './cluster-nodes.ts';
 
 /** Numbers that may be unanswered. */
 const WINDOW = 64;
+/** After that a request was lost with a leader. */
+const REQUEST_LIMIT_MS = 10_000;
+/** Leaves processor time for the members and for other tests. */
+const PAUSE_MS = 10;
 
 /** Between two changes of leader or session nothing may be missing. */
 interface Period {
@@ -15,11 +22,12 @@ interface Period {
   nextAnswer: number;
 }
 
-export class LedgerClient {
+export class LedgerClient implements AsyncDisposable {
   /** Why the cluster is wrong; undefined if it is not. */
   problem: string | undefined;
   answerCount = 0;
-  readonly #client: ClusterClient;
+  readonly client: ClusterClient;
+  readonly #nodes: ClusterNodes;
   /** The place of each number that the cluster has confirmed. */
   readonly #places = new Map<number, number>();
   readonly #periods: Period[] = [{ firstNumber: 0, nextAnswer: 0 }];
@@ -28,8 +36,9 @@ export class LedgerClient {
   #isStopped = false;
   readonly #running: Promise<void>;
 
-  constructor(client: ClusterClient) {
-    this.#client = client;
+  private constructor(nodes: ClusterNodes, client: ClusterClient) {
+    this.#nodes = nodes;
+    this.client = client;
     client.on('message', (message) => {
       if (/^\d/.test(message.text())) {
         this.#onAnswer(message);
@@ -41,11 +50,34 @@ export class LedgerClient {
     this.#running = this.#run();
   }
 
-  /** Waits for more answers. @throws Error if the cluster is wrong, or gives none. */
-  async untilAnswered(count: number, describe: () => string): Promise<void> {
+  /** Connects and begins to send. A ledger can be checked only if it has had one such client. */
+  static async start(nodes: ClusterNodes): Promise<LedgerClient> {
+    return new LedgerClient(nodes, await nodes.connect());
+  }
+
+  /** Waits for more answers; by default more than can be on their way. @throws Error if the cluster is wrong, or gives none. */
+  async untilAnswered(count = 2 * WINDOW): Promise<void> {
     const target = this.answerCount + count;
-    await until(() => this.answerCount >= target || this.problem !== undefined, describe);
+    await this.#nodes.until(() => this.answerCount >= target || this.problem !== undefined, `${count} more answers`);
     this.#check();
+  }
+
+  /** Waits until the members have caught up. Checks that their ledgers are equal and have all confirmed messages. @returns their length. */
+  async checkMembers(memberIds = this.#nodes.memberIds): Promise<number> {
+    const { confirmedCount } = this;
+    const name = await this.#nodes.until(() => this.#requestLedgers(), 'the answer to a request for the ledgers');
+    const paths = memberIds.map((id) => join(this.#nodes.ledgerFolder, `${name}-${id}.json`));
+    await this.#nodes.until(() => paths.every((path) => existsSync(path)), `members ${memberIds} catch up`);
+    const [first = '', ...others] = paths.map((path) => readFileSync(path, 'utf8'));
+    if (others.some((other) => other !== first)) {
+      throw new Error('the services have applied different logs');
+    }
+    for (const path of paths) {
+      rmSync(path);
+    }
+    const entries: string[] = JSON.parse(first);
+    this.checkLedger(entries, confirmedCount);
+    return entries.length;
   }
 
   /** How many messages the ledger has at least. */
@@ -81,12 +113,28 @@ export class LedgerClient {
     await this.#running;
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  /** @returns how the files are named; undefined if the request was lost. */
+  #requestLedgers(): Promise<string | undefined> {
+    const name = randomUUID();
+    const text = `check ${name}`;
+    return this.client
+      .request(text, (message) => message.text() === text, { timeoutMs: REQUEST_LIMIT_MS })
+      .then(
+        () => name,
+        () => undefined,
+      );
+  }
+
   async #run(): Promise<void> {
     while (!this.#isStopped) {
       const { firstNumber, nextAnswer } = this.#period;
       const isFull = this.#nextNumber - Math.max(firstNumber, nextAnswer) >= WINDOW;
-      if (isFull || this.#client.offer(String(this.#nextNumber)) <= 0) {
-        await new Promise((resolve) => setTimeout(resolve, 1));
+      if (isFull || this.client.offer(String(this.#nextNumber)) <= 0) {
+        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       } else {
         this.#nextNumber++;
       }
