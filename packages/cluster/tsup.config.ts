@@ -5,6 +5,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    testing: 'src/testing.ts',
     internal: 'src/internal.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
   }),

@@ -72,7 +72,8 @@ export class ActiveMember {
     this.#parts = parts;
     this.#started = started;
     this.#nowNs = platform.clock.nanoTime();
-    this.view = createConsensusRules(consensusSettings(config, recording.format, Math.random), recovered);
+    const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
+    this.view = createConsensusRules(consensusSettings(config, recording.format, random), recovered);
     const submit = (input: Input): void => this.submit(input);
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();

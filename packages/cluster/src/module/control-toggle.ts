@@ -24,9 +24,9 @@ const NAMES: ReadonlyMap<number, ControlAction> = new Map(
 );
 
 export class ControlToggle {
-  readonly #counter: Counter;
+  readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
-  constructor(counter: Counter) {
+  constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
   }
 

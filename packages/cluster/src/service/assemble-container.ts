@@ -18,6 +18,7 @@ import { LogEntries } from './log/log-entries.ts';
 import { LogReader } from './log/log-reader.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
+import { ObservedService } from './observe/observed-service.ts';
 import { ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
@@ -69,7 +70,7 @@ function connectToDriver(
 }
 
 async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerErrors, aeron: Aeron): Promise<Server> {
-  const { config, platform, service } = plan;
+  const { config, platform } = plan;
   const { serviceId, controlChannel } = config;
   const { onError } = errors;
   const [counters, publication, subscription] = await Promise.all([
@@ -88,7 +89,15 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
   };
   const callbacks = new ServiceCallbacks(serviceId);
   const link = new ModuleLink(publication, serviceId);
-  const sessions = new ClientSessions(link, { aeron, state, maxWaitingLength: config.egressQueueLength, onError });
+  const observed = plan.observer && new ObservedService(plan.service, state, [plan.observer]);
+  const service = observed ?? plan.service;
+  const sessions = new ClientSessions(link, {
+    aeron,
+    state,
+    observed,
+    maxWaitingLength: config.egressQueueLength,
+    onError,
+  });
   const entries = new LogEntries({ service, callbacks, state, sessions, config, onError });
   const parts = {
     aeron,
@@ -96,7 +105,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     config,
     archiveConfig: archiveConfigOf(plan, aeron, errors),
     service,
-    cluster: new Cluster(aeron, serviceId, { state, callbacks, link, sessions }),
+    cluster: new Cluster(aeron, serviceId, { state, callbacks, link, sessions, observed }),
     callbacks,
     state,
     sessions,

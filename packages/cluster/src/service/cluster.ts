@@ -6,6 +6,7 @@ import { AeronError } from '@aeron/core/internal';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ClusterTimeUnitName } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
+import type { ObservedService } from './observe/observed-service.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
@@ -36,6 +37,7 @@ export class Cluster {
   readonly #callbacks: ServiceCallbacks;
   readonly #link: ModuleLink;
   readonly #sessions: ClientSessions;
+  readonly #observed: ObservedService | undefined;
   readonly #random = new ClusterRandom();
 
   /** @internal For the container. */
@@ -47,6 +49,7 @@ export class Cluster {
       readonly callbacks: ServiceCallbacks;
       readonly link: ModuleLink;
       readonly sessions: ClientSessions;
+      readonly observed: ObservedService | undefined;
     },
   ) {
     this.aeron = aeron;
@@ -55,6 +58,7 @@ export class Cluster {
     this.#callbacks = parts.callbacks;
     this.#link = parts.link;
     this.#sessions = parts.sessions;
+    this.#observed = parts.observed;
   }
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
@@ -116,6 +120,7 @@ export class Cluster {
    */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#callbacks.requireEntry('offer');
+    this.#observed?.onOutput('offer', -1, message, offset, length);
     this.#link.offer(message, offset, length);
   }
 
@@ -128,12 +133,14 @@ export class Cluster {
    */
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');
+    this.#observed?.onOutput('scheduleTimer', correlationId, String(deadline));
     this.#link.post(new ScheduleTimerFlyweight(), { correlationId, deadline });
   }
 
   /** Cancels a timer. No error if there is none. @throws as `scheduleTimer`. */
   cancelTimer(correlationId: number | bigint): void {
     this.#callbacks.requireEntry('cancelTimer');
+    this.#observed?.onOutput('cancelTimer', correlationId);
     this.#link.post(new CancelTimerFlyweight(), { correlationId });
   }
 
@@ -144,6 +151,7 @@ export class Cluster {
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
+    this.#observed?.onOutput('closeSession', clusterSessionId);
     const session = this.session(clusterSessionId);
     if (session === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `no session has this id: clusterSessionId=${clusterSessionId}`);

@@ -9,6 +9,7 @@ import {
   type ContainerSettingsOptions,
   resolveContainerConfig,
 } from './config/container-config.ts';
+import type { ServiceObserver } from './observe/service-observer.ts';
 
 /** The options that are code, not data. */
 export interface ContainerWiring {
@@ -42,6 +43,8 @@ export type ContainerOptions = ContainerSettingsOptions & ContainerWiring;
 export interface ContainerPlan {
   readonly config: ContainerConfig;
   readonly service: ClusteredService;
+  /** For simulations. */
+  readonly observer?: ServiceObserver;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
   readonly notice: (text: string) => void;

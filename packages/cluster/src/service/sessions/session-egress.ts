@@ -14,12 +14,14 @@ import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
 import type { LogState } from '../cluster.ts';
 import { copyOf } from '../copy-of.ts';
+import type { ObservedService } from '../observe/observed-service.ts';
 import type { ClientSessionFacts } from './client-session.ts';
 
 /** What all sessions of a service share. */
 export interface EgressServices {
   readonly aeron: Aeron;
   readonly state: LogState;
+  readonly observed: ObservedService | undefined;
   /** Bytes that may wait for one client. */
   readonly maxWaitingLength: number;
   readonly onError: ErrorHandler;
@@ -68,6 +70,7 @@ export class SessionEgress {
   }
 
   send(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
+    this.#services.observed?.onOutput('send', this.#facts.clusterSessionId, message, offset, length);
     if (this.#pending === undefined) {
       return;
     }

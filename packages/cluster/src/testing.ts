@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tests a service on a simulated cluster, in any test runner. See the guide `cluster-testing.md`.
+ *
+ * @packageDocumentation
+ */
+export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
+export { SimulationFailure, type SimulationReport, simulate } from './testing/kit/simulate.ts';
+export type { SimulatedCluster } from './testing/kit/simulated-cluster.ts';
+export type { SimulatedNode } from './testing/kit/simulated-node.ts';
+export type { ServiceFactory, SimulationOptions } from './testing/kit/simulation-options.ts';

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The script of a simulation that has none of its own: clients send, and faults come and go at random. */
+import type { MessageBytes } from '@aeron/client';
+import { ConfigurationError } from '@aeron/core';
+import type { SeededRandom } from '@aeron/core/testing';
+import type { ClusterClient } from '../../client/cluster-client.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+
+/** What can go wrong at random. */
+export type FaultName =
+  | 'kill'
+  | 'stop'
+  | 'power'
+  | 'blackout'
+  | 'partition'
+  | 'one-way'
+  | 'loss'
+  | 'pause'
+  | 'slow-service';
+
+/** Load and faults of a random run. */
+export interface FaultOptions {
+  /** Returns the next message of a client. Without it clients connect, but send nothing. `index` counts the calls. */
+  readonly message?: (random: SeededRandom, index: number) => MessageBytes;
+  /** Number of clients; default 2. */
+  readonly clients?: number;
+  /** Virtual time in which faults begin; default 15 s. */
+  readonly durationMs?: number;
+  /** The faults to choose from; default all. */
+  readonly faults?: readonly FaultName[];
+}
+
+const FAULTS: Readonly<Record<FaultName, (cluster: SimulatedCluster, victim: SimulatedNode) => unknown>> = {
+  kill: (_, victim) => victim.kill(),
+  stop: (_, victim) => victim.stop(),
+  power: (_, victim) => victim.losePower(),
+  blackout: ({ nodes }) => nodes.map((node) => node.losePower()),
+  partition: (cluster, victim) =>
+    cluster.partition(...cluster.nodes.filter((node) => node === victim || cluster.random.chance(0.2))),
+  'one-way': (cluster, victim) => {
+    const isDeaf = cluster.random.chance(0.5);
+    for (const other of cluster.nodes.filter((node) => node !== victim && cluster.random.chance(0.8))) {
+      cluster.cut(isDeaf ? other : victim, isDeaf ? victim : other);
+    }
+  },
+  loss: (cluster) => cluster.disturb(cluster.random.pick([0.02, 0.1, 0.3])),
+  pause: (_, victim) => victim.pause(),
+  'slow-service': (_, victim) => victim.pause('service'),
+};
+
+/** Longer than the heartbeat timeout of a simulated cluster, so that some faults cause elections and some don't. */
+const MAX_FAULT_MS = 3500;
+const MAX_CALM_MS = 2500;
+const MAX_SEND_PAUSE_MS = 100;
+const LAST_LOAD_MS = 500;
+
+export async function runFaults(cluster: SimulatedCluster, options: FaultOptions): Promise<void> {
+  const {
+    message,
+    clients: clientCount = 2,
+    durationMs = 15_000,
+    faults = Object.keys(FAULTS) as FaultName[],
+  } = options;
+  const unknown = faults.find((name) => !Object.hasOwn(FAULTS, name));
+  if (unknown !== undefined) {
+    throw new ConfigurationError(`unknown fault: fault=${unknown} known=${Object.keys(FAULTS).join()}`);
+  }
+  const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
+  let isOver = false;
+  const disturb = async (): Promise<void> => {
+    for (const endMs = cluster.nowMs + durationMs; cluster.nowMs < endMs; ) {
+      await runRound(cluster, faults);
+    }
+    await cluster.recover();
+    await restartFromSnapshot(cluster);
+    await cluster.until(() => clients.every((client) => client.isConnected));
+    await cluster.advance(LAST_LOAD_MS);
+    isOver = true;
+  };
+  await Promise.all([disturb(), message && send(cluster, clients, message, () => isOver)]);
+  await cluster.snapshot();
+}
+
+/** A calm time, one or two faults, and their repair. The next round does not wait until the cluster has recovered. */
+async function runRound(cluster: SimulatedCluster, faults: readonly FaultName[]): Promise<void> {
+  const { random, nodes } = cluster;
+  await cluster.advance(random.nextBetween(1, MAX_CALM_MS));
+  if (random.chance(0.4) && cluster.requestSnapshot()) {
+    await cluster.advance(random.nextInt(200));
+  }
+  const faultCount = faults.length === 0 ? 0 : random.nextBetween(1, 2);
+  for (let i = 0; i < faultCount; i++) {
+    const victim = (random.chance(0.5) ? cluster.leader : undefined) ?? random.pick(nodes);
+    await FAULTS[random.pick(faults)](cluster, victim);
+    await cluster.advance(random.nextInt(MAX_FAULT_MS / faultCount));
+  }
+  cluster.heal();
+  for (const node of nodes) {
+    node.resume();
+    node.start();
+  }
+}
+
+/** State that a snapshot leaves out shows only if one member has loaded the snapshot and another has not. */
+async function restartFromSnapshot(cluster: SimulatedCluster): Promise<void> {
+  await cluster.advance(LAST_LOAD_MS);
+  await cluster.snapshot();
+  cluster.nodes.find(({ role }) => role === 'FOLLOWER')?.kill();
+  await cluster.recover();
+}
+
+async function send(
+  cluster: SimulatedCluster,
+  clients: readonly ClusterClient[],
+  message: NonNullable<FaultOptions['message']>,
+  isOver: () => boolean,
+): Promise<void> {
+  const random = cluster.random.fork();
+  for (let index = 0; !isOver(); await cluster.advance(random.nextInt(MAX_SEND_PAUSE_MS))) {
+    for (const client of clients.filter(({ isConnected }) => isConnected && random.chance(0.5))) {
+      client.offer(message(random, index++));
+    }
+  }
+}

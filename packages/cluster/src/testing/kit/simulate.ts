@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs one simulation, and turns whatever goes wrong into an error that names the seed. */
+import { ConfigurationError } from '@aeron/core';
+import { toError } from '@aeron/core/internal';
+import type { ClusteredService } from '../../service/clustered-service.ts';
+import type { FaultOptions } from './random-faults.ts';
+import { SimulatedCluster } from './simulated-cluster.ts';
+import type { SimulationOptions } from './simulation-options.ts';
+import { Timeline } from './timeline.ts';
+
+const MAX_NODES = 9;
+const DEFAULT_TIME_LIMIT_MS = 600_000;
+const SHOWN_TRACE_LINES = 12;
+
+/** What has happened in a simulation. The same seed gives the same report. */
+export interface SimulationReport {
+  /** The seed of the run. */
+  readonly seed: number;
+  /** Virtual duration. */
+  readonly virtualMs: number;
+  /** Number of log entries that the first service has handled. */
+  readonly entryCount: number;
+  /** Faults, elections and errors, each with its virtual time in seconds. */
+  readonly trace: readonly string[];
+}
+
+/** A simulation has found a fault. `cause` is the original error. */
+export class SimulationFailure extends Error {
+  override readonly name = 'SimulationFailure';
+  /** What has happened up to the failure. */
+  readonly report: SimulationReport;
+
+  /** @internal */
+  constructor(cause: unknown, report: SimulationReport) {
+    const { seed, virtualMs, trace } = report;
+    const repeat = `The same seed repeats this run: seed=${seed} virtualMs=${virtualMs}. Its last events:`;
+    super([toError(cause).message, repeat, ...trace.slice(-SHOWN_TRACE_LINES)].join('\n'), { cause });
+    this.report = report;
+  }
+}
+
+/**
+ * Runs a service on a cluster with virtual time, network and disks, under random faults. Drivers, archives, consensus modules and clients are the real ones.
+ *
+ *     await simulate({ service: createService, nodes: 3, seed, message: (random) => `add ${random.nextInt(10)}` });
+ *
+ * @throws SimulationFailure if the service throws or acts differently on two members, or if the cluster does not recover; ConfigurationError.
+ */
+export function simulate(options: SimulationOptions & FaultOptions): Promise<SimulationReport>;
+/**
+ * Runs a script in place of the random faults. It begins when all members have joined the first leader.
+ *
+ * @param script must wait only for the cluster and its clients. Real timers or I/O make the run unrepeatable.
+ * @throws SimulationFailure also with what the script throws.
+ */
+export function simulate<Service extends ClusteredService>(
+  options: SimulationOptions<Service>,
+  script: (cluster: SimulatedCluster<Service>) => Promise<unknown>,
+): Promise<SimulationReport>;
+export async function simulate(
+  options: SimulationOptions & FaultOptions,
+  script = (cluster: SimulatedCluster): Promise<unknown> => cluster.runFaults(options),
+): Promise<SimulationReport> {
+  validate(options);
+  const { seed = 1, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options;
+  const timeline = new Timeline(seed, options.log);
+  const cluster = new SimulatedCluster(timeline, options);
+  const report = (): SimulationReport => ({
+    seed,
+    virtualMs: cluster.nowMs,
+    entryCount: cluster.entryCount,
+    trace: timeline.trace,
+  });
+  try {
+    for (const node of cluster.nodes) {
+      node.start();
+    }
+    await timeline.run(
+      cluster.settle().then(() => script(cluster)),
+      timeLimitMs,
+    );
+    return report();
+  } catch (error) {
+    throw new SimulationFailure(error, report());
+  }
+}
+
+function validate({ service, nodes = 1, seed = 1 }: SimulationOptions): void {
+  const factories = [service].flat();
+  if (factories.length === 0 || factories.some((create) => typeof create !== 'function')) {
+    throw new ConfigurationError(
+      'service must be a function that creates the service, because each node needs its own',
+    );
+  }
+  if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
+    throw new ConfigurationError(`nodes must be from 1 to ${MAX_NODES}: nodes=${nodes}`);
+  }
+  if (!Number.isSafeInteger(seed)) {
+    throw new ConfigurationError(`seed must be an integer: seed=${seed}`);
+  }
+}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a script of a simulation works with: nodes, network, clients and time. */
+import { AeronError } from '@aeron/core/internal';
+import type { SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+import { ClusterClient } from '../../client/cluster-client.ts';
+import type { ClusterClientOptions } from '../../client/config/cluster-client-options.ts';
+import { formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
+import { planMembers } from '../../launcher/port-plan.ts';
+import { ControlToggle } from '../../module/control-toggle.ts';
+import type { ClusteredService } from '../../service/clustered-service.ts';
+import { type FaultOptions, runFaults } from './random-faults.ts';
+import { ServiceHistory } from './service-history.ts';
+import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
+import { SIMULATION_PROPERTIES, type SimulationOptions } from './simulation-options.ts';
+import type { Timeline } from './timeline.ts';
+
+const CLIENT_HOST = 'clients';
+const DEFAULT_WAIT_MS = 60_000;
+
+/** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
+export class SimulatedCluster<Service extends ClusteredService = ClusteredService> {
+  /** The members, by their ids. */
+  readonly nodes: readonly SimulatedNode<Service>[];
+  /** Random numbers that follow from the seed. */
+  readonly random: SeededRandom;
+  /** @internal */
+  readonly world: SimulatedWorld;
+  readonly #timeline: Timeline;
+  readonly #setup: NodeSetup<Service>;
+  readonly #ingressEndpoints: string;
+  #clientDriver: Promise<unknown> | undefined;
+
+  /** @internal */
+  constructor(timeline: Timeline, options: SimulationOptions<Service>) {
+    const { service, nodes = 3, allowsNodeFailures = false, checksDeterminism = true } = options;
+    const hostNames = Array.from({ length: nodes }, (_, id) => `node${id}`);
+    const members = planMembers(hostNames);
+    const services = (typeof service === 'function' ? [service] : service).map((create, serviceId) => ({
+      create,
+      history: new ServiceHistory(serviceId, checksDeterminism, (error) => timeline.fail(error)),
+    }));
+    const properties = {
+      ...SIMULATION_PROPERTIES,
+      ...options.properties,
+      'aeron.cluster.members': formatClusterMembers(members),
+      'aeron.cluster.service.count': String(services.length),
+    };
+    this.world = timeline.world;
+    this.random = timeline.world.random;
+    this.#timeline = timeline;
+    this.#setup = { timeline, properties, services, allowsNodeFailures };
+    this.#ingressEndpoints = formatIngressEndpoints(members);
+    this.nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
+  }
+
+  /** Virtual time since the start. */
+  get nowMs(): number {
+    return this.#timeline.nowMs;
+  }
+
+  /** Number of log entries that the first service has handled. */
+  get entryCount(): number {
+    return this.#setup.services[0]?.history.entryCount ?? 0;
+  }
+
+  /** The member that leads the latest term; undefined if none leads. A leader that is cut off needs some time to notice that. */
+  get leader(): SimulatedNode<Service> | undefined {
+    return this.nodes
+      .filter(({ role }) => role === 'LEADER')
+      .sort((a, b) => b.leadershipTermId - a.leadershipTermId)[0];
+  }
+
+  /** Waits until a member leads. */
+  async awaitLeader(): Promise<SimulatedNode<Service>> {
+    await this.#wait('a leader', () => this.leader !== undefined);
+    return this.leader as SimulatedNode<Service>;
+  }
+
+  /** Lets at least this much virtual time pass. */
+  advance(durationMs: number): Promise<void> {
+    const endMs = this.nowMs + durationMs;
+    return this.#timeline.when(() => this.nowMs >= endMs);
+  }
+
+  /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
+  until(condition: () => boolean, limitMs?: number): Promise<void> {
+    return this.#wait(String(condition), condition, limitMs);
+  }
+
+  /** Waits until all running members are in one term, and have applied all that any member has applied so far. */
+  settle(): Promise<void> {
+    const goals = this.#setup.services.map(({ history }) => ({ history, count: history.entryCount }));
+    return this.#wait('all running members to catch up', () => {
+      const termId = this.leader?.leadershipTermId;
+      const isLevel = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
+        role !== undefined &&
+        leadershipTermId === termId &&
+        goals.every(({ history, count }) => history.appliedCount(id) >= count);
+      return termId !== undefined && this.nodes.every((node) => !node.isRunning || isLevel(node));
+    });
+  }
+
+  /** Connects a real client. All clients share one more machine, and need not be closed. */
+  async connect(options: ClusterClientOptions = {}): Promise<ClusterClient> {
+    const notice = (text: string): void => this.note(`${CLIENT_HOST}: ${text}`);
+    const common = {
+      platform: this.world.platform(CLIENT_HOST),
+      properties: this.#setup.properties,
+      errorHandler: (error: Error) => notice(error.message),
+    };
+    this.#clientDriver ??= MediaDriver.launch({ ...common, notice, threadingMode: 'INVOKER' }).then(({ invoker }) =>
+      this.#timeline.duties.add(() => invoker.invoke()),
+    );
+    await this.#clientDriver;
+    const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
+    return ClusterClient.connect({ ...common, ingressEndpoints: this.#ingressEndpoints, egressChannel, ...options });
+  }
+
+  /** Asks the leader for a snapshot, without waiting. @returns false if there is no leader, or if it is busy with another request. */
+  requestSnapshot(): boolean {
+    const toggle = this.leader?.counter('CONTROL_TOGGLE');
+    const isRequested = toggle !== undefined && new ControlToggle(toggle).tryRequest('SNAPSHOT');
+    if (isRequested) {
+      this.note('a snapshot is requested');
+    }
+    return isRequested;
+  }
+
+  /** Takes a snapshot, and waits until all running members have stored one. */
+  async snapshot(): Promise<void> {
+    const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
+    await this.settle();
+    await this.#wait('a leader that takes a snapshot', () => this.requestSnapshot());
+    const before = this.nodes.map(countOf);
+    await this.#wait('the snapshot', () =>
+      this.nodes.every((node) => !node.isRunning || countOf(node) !== before[node.id]),
+    );
+  }
+
+  /** Drops all datagrams in one direction, until `heal`. */
+  cut(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void {
+    this.note(`the network is cut: from=${this.#hostOf(from).name} to=${this.#hostOf(to).name}`);
+    this.#cut(this.#hostOf(from), this.#hostOf(to));
+  }
+
+  /** Separates these members from the others in both directions, until `heal`. Clients still reach all members. */
+  partition(...group: readonly SimulatedNode[]): void {
+    this.note(`the network is partitioned: group=${group.map(({ host }) => host.name).join()}`);
+    const addressesOf = (nodes: readonly SimulatedNode[]): string[] => nodes.flatMap(({ host }) => host.addresses);
+    this.world.network.partition(addressesOf(group), addressesOf(this.nodes.filter((node) => !group.includes(node))));
+  }
+
+  /** Loses, duplicates and reorders datagrams, each with this probability, until `heal`. */
+  disturb(rate: number): void {
+    this.note(`the network is disturbed: rate=${rate}`);
+    this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
+  }
+
+  /** Repairs the network. */
+  heal(): void {
+    this.note('the network is healed');
+    this.world.network.heal();
+    this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
+  }
+
+  /** Ends all faults, starts the members that are down, and waits as `settle` does. */
+  recover(): Promise<void> {
+    this.heal();
+    for (const node of this.nodes) {
+      node.freeDisk();
+      node.resume();
+      node.start();
+    }
+    return this.settle();
+  }
+
+  /** Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members. */
+  runFaults(options: FaultOptions = {}): Promise<void> {
+    return runFaults(this, options);
+  }
+
+  /** Adds a line to the trace. */
+  note(text: string): void {
+    this.#timeline.note(text);
+  }
+
+  #hostOf(end: SimulatedNode | 'clients'): SimulatedHost {
+    return end === CLIENT_HOST ? this.world.host(CLIENT_HOST) : end.host;
+  }
+
+  #cut(from: SimulatedHost, to: SimulatedHost): void {
+    for (const source of from.addresses) {
+      for (const target of to.addresses) {
+        this.world.network.partitionOneWay(source, target);
+      }
+    }
+  }
+
+  async #wait(what: string, condition: () => boolean, limitMs = DEFAULT_WAIT_MS): Promise<void> {
+    const endMs = this.nowMs + limitMs;
+    let isMet = false;
+    await this.#timeline.when(() => {
+      isMet = condition();
+      return isMet || this.nowMs >= endMs;
+    });
+    if (!isMet) {
+      const roles = this.nodes.map(({ isRunning, role }) => role ?? (isRunning ? 'ELECTING' : 'DOWN'));
+      throw new AeronError('TIMEOUT', `timed out waiting for ${what}: limitMs=${limitMs} members=${roles.join()}`);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a simulated cluster consists of. */
+import type { ClusteredService } from '../../service/clustered-service.ts';
+
+/** Creates a service with its initial state. It is called for each start of each node. */
+export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;
+
+/** The options of `simulate`. */
+export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
+  /** The service, or up to 10 of them in the order of their ids. */
+  readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
+  /** Number of members, from 1 to 9; default 3. */
+  readonly nodes?: number;
+  /** Decides everything that is random; default 1. */
+  readonly seed?: number;
+  /** Settings for drivers, archives, consensus modules and services, by their property names. */
+  readonly properties?: Readonly<Record<string, string>>;
+  /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
+  readonly allowsNodeFailures?: boolean;
+  /** Whether the simulation fails if services act differently on two members; default true. Their entries are always compared. */
+  readonly checksDeterminism?: boolean;
+  /** Virtual time after which the simulation fails; default 10 minutes. */
+  readonly timeLimitMs?: number;
+  /** Receives each line of the trace when it is written. */
+  readonly log?: (line: string) => void;
+}
+
+/** Small buffers and short timeouts make a run cheap. Archives sync, because acknowledged entries must survive a power failure of all members. */
+export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
+  'aeron.dir': '/dev/shm/aeron',
+  'aeron.term.buffer.length': '64k',
+  'aeron.ipc.term.buffer.length': '256k',
+  'aeron.counters.buffer.length': '1m',
+  'aeron.timer.interval': '200ms',
+  'aeron.image.liveness.timeout': '2s',
+  'aeron.publication.connection.timeout': '1s',
+  'aeron.publication.linger.timeout': '1s',
+  'aeron.archive.dir': '/data/archive',
+  'aeron.archive.segment.file.length': '256k',
+  'aeron.archive.file.sync.level': '1',
+  'aeron.archive.low.storage.space.threshold': '1m',
+  'aeron.cluster.dir': '/data/cluster',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=256k',
+  'aeron.cluster.leader.heartbeat.timeout': '2s',
+  'aeron.cluster.startup.canvass.timeout': '4s',
+  'aeron.cluster.election.timeout': '500ms',
+};

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
+import { NS_PER_MS } from '@aeron/core/internal';
+import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+
+/** While nobody has work, steps grow up to this length. */
+const MAX_STEP_MS = 16;
+/** An agent misses some of its turns, so that each seed has another order of events. */
+const MISSED_TURN_RATE = 0.1;
+/** Taken before a test can install fake timers. */
+const nextTurn = setImmediate;
+
+/** One duty cycle. @returns how much was done. */
+export type Duty = () => number;
+
+export class Timeline {
+  readonly world: SimulatedWorld;
+  readonly trace: string[] = [];
+  readonly duties = new Set<Duty>();
+  readonly #waiters = new Set<() => void>();
+  readonly #random: SeededRandom;
+  readonly #log: ((line: string) => void) | undefined;
+  #failure: { readonly error: unknown } | undefined;
+  #stepMs = 1;
+
+  constructor(seed: number, log: ((line: string) => void) | undefined) {
+    this.world = new SimulatedWorld(seed);
+    this.#random = this.world.random.fork();
+    this.#log = log;
+  }
+
+  get nowMs(): number {
+    return this.world.nowNs / NS_PER_MS;
+  }
+
+  note(text: string): void {
+    const line = `${(this.nowMs / 1000).toFixed(3).padStart(8)} ${text}`;
+    this.trace.push(line);
+    this.#log?.(line);
+  }
+
+  /** Ends the run after this step. The first failure counts. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Resolves when the condition holds. Rejects with what it throws. */
+  when(condition: () => boolean): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        try {
+          if (!condition()) {
+            return;
+          }
+          resolve();
+        } catch (error) {
+          reject(error);
+        }
+        this.#waiters.delete(check);
+      };
+      this.#waiters.add(check);
+      check();
+    });
+  }
+
+  /** Lets time pass until the script has ended. @throws the first failure. */
+  async run(script: Promise<unknown>, limitMs: number): Promise<void> {
+    let isDone = false;
+    script.then(
+      () => {
+        isDone = true;
+      },
+      (error) => this.fail(error),
+    );
+    for (;;) {
+      // All promises that can settle do so before time moves. This makes a run repeatable.
+      await new Promise((resolve) => nextTurn(resolve));
+      if (this.#failure !== undefined) {
+        throw this.#failure.error;
+      }
+      if (isDone) {
+        return;
+      }
+      if (this.nowMs > limitMs) {
+        throw new Error(`the simulation has not ended in time: timeLimitMs=${limitMs}`);
+      }
+      this.#step();
+    }
+  }
+
+  #step(): void {
+    let workCount = 0;
+    for (const duty of this.duties) {
+      workCount += this.#random.chance(MISSED_TURN_RATE) ? 0 : duty();
+    }
+    this.#stepMs = workCount > 0 ? 1 : Math.min(2 * this.#stepMs, MAX_STEP_MS);
+    this.world.step(this.#stepMs * NS_PER_MS);
+    for (const check of this.#waiters) {
+      check();
+    }
+  }
+}

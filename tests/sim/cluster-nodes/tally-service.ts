@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots. */
+import type { ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
+import type { AtomicBuffer } from '@aeron/core';
+
+const TIMER_DELAY_MS = 300;
+
+class TallyService implements ClusteredService {
+  state = { messages: 0, offered: 0, returned: 0, timers: [] as number[], lastIndexes: {} as Record<number, number> };
+  #cluster!: Cluster;
+
+  async onStart(cluster: Cluster, snapshot: SnapshotMessages | undefined): Promise<void> {
+    this.#cluster = cluster;
+    for await (const message of snapshot ?? []) {
+      this.state = JSON.parse(message.text());
+    }
+  }
+
+  /** Clients send `index padding`, with increasing indexes. The first service answers `index count`. */
+  onSessionMessage(
+    session: ClientSession | undefined,
+    time: number,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): void {
+    const [first = 0, second] = Buffer.from(buffer.bytes.subarray(offset, offset + length))
+      .toString()
+      .split(' ', 2)
+      .map(Number);
+    const { state } = this;
+    const { serviceId } = this.#cluster;
+    if (session === undefined) {
+      if (first === serviceId && second !== ++state.returned) {
+        throw new Error(`a message of the service is lost or doubled: number=${second} expected=${state.returned}`);
+      }
+      return;
+    }
+    if (first <= (state.lastIndexes[session.id] ?? -1)) {
+      throw new Error(`a message of a client is doubled or out of order: index=${first}`);
+    }
+    state.lastIndexes[session.id] = first;
+    state.messages++;
+    if (this.#cluster.random() < 0.3) {
+      this.#cluster.offer(`${serviceId} ${++state.offered}`);
+    }
+    if (serviceId === 0) {
+      session.send(`${first} ${state.messages}`);
+      if (state.messages % 5 === 0) {
+        state.timers.push(state.messages);
+        this.#cluster.scheduleTimer(state.messages, time + TIMER_DELAY_MS);
+      }
+    }
+  }
+
+  onTimerEvent(correlationId: number | bigint): void {
+    if (this.#cluster.serviceId === 0 && !this.state.timers.includes(Number(correlationId))) {
+      throw new Error(`a timer expires twice: correlationId=${correlationId}`);
+    }
+    this.state.timers = this.state.timers.filter((id) => id !== correlationId);
+  }
+
+  onTakeSnapshot(): string[] {
+    return [JSON.stringify(this.state)];
+  }
+
+  /** Whether all its timers and messages have come back. */
+  get isComplete(): boolean {
+    return this.state.timers.length === 0 && this.state.returned === this.state.offered;
+  }
+}
+
+export const createTally = (): TallyService => new TallyService();
