@@ -34,6 +34,8 @@ const MESSAGES: ReadonlyMap<string, SbeMessageRow & { readonly schema: SbeSchema
 );
 /** Messages that the reference does not have. */
 const EXTENSIONS = Object.values(extensions).map(({ schema, templateId }) => `${schema.id}/${templateId}`);
+/** Template ids from 1000; see ADR 62. */
+const OWN_CLUSTER_MESSAGE = /^111\/\d{4}$/;
 /** In the newest release, but no longer in the schema. */
 const REMOVED = ['101/2'];
 /** The newest release does not have the last field yet. */
@@ -108,7 +110,7 @@ describe('SBE messages of the newest release', () => {
   const rows = Object.entries(golden).filter(([id]) => !REMOVED.includes(id));
 
   it('are all there, and we have no others but our own extensions', () => {
-    const ours = [...MESSAGES.keys()].filter((id) => !EXTENSIONS.includes(id));
+    const ours = [...MESSAGES.keys()].filter((id) => !EXTENSIONS.includes(id) && !OWN_CLUSTER_MESSAGE.test(id));
     expect(ours.sort()).toEqual(rows.map(([id]) => id).sort());
   });
 

@@ -11,6 +11,7 @@ import * as clusterCommon from '../../packages/codecs/src/cluster/common.layout.
 import * as clusterConsensus from '../../packages/codecs/src/cluster/consensus.layout.ts';
 import * as clusterFiles from '../../packages/codecs/src/cluster/files.layout.ts';
 import * as clusterLog from '../../packages/codecs/src/cluster/log.layout.ts';
+import * as clusterOwn from '../../packages/codecs/src/cluster/own.layout.ts';
 import * as clusterRetired from '../../packages/codecs/src/cluster/retired.layout.ts';
 import * as clusterService from '../../packages/codecs/src/cluster/service.layout.ts';
 import * as clusterSession from '../../packages/codecs/src/cluster/session.layout.ts';
@@ -36,6 +37,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'consensus.layout.ts', exports: clusterConsensus },
   { folder: 'cluster', table: 'files.layout.ts', exports: clusterFiles },
   { folder: 'cluster', table: 'log.layout.ts', exports: clusterLog },
+  { folder: 'cluster', table: 'own.layout.ts', exports: clusterOwn },
   { folder: 'cluster', table: 'retired.layout.ts', exports: clusterRetired },
   { folder: 'cluster', table: 'service.layout.ts', exports: clusterService },
   { folder: 'cluster', table: 'session.layout.ts', exports: clusterSession },

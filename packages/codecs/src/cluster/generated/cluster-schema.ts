@@ -24,6 +24,9 @@ import { ClusterMembersResponseFlyweight } from './cluster-members-response.ts';
 import { ClusterSessionFlyweight } from './cluster-session.ts';
 import { CommitPositionFlyweight } from './commit-position.ts';
 import { ConsensusModuleFlyweight } from './consensus-module.ts';
+import { DiskQueryFlyweight } from './disk-query.ts';
+import { DiskReportFlyweight } from './disk-report.ts';
+import { HandOverFlyweight } from './hand-over.ts';
 import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
 import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
@@ -32,7 +35,9 @@ import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
 import { NewLeadershipTermFlyweight } from './new-leadership-term.ts';
 import { NewLeadershipTermEventFlyweight } from './new-leadership-term-event.ts';
+import { OperatorResponseFlyweight } from './operator-response.ts';
 import { PendingMessageTrackerFlyweight } from './pending-message-tracker.ts';
+import { PurgeRequestFlyweight } from './purge-request.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
@@ -50,6 +55,7 @@ import { SnapshotMarkerFlyweight } from './snapshot-marker.ts';
 import { SnapshotRecordingQueryFlyweight } from './snapshot-recording-query.ts';
 import { SnapshotRecordingsFlyweight } from './snapshot-recordings.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
+import { StepDownRequestFlyweight } from './step-down-request.ts';
 import { StopCatchupFlyweight } from './stop-catchup.ts';
 import { TerminationAckFlyweight } from './termination-ack.ts';
 import { TerminationPositionFlyweight } from './termination-position.ts';
@@ -125,5 +131,11 @@ export const CLUSTER_SCHEMA = {
     ClusterMembers: { templateId: 106, sinceVersion: 0, Flyweight: ClusterMembersFlyweight },
     PendingMessageTracker: { templateId: 107, sinceVersion: 0, Flyweight: PendingMessageTrackerFlyweight },
     RequestServiceAck: { templateId: 108, sinceVersion: 0, Flyweight: RequestServiceAckFlyweight },
+    HandOver: { templateId: 1000, sinceVersion: 0, Flyweight: HandOverFlyweight },
+    DiskQuery: { templateId: 1001, sinceVersion: 0, Flyweight: DiskQueryFlyweight },
+    DiskReport: { templateId: 1002, sinceVersion: 0, Flyweight: DiskReportFlyweight },
+    StepDownRequest: { templateId: 1003, sinceVersion: 0, Flyweight: StepDownRequestFlyweight },
+    PurgeRequest: { templateId: 1004, sinceVersion: 0, Flyweight: PurgeRequestFlyweight },
+    OperatorResponse: { templateId: 1005, sinceVersion: 0, Flyweight: OperatorResponseFlyweight },
   },
 } as const satisfies SbeSchema;
