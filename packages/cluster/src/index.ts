@@ -30,6 +30,7 @@ export type {
   NewLeader,
 } from './client/egress/egress-listener.ts';
 export type { ClusterSessionFacts } from './client/exchange.ts';
+export type { SessionLossCause } from './client/session-loss.ts';
 export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,

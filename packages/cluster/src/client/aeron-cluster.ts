@@ -292,7 +292,8 @@ export class AeronCluster {
   }
 
   #onNewLeader(leader: NewLeader, image: Image): void {
-    if (this.isClosed) {
+    // Each leader has its own image, so the word of an earlier one can come late.
+    if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;
     }
     const { clock } = this.config.platform;

@@ -113,10 +113,43 @@ describe('a ClusterClient', () => {
     await first().answer(0, 'CLOSED', { detail: 'TIMEOUT' });
     await expect(stage.settle(request)).rejects.toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
     const { clientInfo, correlationId } = await first().awaitConnectRequest();
-    expect(clientInfo).toMatch(/ replaces session 1$/);
+    expect(clientInfo).toMatch(/ replaces session 1\/\d+$/);
     await first().answer(correlationId, 'OK', { clusterSessionId: 2 });
     await stage.until(() => events.length === 2);
     expect(events).toEqual([expect.stringContaining('closed the session: TIMEOUT'), 'restored 2']);
+  });
+
+  it.each([
+    ['CONNECTION_LOST', 'TIMEOUT', { leadershipTermId: 0, detail: 'firstTermId=0' }],
+    ['LEADER_CHANGED', 'TIMEOUT', { leadershipTermId: 1, detail: 'firstTermId=0' }],
+    ['CLUSTER_RESTARTED', 'TIMEOUT', { leadershipTermId: 1, detail: 'firstTermId=1' }],
+    ['CLOSED_BY_SERVICE', 'SERVICE_ACTION', {}],
+  ])('says why it needed another session: %s', async (cause, detail, welcome) => {
+    const client = await connected();
+    const restored = new Promise((resolve) => client.on('sessionRestored', (_, found) => resolve(found)));
+    await first().answer(0, 'CLOSED', { detail });
+    await first().answer((await first().awaitConnectRequest()).correlationId, 'OK', welcome);
+    expect(await stage.settle(restored)).toBe(cause);
+  });
+
+  it.each<[string, (correlationId: number) => unknown]>([
+    ['does not answer', () => undefined],
+    ['begins an election', (id) => first().answer(id, 'CLOSED', { detail: 'election' })],
+    ['names a dead leader', (id) => first().answer(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],
+  ])('asks another member if the first one %s', async (_, react) => {
+    const client = connecting();
+    await react((await first().awaitConnectRequest()).correlationId);
+    await second().answer((await second().awaitConnectRequest()).correlationId, 'OK');
+    expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
+  });
+
+  it('names the members and a loopback egress channel when nobody answers', async () => {
+    const client = connecting({
+      ingressEndpoints: '0=10.0.0.1:9002',
+      egressChannel: 'aeron:udp?endpoint=localhost:0',
+      messageTimeoutNs: '50ms',
+    });
+    await expect(stage.settle(client)).rejects.toThrow(/10.0.0.1:9002.*egressChannel is a loopback address/);
   });
 
   it('shows that it is alive while it sends nothing', async () => {

@@ -27,6 +27,7 @@ import {
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
 import { type ClusterSessionFacts, Exchange } from './exchange.ts';
 import { MessageQueue } from './message-queue.ts';
+import type { SessionLossCause } from './session-loss.ts';
 import { Waiters } from './waiters.ts';
 
 /** What a {@link ClusterClient} emits, with the arguments of its listeners. */
@@ -37,7 +38,7 @@ export interface ClusterClientEvents {
   /** The session has ended. The cluster may have handled the last messages or not. The client tries to open another one. */
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
-  sessionRestored: [session: ClusterSessionFacts];
+  sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
   /** An attempt to open another session has failed. The next one follows by itself. */
   connectError: [error: Error];
 }
@@ -84,9 +85,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#waiters = new Waiters(config.platform.clock);
     this.#link = new ClusterLink(() => this.#openAeron(), config, {
       onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
-      onNewLeader: () => this.#emitSession('leaderChanged'),
+      onNewLeader: () => this.#onNewLeader(),
       onAdminResponse: (response) => this.#adminRequests.get(response.correlationId)?.(response),
-      onConnected: () => this.#onConnected(),
+      onConnected: (cause) => this.#onConnected(cause),
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason) => this.emit('sessionLost', reason),
     });
@@ -327,10 +328,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#aeron;
   }
 
-  #onConnected(): void {
+  #onConnected(cause: SessionLossCause | undefined): void {
     this.#connectError = undefined;
-    if (this.#hadSession) {
-      this.#emitSession('sessionRestored');
+    if (cause !== undefined && this.session !== undefined) {
+      this.emit('sessionRestored', this.session, cause);
     }
     this.#hadSession = true;
   }
@@ -342,9 +343,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
   }
 
-  #emitSession(event: 'leaderChanged' | 'sessionRestored'): void {
+  #onNewLeader(): void {
     if (this.session !== undefined) {
-      this.emit(event, this.session);
+      this.emit('leaderChanged', this.session);
     }
   }
 

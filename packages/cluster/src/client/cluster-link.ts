@@ -2,17 +2,20 @@
 /** Keeps a session with a cluster open: sends signs of life, and opens another one whenever it is lost. It works only while `poll` is called. */
 import type { Aeron } from '@aeron/client';
 import { toError } from '@aeron/core/internal';
+import type { SessionName } from '../consensus/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
 import { AsyncConnect } from './connect/async-connect.ts';
 import type { EgressListener } from './egress/egress-listener.ts';
+import { inferLossCause, type SessionLossCause } from './session-loss.ts';
 
 /** Pause after an attempt that has failed at once, such as one with wrong credentials. */
 const RETRY_DELAY_NS = 1_000_000_000;
 const POLLS_PER_TURN = 16;
 
 export interface ClusterLinkListener extends EgressListener {
-  onConnected(session: AeronCluster): void;
+  /** @param cause why the session before was lost; undefined for the first one. */
+  onConnected(cause: SessionLossCause | undefined): void;
   /** An attempt to connect has failed. The next one follows by itself. */
   onConnectError(error: Error): void;
   onSessionLost(reason: Error): void;
@@ -24,7 +27,10 @@ export class ClusterLink {
   readonly #listener: ClusterLinkListener;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
-  #lastSessionId: number | undefined;
+  #lastSession: SessionName | undefined;
+  #lastTermId = -1;
+  /** Set if the end of the last session has told its cause. */
+  #knownCause: SessionLossCause | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #lastSentNs = 0;
 
@@ -32,7 +38,15 @@ export class ClusterLink {
   constructor(aeron: () => Aeron, config: ClusterClientConfig, listener: ClusterLinkListener) {
     this.#aeron = aeron;
     this.#config = config;
-    this.#listener = listener;
+    this.#listener = {
+      ...listener,
+      onSessionEvent: (event) => {
+        if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
+          this.#knownCause = 'CLOSED_BY_SERVICE';
+        }
+        listener.onSessionEvent?.(event);
+      },
+    };
   }
 
   /** Undefined while there is none. */
@@ -60,6 +74,7 @@ export class ClusterLink {
       }
     }
     if (session.aeron.isClosed) {
+      this.#knownCause = 'DRIVER_LOST';
       this.#onLost(session.aeron.closeReason ?? new Error('the Aeron client was closed'));
     } else if (session.isClosed) {
       this.#onLost(session.closeReason ?? new Error('the session was closed'));
@@ -75,8 +90,9 @@ export class ClusterLink {
   }
 
   #onLost(reason: Error): void {
-    this.#listener.onSessionLost(reason);
+    this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
+    this.#listener.onSessionLost(reason);
   }
 
   #sendSignOfLife(session: AeronCluster): void {
@@ -97,14 +113,16 @@ export class ClusterLink {
     const step = this.#connecting?.step;
     try {
       const aeron = this.#aeron();
-      this.#connecting ??= new AsyncConnect(aeron, this.#config, this.#lastSessionId);
+      this.#connecting ??= new AsyncConnect(aeron, this.#config, this.#lastSession);
       const opened = this.#connecting.poll();
       if (opened !== undefined) {
         this.#connecting = undefined;
-        this.#lastSessionId = opened.clusterSessionId;
+        const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
+        this.#knownCause = undefined;
+        this.#lastSession = opened;
         this.#lastSentNs = nowNs;
         this.#session = new AeronCluster(aeron, this.#config, this.#listener, opened);
-        this.#listener.onConnected(this.#session);
+        this.#listener.onConnected(cause);
       }
     } catch (error) {
       this.#connecting = undefined;

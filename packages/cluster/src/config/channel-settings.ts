@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: where clients, other members and services reach it. */
-import { boolean, integer, settingsTable, text } from '@aeron/core/internal';
+import { boolean, choice, integer, settingsTable, text } from '@aeron/core/internal';
 
 export const channelSettings = settingsTable(
   {
@@ -10,6 +10,11 @@ export const channelSettings = settingsTable(
         'All members, the same on each of them, separated by `|`. A member is ' +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
+    }),
+    membersCheck: choice(['endpoints', 'ids'], {
+      property: 'aeron.cluster.members.check',
+      default: 'endpoints',
+      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a member moves to another address.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
@@ -37,7 +42,7 @@ export const channelSettings = settingsTable(
     }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
-      default: 'aeron:udp',
+      default: 'aeron:udp?term-length=64k',
       doc: 'Channel on which members talk to each other. Endpoints come from clusterMembers.',
     }),
     consensusStreamId: integer({

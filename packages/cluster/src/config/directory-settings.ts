@@ -19,6 +19,10 @@ export const directorySettings = settingsTable(
       min: 0,
       doc: 'Id of this member in clusterMembers.',
     }),
+    agentRoleName: text({
+      property: 'aeron.cluster.consensus.module.agent.role.name',
+      doc: 'Name of the agent and of its Aeron client. Unset: made of the cluster id and the member id.',
+    }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
       default: 'aeron-cluster',
@@ -55,6 +59,7 @@ export const directorySettings = settingsTable(
       doc: 'Number of services of each member. Their ids are 0 to serviceCount - 1.',
     }),
     appVersion: integer({
+      property: 'aeron.cluster.app.version',
       default: 1,
       min: 1,
       max: 0xffffff,

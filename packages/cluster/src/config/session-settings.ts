@@ -50,6 +50,15 @@ export const sessionSettings = settingsTable(
         'Who decides what clients may do besides sending messages: ALLOW_BACKUP_AND_STANDBY, which refuses requests for snapshots, ' +
         'ALLOW_ALL, DENY_ALL, or a module, as URL or package name, whose export `createAuthorisationService` returns an AuthorisationService.',
     }),
+    timeUnit: choice(['MILLIS', 'MICROS', 'NANOS'], {
+      property: 'aeron.cluster.clock',
+      aliases: {
+        'io.aeron.cluster.MillisecondClusterClock': 'MILLIS',
+        'io.aeron.cluster.NanosecondClusterClock': 'NANOS',
+      },
+      default: 'MILLIS',
+      doc: 'Unit of timestamps and timer deadlines, the same on all members. The clock advances in whole milliseconds. Services see nanoseconds rounded to a multiple of 256.',
+    }),
     timerServiceSupplier: choice(['wheel', 'heap'], {
       property: 'aeron.cluster.timer.service.supplier',
       aliases: {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import type { OpenedSession } from './client-sessions.ts';
 import { ClientSessions } from './client-sessions.ts';
 import { replacedSession, withReplacedSession } from './replaced-session.ts';
 
@@ -58,10 +60,10 @@ describe('client sessions', () => {
     expect(sessions.hasRoom(1)).toBe(false);
     expect(sessions.hasRoom(1, 1)).toBe(true);
     expect(sessions.hasRoom(1, 9)).toBe(false);
-    const clientInfo = withReplacedSession(withReplacedSession('name=trader', 3), 17);
-    expect(clientInfo).toBe('name=trader replaces session 17');
-    expect(replacedSession(clientInfo)).toBe(17);
-    expect(replacedSession('name=trader')).toBe(-1);
+    const old = sessions.get(1) as OpenedSession;
+    expect(replacedSession(withReplacedSession('name=trader', old), sessions)).toBe(old);
+    expect(replacedSession(withReplacedSession('', { ...old, correlationId: 999 }), sessions)).toBeUndefined();
+    expect(replacedSession('name=trader', sessions)).toBeUndefined();
   });
 
   it('are closed when the whole cluster was down', () => {

@@ -20,6 +20,8 @@ export interface OpenedSession {
   readonly responseChannel: string;
   /** End of the entry that opened it. */
   readonly openedLogPosition: number;
+  /** Who the client is. Unknown for a session from a snapshot, which has no field for it. */
+  readonly encodedPrincipal?: Uint8Array;
 }
 
 export interface ClientSession extends OpenedSession {

@@ -1,19 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a client that comes back names the session that it had, so that the cluster closes it at once: otherwise dead sessions use up the limit until they
- * time out. The id is at the end of the client information in the SessionConnectRequest, where members of the reference implementation only show it.
+ * What client and leader tell each other when a client comes back for another session. Both use free text that the reference only shows.
+ *
+ * The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until they time out.
+ * The leader names the first term since its start. From that the client learns whether the cluster was restarted.
  */
+import type { OpenedSession } from './client-sessions.ts';
 import { NULL_VALUE } from './messages.ts';
 
-const PATTERN = / replaces session (\d{1,15})$/;
+/** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
+export type SessionName = Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>;
 
-/** @returns the client information with the id of the old session. */
-export function withReplacedSession(clientInfo: string, clusterSessionId: number): string {
-  return `${clientInfo.replace(PATTERN, '')} replaces session ${clusterSessionId}`;
+const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
+const FIRST_TERM = /^firstTermId=(\d{1,15})$/;
+
+/** @returns the client information of a connect request, with the name of the old session. */
+export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
+  return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
 }
 
-/** @returns the id of the old session, or -1. */
-export function replacedSession(clientInfo: string): number {
-  const id = PATTERN.exec(clientInfo)?.[1];
-  return id === undefined ? NULL_VALUE : Number(id);
+/** @returns the open session that the client information names. */
+export function replacedSession(
+  clientInfo: string,
+  sessions: { get(clusterSessionId: number): OpenedSession | undefined },
+): OpenedSession | undefined {
+  const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
+  const session = sessions.get(Number(id));
+  return session?.correlationId === Number(correlationId) ? session : undefined;
+}
+
+/** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */
+export function welcomeDetail(clientInfo: string, firstTermId: number): string {
+  return REPLACES.test(clientInfo) ? `firstTermId=${firstTermId}` : '';
+}
+
+/** @returns the first term since the start of the leader; -1 if the detail does not tell it. */
+export function firstTermIdOf(detail: string): number {
+  return Number(FIRST_TERM.exec(detail)?.[1] ?? NULL_VALUE);
 }

@@ -12,6 +12,7 @@ import type { Input } from '../consensus/inputs.ts';
 import { consensusSettings } from './consensus-settings.ts';
 import { ControlToggle } from './control-toggle.ts';
 import { EffectActions } from './effect-actions.ts';
+import { RuleEvents } from './events/rule-events.ts';
 import { LeaderWork } from './leader-work.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
 import type { LogContext } from './log/log-context.ts';
@@ -60,6 +61,7 @@ export class ActiveMember {
   readonly #toggle: ControlToggle;
   readonly #nodeControl: NodeControl;
   readonly #status: StatusDisplay;
+  readonly #events: RuleEvents;
   readonly #inputs: Input[] = [];
   #isStepping = false;
   #nowNs: number;
@@ -67,7 +69,7 @@ export class ActiveMember {
 
   constructor(parts: MemberParts, started: StartedMember) {
     const { services, state, serviceLink, serviceAcks, progresses } = parts;
-    const { config, platform, counters, clusterClock } = services;
+    const { config, platform, counters } = services;
     const { archive, recording, recovered } = started;
     this.#parts = parts;
     this.#started = started;
@@ -77,7 +79,7 @@ export class ActiveMember {
     const submit = (input: Input): void => this.submit(input);
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();
-    const entries = logEntryHandlers({ state, clusterClock, appVersion: config.appVersion, nowMs, submit });
+    const entries = logEntryHandlers({ ...services, state, view: this.view, nowMs, submit });
     const onCatchupFailed = (memberId: number): void => submit({ type: 'catchupReplayFailed', memberId });
     this.#context = {
       ...services,
@@ -97,9 +99,11 @@ export class ActiveMember {
       catchupReplays: new CatchupReplays(services, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
+    this.#events = new RuleEvents(this.#context, this.view);
     this.#watch = new LogWatch(this.#context, recovered.commitPosition);
     this.#links = new MemberLinks(services);
     this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, (message) => {
+      this.#events.onMessage(message);
       progresses.onMessage(message, this.#nowNs);
       submit(message);
     });
@@ -186,6 +190,7 @@ export class ActiveMember {
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.view.step(this.#nowNs / NS_PER_MS, next)) {
+          this.#events.onEffect(effect);
           this.#actions.carryOut(effect);
         }
       }

@@ -6,6 +6,7 @@
  */
 import { resolveArchiveClientOptions } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
+import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import {
@@ -16,7 +17,7 @@ import {
 } from '../files/cluster-mark-file.ts';
 import { NodeStateFile } from '../files/node-state-file.ts';
 import { RecordingLog } from '../files/recording-log.ts';
-import { addModuleCounters } from '../status/module-counters.ts';
+import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
@@ -73,7 +74,8 @@ async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<S
   const aeron = await Aeron.connect({
     platform,
     aeronDirectoryName: config.aeronDirectoryName,
-    clientName: `consensus-module clusterId=${config.clusterId} memberId=${config.clusterMemberId}`,
+    clientName:
+      config.agentRoleName ?? `consensus-module clusterId=${config.clusterId} memberId=${config.clusterMemberId}`,
     useConductorAgentInvoker: true,
     errorHandler: onError,
     subscriberErrorHandler: (error) => {
@@ -82,6 +84,7 @@ async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<S
     ...(signal === undefined ? {} : { signal }),
   });
   try {
+    await awaitFreeClusterId(aeron, config.clusterId, signal);
     return await assemble(plan, holdings, aeron);
   } catch (error) {
     await aeron.close();
@@ -99,8 +102,20 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
   ]);
   const counters = await addModuleCounters(aeron, config);
   errors.counter = counters.errors;
-  const clusterClock = new ClusterClock(platform.clock);
-  const services = { config, platform, aeron, clusterClock, recordingLog, nodeState, counters, onError, notice };
+  const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
+  const events = findEvents(clusterEvents, platform);
+  const services = {
+    config,
+    platform,
+    aeron,
+    clusterClock,
+    recordingLog,
+    nodeState,
+    counters,
+    events,
+    onError,
+    notice,
+  };
   const archiveConfig = resolveArchiveClientOptions({
     aeron,
     platform,
@@ -121,6 +136,8 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     authenticator,
     authorisationService,
   };
+  const servedDirectory = new ServedDirectory(platform);
+  servedDirectory.open(config.clusterDirectoryName);
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
@@ -128,6 +145,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {
+      servedDirectory.close();
       recordingLog.close();
       nodeState.close();
       void aeron.close();

@@ -1,26 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Clock } from '@aeron/core/internal';
+import { type Clock, NS_PER_MS } from '@aeron/core/internal';
+
+export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
 /**
- * The time in the entries of the log: ms since 1970, which never goes back. Time-outs use the monotonic clock.
+ * The time in the entries of the log. It counts from 1970 and never goes back. Timeouts use the monotonic clock.
  *
- * @source aeron-cluster/MillisecondClusterClock
+ * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
 export class ClusterClock {
   readonly #clock: Pick<Clock, 'epochMs'>;
-  #latestMs = 0;
+  readonly #unitsPerMs: number;
+  #latest = 0;
 
-  constructor(clock: Pick<Clock, 'epochMs'>) {
+  constructor(clock: Pick<Clock, 'epochMs'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
     this.#clock = clock;
+    this.#unitsPerMs = UNITS_PER_MS[timeUnit];
   }
 
   time(): number {
-    this.#latestMs = Math.max(this.#latestMs, this.#clock.epochMs());
-    return this.#latestMs;
+    this.advanceTo(this.#clock.epochMs() * this.#unitsPerMs);
+    return this.#latest;
   }
 
   /** An entry of an earlier leader has this time: later ones must not be older. */
-  advanceTo(timestampMs: number): void {
-    this.#latestMs = Math.max(this.#latestMs, timestampMs);
+  advanceTo(timestamp: number): void {
+    this.#latest = Math.max(this.#latest, timestamp);
   }
 }

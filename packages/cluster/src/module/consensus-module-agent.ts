@@ -30,8 +30,8 @@ export class ConsensusModuleAgent implements Agent {
   #markFileAtNs = 0;
 
   constructor(parts: MemberParts, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
-    const { clusterId, clusterMemberId } = parts.services.config;
-    this.roleName = `consensus-module-${clusterId}-${clusterMemberId}`;
+    const { agentRoleName, clusterId, clusterMemberId } = parts.services.config;
+    this.roleName = agentRoleName ?? `consensus-module-${clusterId}-${clusterMemberId}`;
     this.#parts = parts;
     this.#markFile = markFile;
     this.#archiveConfig = archiveConfig;
@@ -41,6 +41,7 @@ export class ConsensusModuleAgent implements Agent {
     serviceLink.handlers = serviceRequestHandlers({
       config,
       platform,
+      events: services.events,
       state,
       serviceLink,
       serviceAcks,
@@ -79,7 +80,8 @@ export class ConsensusModuleAgent implements Agent {
 
   #slowWork(nowNs: number): number {
     this.#slowWorkAtNs = nowNs + SLOW_WORK_INTERVAL_NS;
-    const { aeron, platform } = this.#parts.services;
+    const { aeron, events, platform } = this.#parts.services;
+    events.refresh();
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       throw new AgentTerminationError('the media driver of this member is gone');

@@ -6,6 +6,7 @@
  * @source aeron-cluster/ConsensusModule
  */
 import { describeSettings, type RunningServer, runServer, threadPlatform } from '@aeron/core/internal';
+import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
 import { type ConsensusModuleOptions, planConsensusModule } from './consensus-module-options.ts';
@@ -37,8 +38,8 @@ export class ConsensusModule implements AsyncDisposable {
     const platform = threadPlatform(plan.platform);
     const running = await runServer(await assembleModule({ ...plan, platform }), platform, callingThread);
     if (config.printConfiguration) {
-      const { members: _, member: __, ...settings } = config;
-      notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: undefined }));
+      const { members, member: _, ...settings } = config;
+      notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
     }
     return new ConsensusModule(config, running);
   }

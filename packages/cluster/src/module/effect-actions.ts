@@ -93,8 +93,12 @@ export class EffectActions {
         break;
       case 'electionStarted':
       case 'electionStateChanged':
+        status.onChange(effect, platform.clock.nanoTime());
+        break;
       case 'moduleStateChanged':
         status.onChange(effect, platform.clock.nanoTime());
+        // Only an active leader hears its clients. Their silence until now is not their fault.
+        this.#targets.state.sessions.refresh(platform.clock.nanoTime() / NS_PER_MS, false);
         break;
       case 'appendClusterAction':
         this.#appendAction(effect);
@@ -163,14 +167,13 @@ export class EffectActions {
   }
 
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
-    const { archive, onError, platform, submit } = this.#context;
+    const { archive, onError, submit } = this.#context;
     const { state } = this.#targets;
     try {
       yield* takeSnapshot(this.#context, archive, state, effect);
     } catch (error) {
       onError(toError(error));
     }
-    state.sessions.refresh(platform.clock.nanoTime() / NS_PER_MS, false); // clients could not be heard meanwhile
     submit({ type: 'snapshotEnded' });
   }
 

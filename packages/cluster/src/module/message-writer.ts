@@ -23,6 +23,12 @@ const ATTEMPTS = 3;
 
 export class MessageWriter {
   #buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
+  readonly #trailer: AtomicBuffer | undefined;
+
+  /** @param trailer a few bytes that follow each message. */
+  constructor(trailer?: AtomicBuffer) {
+    this.#trailer = trailer;
+  }
 
   /** The message that was encoded last. */
   get buffer(): AtomicBuffer {
@@ -37,7 +43,12 @@ export class MessageWriter {
     }
     const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(this.#buffer, 0);
     message.set(fields as never);
-    return message.encodedLength;
+    const { encodedLength } = message;
+    if (this.#trailer === undefined) {
+      return encodedLength;
+    }
+    this.#buffer.putBytes(encodedLength, this.#trailer, 0, this.#trailer.capacity);
+    return encodedLength + this.#trailer.capacity;
   }
 
   /** @returns whether the message was sent. */

@@ -8,6 +8,7 @@ import type { NodeStateFile } from '../files/node-state-file.ts';
 import type { RecordingLog } from '../files/recording-log.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
 import type { ClusterClock } from './cluster-clock.ts';
+import type { ClusterEvents } from './events/member-events.ts';
 
 export interface ModuleServices {
   readonly config: ConsensusModuleConfig;
@@ -18,6 +19,7 @@ export interface ModuleServices {
   readonly recordingLog: RecordingLog;
   readonly nodeState: NodeStateFile;
   readonly counters: ModuleCounters;
+  readonly events: ClusterEvents;
   /** Takes errors that nobody waits for, and those that operators must hear of. */
   readonly onError: ErrorHandler;
   /** Takes texts for people. */

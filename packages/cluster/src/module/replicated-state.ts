@@ -7,6 +7,7 @@ import { PendingServiceMessages } from '../consensus/pending-service-messages.ts
 import { ClusterTimers } from '../consensus/timers/cluster-timers.ts';
 import { TimerHeap } from '../consensus/timers/timer-heap.ts';
 import { TimerWheel } from '../consensus/timers/timer-wheel.ts';
+import { UNITS_PER_MS } from './cluster-clock.ts';
 
 export class ReplicatedState {
   readonly sessions: ClientSessions;
@@ -20,7 +21,10 @@ export class ReplicatedState {
     this.timers = new ClusterTimers(
       config.timerServiceSupplier === 'heap'
         ? new TimerHeap()
-        : new TimerWheel(config.wheelTickResolutionNs / NS_PER_MS, config.ticksPerWheel),
+        : new TimerWheel(
+            (config.wheelTickResolutionNs / NS_PER_MS) * UNITS_PER_MS[config.timeUnit],
+            config.ticksPerWheel,
+          ),
     );
     this.serviceMessages = Array.from(
       { length: serviceCount },

@@ -15,6 +15,7 @@ export class StatusDisplay {
   constructor(services: ModuleServices, view: ConsensusView) {
     this.#services = services;
     this.#view = view;
+    services.counters.electionCount.increment(); // a member starts with an election
   }
 
   /** In each duty cycle. */

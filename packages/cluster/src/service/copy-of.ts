@@ -8,7 +8,8 @@ export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?
     return Buffer.concat((message as MessageParts).map((part) => copyOfPart(part)));
   }
   const bytes = bytesOf(message as MessageBytes);
-  return bytes.slice(offset, length === undefined ? undefined : offset + length);
+  // Not `slice`: that of a Buffer shares the memory.
+  return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
 }
 
 function copyOfPart(part: MessageParts[number]): Uint8Array {

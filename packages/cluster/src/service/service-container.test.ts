@@ -157,6 +157,21 @@ describe('a service container', () => {
     expect(service.events).toEqual(['role LEADER', 'role FOLLOWER']);
   });
 
+  it('applies a message whose first fragment was committed under the lost leader', async () => {
+    const service = new ListService();
+    const module = await joined(service);
+    const long = 'x'.repeat(3000);
+    module.message(1, long);
+    module.commit(stage.driver.config.ipcMtuLength);
+    await stage.advance(50);
+    module.loseLog();
+    await stage.until(() => service.events.includes('role FOLLOWER'));
+    await module.openLog({ role: 0 });
+    module.commit();
+    await module.awaitAck(2);
+    expect(service.list).toEqual([long]);
+  });
+
   it('joins a log that comes late', async () => {
     const service = new ListService();
     const module = await ScriptedModule.open(stage);

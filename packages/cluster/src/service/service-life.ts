@@ -209,7 +209,7 @@ export class ServiceLife {
   }
 
   *#catchUp(archive: ArchiveSession, toPosition: number): Task<void> {
-    const { state, config, reader } = this.#parts;
+    const { state, config } = this.#parts;
     const facts = `servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
       throw new AgentTerminationError(`the service is behind, and the recording of the log is unknown: ${facts}`);
@@ -222,7 +222,6 @@ export class ServiceLife {
       params: { position, length: toPosition - position },
     });
     try {
-      reader.reset();
       while (replay.image.position < toPosition) {
         const fragments = yield* this.#readSome(replay.image, toPosition);
         if (fragments === 0 && replay.image.isClosed) {
@@ -237,10 +236,9 @@ export class ServiceLife {
   }
 
   #onJoined({ request }: JoinedLog): void {
-    const { aeron, config, state, link, requests, sessions, reader, onMember } = this.#parts;
+    const { aeron, config, state, link, requests, sessions, onMember } = this.#parts;
     const { countersReader: counters } = aeron;
     requests.join = undefined;
-    reader.reset();
     link.acknowledge(request.logPosition, state.time);
     const counterId = RecordingPos.findCounterIdBySession(counters, request.logSessionId);
     if (counterId !== NULL_COUNTER_ID) {

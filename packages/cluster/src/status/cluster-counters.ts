@@ -208,7 +208,7 @@ export const CLUSTER_COUNTERS = {
     label: 'cluster-session:',
     kind: 'gauge',
     owner: 'module',
-    doc: 'One for each client. The reference id is that of the response publication.',
+    doc: 'One for each client. The value is the session id. The reference id is that of the response publication.',
   },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron client. */
+
+import { pollUntil } from '@aeron/archive/internal';
 import type { Aeron, Counter } from '@aeron/client';
+import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter } from './cluster-counter-details.ts';
 import { CLUSTER_COUNTERS } from './cluster-counters.ts';
+import { findClusterCounter } from './find-cluster-counter.ts';
 
 export interface ModuleCounters {
   readonly moduleState: Counter;
@@ -23,6 +27,9 @@ export interface ModuleCounters {
   readonly maxSnapshotDuration: Counter;
   readonly snapshotDurationThresholdExceeded: Counter;
 }
+
+/** Longer than the default client liveness timeout of a media driver. */
+const STALE_COUNTER_LIMIT_NS = 15e9;
 
 const NAMES = {
   moduleState: 'CONSENSUS_MODULE_STATE',
@@ -56,4 +63,29 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
     return [key, await aeron.addCounter(details.typeId, details)] as const;
   });
   return Object.fromEntries(await Promise.all(added)) as unknown as ModuleCounters;
+}
+
+/**
+ * Services and tools find a module by the cluster id in its counters. Those of a killed module stay until the media driver notices.
+ *
+ * @throws AeronError CLUSTER if they stay longer.
+ */
+export async function awaitFreeClusterId(
+  aeron: Aeron,
+  clusterId: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { countersReader, platform } = aeron;
+  const deadlineNs = platform.clock.nanoTime() + STALE_COUNTER_LIMIT_NS;
+  const isFree = (): boolean =>
+    findClusterCounter(countersReader, 'CONSENSUS_MODULE_STATE', clusterId) === NULL_COUNTER_ID;
+  const isOver = () => isFree() || platform.clock.nanoTime() >= deadlineNs || undefined;
+  await pollUntil(aeron, { platform, agentInvoker: undefined }, isOver, signal);
+  if (!isFree()) {
+    throw new AeronError(
+      'CLUSTER',
+      `the media driver already has a consensus module with this cluster id: clusterId=${clusterId}; ` +
+        'give each member its own media driver, or each cluster its own aeron.cluster.id',
+    );
+  }
 }

@@ -51,3 +51,11 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
   }
   return uri.toString();
 }
+
+/** Advice for a client that gets no answer. It is no error from the start, because a member's name may stand for this machine. */
+export function loopbackAdvice({ egress, endpoints }: ClusterChannels): string {
+  const hasRemoteMember = [...(endpoints?.values() ?? [])].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
+  return hasRemoteMember && LOCAL_ENDPOINT.test(ChannelUri.parse(egress).get('endpoint', ''))
+    ? '; egressChannel is a loopback address, which members on other machines cannot reach'
+    : '';
+}

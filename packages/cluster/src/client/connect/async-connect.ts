@@ -20,6 +20,8 @@ import {
 import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { SessionName } from '../../consensus/replaced-session.ts';
+import { loopbackAdvice } from '../config/cluster-channels.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import type { ClusterSessionEvent } from '../egress/egress-listener.ts';
 import { sessionEventOf } from '../egress/egress-stream.ts';
@@ -29,11 +31,17 @@ import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
+/** A member that begins an election drops requests without a word. Doubles with each attempt, because the member may only be slow. */
+const FIRST_PATIENCE_NS = 3e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
 export interface OpenedSession {
   readonly clusterSessionId: number;
+  /** Of the request that has opened it. */
+  readonly correlationId: number;
+  /** The text of the leader's answer. */
+  readonly detail: string;
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
   readonly subscription: Subscription;
@@ -60,16 +68,21 @@ export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
   readonly #deadlineNs: number;
-  readonly #replacedSessionId: number | undefined;
+  readonly #replaced: SessionName | undefined;
   readonly #members: IngressMembers;
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
+  #patienceNs = FIRST_PATIENCE_NS;
   #session: OpenedSession | undefined;
 
-  /** @param replacedSessionId the last session of this client, which the cluster may end at once. */
-  constructor(aeron: Aeron, config: ClusterClientConfig, replacedSessionId?: number) {
-    this.#replacedSessionId = replacedSessionId;
+  /** @param replaced the last session of this client, which the cluster may end at once. */
+  constructor(
+    aeron: Aeron,
+    config: ClusterClientConfig,
+    replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
+  ) {
+    this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
     this.#deadlineNs = config.platform.clock.nanoTime() + config.settings.messageTimeoutNs;
@@ -124,8 +137,9 @@ export class AsyncConnect {
     for (;;) {
       const member = yield* until('AWAIT_INGRESS_CONNECTED', () => this.#members.poll());
       const answer = yield* this.#requestSession(member, subscription, responseChannel);
-      if (answer === undefined || answer.challenge !== undefined) {
-        continue; // the member has gone
+      if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
+        this.#members.startOver(); // the member has gone, or takes part in an election
+        continue;
       }
       const { event, image, leaderHeartbeatTimeoutNs } = answer;
       switch (event.code) {
@@ -158,7 +172,7 @@ export class AsyncConnect {
     responseChannel: string,
   ): Task<Answer | undefined, ConnectStep> {
     const correlationId = this.#aeron.nextCorrelationId();
-    const request = { correlationId, responseChannel, replacedSessionId: this.#replacedSessionId };
+    const request = { correlationId, responseChannel, replaced: this.#replaced };
     const isSent = yield* this.#send('SEND_CONNECT_REQUEST', publication, () =>
       offerConnectRequest(publication, this.#config, request),
     );
@@ -189,7 +203,14 @@ export class AsyncConnect {
     correlationId: number,
   ): Task<Answer | undefined, ConnectStep> {
     const answers = new AnswerReader(subscription, correlationId);
-    yield* until(step, () => answers.poll() !== undefined || !publication.isConnected || undefined);
+    const { clock } = this.#config.platform;
+    const retryAtNs = clock.nanoTime() + this.#patienceNs;
+    // Near the deadline, a slow answer has a better chance than another attempt.
+    const isOverdue = (): boolean => clock.nanoTime() >= retryAtNs && retryAtNs + FIRST_PATIENCE_NS <= this.#deadlineNs;
+    yield* until(step, () => answers.poll() !== undefined || !publication.isConnected || isOverdue() || undefined);
+    if (isOverdue()) {
+      this.#patienceNs *= 2;
+    }
     return answers.poll();
   }
 
@@ -200,7 +221,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const facts =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}`;
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}`;
     throw new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
   }
 }

@@ -6,6 +6,8 @@ import { type IngressEndpoints, parseEndpoints } from '../config/ingress-endpoin
 import { MemberIngress } from './member-ingress.ts';
 
 const ONLY_MEMBER = -1;
+/** Followers name a dead leader until they notice its silence. */
+const REDIRECT_PATIENCE_NS = 2e9;
 
 /** A member that takes messages. */
 export interface ConnectedMember {
@@ -16,14 +18,28 @@ export interface ConnectedMember {
 export class IngressMembers {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  #members: ReadonlyMap<number, MemberIngress>;
+  #members: ReadonlyMap<number, MemberIngress> = new Map();
+  #attemptCount = 0;
+  #startOverAtNs = Number.POSITIVE_INFINITY;
 
   constructor(aeron: Aeron, config: ClusterClientConfig) {
     this.#aeron = aeron;
     this.#config = config;
-    const { endpoints } = config.channels;
-    this.#members =
-      endpoints === undefined ? new Map([[ONLY_MEMBER, new MemberIngress(aeron, config)]]) : this.#open(endpoints);
+    this.startOver();
+  }
+
+  /** Tries all members with new publications. Another one comes first each time, so that a member that never answers is passed over. */
+  startOver(): void {
+    const { endpoints } = this.#config.channels;
+    this.close();
+    this.#startOverAtNs = Number.POSITIVE_INFINITY;
+    if (endpoints === undefined) {
+      this.#members = new Map([[ONLY_MEMBER, new MemberIngress(this.#aeron, this.#config)]]);
+      return;
+    }
+    const all = [...endpoints];
+    const first = this.#attemptCount++ % all.length;
+    this.#members = this.#open(new Map([...all.slice(first), ...all.slice(0, first)]));
   }
 
   /** The first member that takes messages. */
@@ -34,6 +50,9 @@ export class IngressMembers {
         return { ingress, publication };
       }
     }
+    if (this.#config.platform.clock.nanoTime() >= this.#startOverAtNs) {
+      this.startOver();
+    }
     return undefined;
   }
 
@@ -43,6 +62,7 @@ export class IngressMembers {
    * @param list the endpoints of all members. Without the leader's, all of them are tried.
    */
   redirect(list: string, leaderMemberId: number): void {
+    this.#startOverAtNs = this.#config.platform.clock.nanoTime() + REDIRECT_PATIENCE_NS;
     const all = parseEndpoints(list);
     const leader = all.get(leaderMemberId);
     const old = this.#members.get(leaderMemberId);

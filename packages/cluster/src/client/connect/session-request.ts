@@ -4,14 +4,14 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
-import { withReplacedSession } from '../../consensus/replaced-session.ts';
+import { type SessionName, withReplacedSession } from '../../consensus/replaced-session.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 
 export interface ConnectFacts {
   readonly correlationId: number;
   readonly responseChannel: string;
   /** The last session of this client, which the cluster may end at once. */
-  readonly replacedSessionId: number | undefined;
+  readonly replaced: SessionName | undefined;
 }
 
 /** What a response to a challenge answers. */
@@ -24,12 +24,12 @@ export interface ChallengeFacts {
 export function offerConnectRequest(
   publication: Publication,
   config: ClusterClientConfig,
-  { correlationId, responseChannel, replacedSessionId }: ConnectFacts,
+  { correlationId, responseChannel, replaced }: ConnectFacts,
 ): number {
   const { clientName, egressStreamId } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
   const info = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
-  const clientInfo = replacedSessionId === undefined ? info : withReplacedSession(info, replacedSessionId);
+  const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(
     responseChannel.length,
     encodedCredentials.length,

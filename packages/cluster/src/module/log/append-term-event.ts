@@ -16,6 +16,7 @@ export function* appendTermEvent(
       leaderMemberId: config.clusterMemberId,
       timestamp: clusterClock.time(),
       appVersion: config.appVersion,
+      timeUnit: config.timeUnit,
     }),
   );
   return { type: 'termEventAppended', logPosition };

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What each entry of the log changes in a module that does not lead, or that replays its own log. */
 import { ControlledAction } from '@aeron/client';
-import { ClusterAction, ClusterTimeUnit } from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { AgentTerminationError } from '@aeron/core';
+import { ClusterAction } from '@aeron/codecs/cluster';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
 import { serviceIdOf } from '../../consensus/pending-service-messages.ts';
 import type { ClusterClock } from '../cluster-clock.ts';
+import { checkCompatible } from '../compatibility.ts';
+import { type EventOrigin, logEvent } from '../events/member-events.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { LogEntryHandlers } from './log-reader.ts';
 
@@ -14,10 +16,11 @@ const ACTION_NAMES = new Map<number, ClusterActionName>(
   Object.entries(ClusterAction).map(([name, value]) => [value, name as ClusterActionName]),
 );
 
-export interface LogEntryTargets {
+export interface LogEntryTargets extends EventOrigin {
   readonly state: ReplicatedState;
   readonly clusterClock: ClusterClock;
-  readonly appVersion: number;
+  readonly config: ConsensusModuleConfig;
+  readonly view: ConsensusView;
   /** Monotonic. */
   readonly nowMs: () => number;
   readonly submit: (input: Input) => void;
@@ -45,7 +48,7 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
       const { clusterSessionId, correlationId, responseStreamId, responseChannel, timestamp } = event;
       clusterClock.advanceTo(timestamp);
       const session = { clusterSessionId, correlationId, responseStreamId, responseChannel, openedLogPosition };
-      sessions.onOpened(session, nowMs());
+      sessions.onOpened({ ...session, encodedPrincipal: Uint8Array.from(event.encodedPrincipal) }, nowMs());
     },
     SessionCloseEvent: ({ clusterSessionId, timestamp }, closedLogPosition) => {
       clusterClock.advanceTo(timestamp);
@@ -59,22 +62,11 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
       }
       return ControlledAction.BREAK;
     },
-    NewLeadershipTermEvent: ({ timeUnit, appVersion, timestamp }) => {
-      clusterClock.advanceTo(timestamp);
-      checkCompatible(timeUnit, appVersion, targets.appVersion);
+    NewLeadershipTermEvent: (event) => {
+      const isInElection = targets.view.electionState !== 'CLOSED';
+      logEvent(targets, 'REPLAY_NEW_LEADERSHIP_TERM', { ...event.toObject(), isInElection });
+      checkCompatible(targets.config, event);
+      clusterClock.advanceTo(event.timestamp);
     },
   };
-}
-
-/** @throws AgentTerminationError if this member would understand the entries in another way than the leader. */
-export function checkCompatible(timeUnit: number, appVersion: number, ownVersion: number): void {
-  if (timeUnit !== ClusterTimeUnit.MILLIS) {
-    throw new AgentTerminationError(
-      `the cluster has another time unit: timeUnit=${timeUnit} supported=${ClusterTimeUnit.MILLIS} (ms)`,
-    );
-  }
-  if (majorVersion(appVersion) !== majorVersion(ownVersion)) {
-    const versions = `appVersion=${formatVersion(ownVersion)} cluster=${formatVersion(appVersion)}`;
-    throw new AgentTerminationError(`the services of this member have another major version than the log: ${versions}`);
-  }
 }

@@ -27,6 +27,7 @@ export interface NewTermEntry {
   readonly leaderMemberId: number;
   readonly timestamp: number;
   readonly appVersion: number;
+  readonly timeUnit: keyof typeof ClusterTimeUnit;
 }
 
 export class LogPublisher {
@@ -96,7 +97,7 @@ export class LogPublisher {
     if (logPosition !== undefined && this.publication !== undefined) {
       const message = new NewLeadershipTermEventFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset);
       const logSessionId = this.publication.sessionId;
-      message.set({ ...fields, logPosition, logSessionId, timeUnit: ClusterTimeUnit.MILLIS });
+      message.set({ ...fields, logPosition, logSessionId, timeUnit: ClusterTimeUnit[fields.timeUnit] });
       this.#claim.commit();
     }
     return logPosition;

@@ -12,33 +12,25 @@ import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
 
 export class LogReader {
-  readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
+  /** What is read. Its position tells how far the log was applied. */
+  image: Image | undefined;
   readonly #fragmentLimit: number;
-  #image: Image | undefined;
-  #assembler: ImageControlledFragmentAssembler | undefined;
+  /** One for all images: the commit position, where the next image begins, may lie between the fragments of an entry. */
+  readonly #assembler: ImageControlledFragmentAssembler;
 
   constructor(handlers: LogEntryHandlers, fragmentLimit: number) {
-    this.#router = new SbeRouter(CLUSTER_SCHEMA, handlers);
+    const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     this.#fragmentLimit = fragmentLimit;
-  }
-
-  /** What is read. Its position tells how far the log was applied. */
-  get image(): Image | undefined {
-    return this.#image;
-  }
-
-  set image(image: Image | undefined) {
-    this.#image = image;
     this.#assembler = new ImageControlledFragmentAssembler(
       (buffer, offset, length, header) =>
-        this.#router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE,
+        router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE,
     );
   }
 
   /** Reads no entry that begins at `limitPosition` or later. @returns how many fragments were read. */
   poll(limitPosition: number): number {
-    return this.#image === undefined || this.#assembler === undefined || this.#image.position >= limitPosition
+    return this.image === undefined || this.image.position >= limitPosition
       ? 0
-      : this.#image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
+      : this.image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
   }
 }

@@ -5,6 +5,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, assert } from '@aeron/core/internal';
 import type { ReplicateLog } from '../../consensus/effects.ts';
 import type { ReplicationEnded } from '../../consensus/inputs.ts';
+import { logEvent } from '../events/member-events.ts';
 import type { LogContext } from './log-context.ts';
 import { findRecordingCounter } from './log-recording.ts';
 
@@ -19,6 +20,7 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
   assert(leader !== undefined, `the leader is not a member: leaderMemberId=${leaderMemberId}`);
   const source = ChannelUri.parse(config.leaderArchiveControlChannel);
   source.put('endpoint', leader.archiveEndpoint);
+  const responseChannel = responseChannelOf(config.replicationChannel, leader.archiveResponseEndpoint);
   let hasEnded = false;
   let failure: Error | undefined;
   const request = archive.request(
@@ -34,9 +36,9 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
       replicationSessionId: NONE,
       srcControlChannel: source.toString(),
       liveDestination: '',
-      replicationChannel: config.replicationChannel,
+      replicationChannel: responseChannel ?? config.replicationChannel,
       encodedCredentials: NO_BYTES,
-      srcResponseChannel: '',
+      srcResponseChannel: responseChannel ?? '',
     },
     {
       onSignal: ({ signal }) => {
@@ -69,6 +71,14 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
     }
   }
   const position = yield* recording.refresh();
+  logEvent(context, 'REPLICATION_ENDED', {
+    purpose: 'ELECTION',
+    channel: source.toString(),
+    srcRecordingId: leaderRecordingId,
+    dstRecordingId: recording.recordingId,
+    position,
+    hasSynced: position >= stopPosition,
+  });
   if (position < stopPosition) {
     throw new AeronError(
       'AERON',
@@ -76,6 +86,18 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
     );
   }
   return { type: 'replicationEnded', position };
+}
+
+/** An archive with a response endpoint answers the way the request came, which also passes a NAT. */
+function responseChannelOf(replicationChannel: string, responseEndpoint: string): string | undefined {
+  if (responseEndpoint === '') {
+    return undefined;
+  }
+  const uri = ChannelUri.parse(replicationChannel);
+  uri.remove('endpoint');
+  uri.put('control', responseEndpoint);
+  uri.put('control-mode', 'response');
+  return uri.toString();
 }
 
 /** Also if the archive has not answered yet: the copy must not go on beside the log of the next leader. */

@@ -1,38 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
-import { CLUSTER_SCHEMA, CommitPositionFlyweight } from '@aeron/codecs/cluster';
-import { AtomicBuffer } from '@aeron/core';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import type { AtomicBuffer } from '@aeron/core';
+import type { ClusterMember } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { ClusterStamp } from './cluster-stamp.ts';
 import { MemberInbox } from './member-inbox.ts';
+import type { PeerSettings } from './peer-gate.ts';
 
 const members = planMembers(['a', 'b', 'c']);
-const [own] = members as [(typeof members)[number]];
-const UNFRAGMENTED = { flags: 0xc0 };
+const OWN: PeerSettings = {
+  members,
+  member: members[0] as ClusterMember,
+  membersCheck: 'endpoints',
+  clusterId: 0,
+  appVersion: 1,
+  timeUnit: 'MILLIS',
+};
+const COMMIT = { leadershipTermId: 1, logPosition: 640, leaderMemberId: 1 };
+const VOTE_REQUEST = {
+  logLeadershipTermId: 0,
+  logPosition: 0,
+  candidateTermId: 1,
+  candidateMemberId: 1,
+  protocolVersion: 1 << 16,
+};
+const UNFRAGMENTED = 0xc0;
 
-function commitPosition(leaderMemberId: number): AtomicBuffer {
-  const message = new CommitPositionFlyweight().wrapAndApplyHeader(AtomicBuffer.allocate(64), 0);
-  message.set({ leadershipTermId: 1, logPosition: 640, leaderMemberId });
-  return message.buffer;
+/** @param sender its settings; left out for a member of the reference, which sends no stamp. */
+function encode<Name extends ClusterMessageName>(
+  name: Name,
+  fields: ClusterMessageFields<Name>,
+  sender?: Partial<PeerSettings>,
+): AtomicBuffer {
+  const writer = new MessageWriter(sender && new ClusterStamp({ ...OWN, ...sender }).buffer);
+  return writer.buffer.slice(0, writer.encode(name, fields));
 }
 
-it('the inbox skips messages that are invalid or of strangers, and goes on', () => {
-  const damaged = commitPosition(1);
-  damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
-  const received = [damaged, commitPosition(7), commitPosition(0), commitPosition(2)];
-  const subscription = {
-    poll: (onFragment: (...fragment: unknown[]) => void) => {
-      for (const buffer of received) {
-        onFragment(buffer, 0, buffer.capacity, UNFRAGMENTED);
-      }
-      return received.length;
-    },
+/** Receives the messages of one peer. */
+function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
+  const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1' } };
+  const poll = (onFragment: (...fragment: unknown[]) => void): void => {
+    for (const buffer of received) {
+      onFragment(buffer, 0, buffer.capacity, header);
+    }
   };
   const errors: string[] = [];
-  const messages: object[] = [];
-  const onError = ({ message }: Error): void => void errors.push(message);
-  const inbox = new MemberInbox(subscription as never, { members, member: own }, onError, (message) =>
-    messages.push(message),
-  );
-  expect(inbox.poll()).toBe(4);
-  expect(messages).toMatchObject([{ type: 'CommitPosition', leaderMemberId: 2 }]);
-  expect(errors).toEqual([expect.stringContaining('schemaId')]);
+  const types: string[] = [];
+  new MemberInbox(
+    { poll } as never,
+    OWN,
+    ({ message }) => errors.push(message),
+    ({ type }) => types.push(type),
+  ).poll();
+  return { errors, types };
+}
+
+describe('the inbox', () => {
+  it('skips an invalid message, and goes on', () => {
+    const damaged = encode('CommitPosition', COMMIT);
+    damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
+    expect(receive(damaged, encode('CommitPosition', COMMIT))).toEqual({
+      errors: [expect.stringContaining('schemaId')],
+      types: ['CommitPosition'],
+    });
+  });
+
+  it.each<[string, Partial<PeerSettings> | undefined]>([
+    ['the same settings', {}],
+    ['no stamp', undefined],
+    ['another minor version', { appVersion: 5 << 8 }],
+    ['other endpoints on purpose', { members: planMembers(['a', 'b', 'd']), membersCheck: 'ids' }],
+  ])('admits a peer with %s', (_, sender) => {
+    expect(receive(encode('CommitPosition', COMMIT, sender))).toEqual({ errors: [], types: ['CommitPosition'] });
+  });
+
+  it.each([
+    ['another cluster id', encode('CommitPosition', COMMIT, { clusterId: 1 })],
+    ['other ids', encode('CommitPosition', COMMIT, { members: members.slice(0, 2), membersCheck: 'ids' })],
+    ['other consensus endpoints', encode('CommitPosition', COMMIT, { members: planMembers(['a', 'b', 'd']) })],
+    ['another time unit', encode('CommitPosition', COMMIT, { timeUnit: 'NANOS' })],
+    ['another major version', encode('CommitPosition', COMMIT, { appVersion: 1 << 16 })],
+    ['another protocol version', encode('RequestVote', { ...VOTE_REQUEST, protocolVersion: 2 << 16 })],
+    ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 7 })],
+    ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 0 })],
+    ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, candidateTermId: 2 ** 60 })],
+  ])('refuses a peer that has %s, and says so once', (reason, message) => {
+    expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({
+      errors: [expect.stringContaining(`the peer at b:1 is refused: it has ${reason}`)],
+      types: [],
+    });
+  });
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Receives what other members send. Messages of strangers are dropped. */
-import { type Aeron, FragmentAssembler, type Subscription } from '@aeron/client';
+import { type Aeron, FragmentAssembler, type Header, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
@@ -8,6 +8,7 @@ import type { ErrorHandler } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { reportInvalid } from '../report-invalid.ts';
+import { PeerGate, type PeerSettings } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -31,26 +32,28 @@ export class MemberInbox {
 
   constructor(
     subscription: Subscription,
-    { members, member: own }: Pick<ConsensusModuleConfig, 'members' | 'member'>,
+    config: PeerSettings,
     onError: ErrorHandler,
     onMessage: (message: MemberMessage) => void,
   ) {
-    const others = new Set(members.map(({ id }) => id).filter((id) => id !== own.id));
+    const gate = new PeerGate(config, onError);
     const handlers = Object.fromEntries(
       Object.entries(SENDERS).map(([type, sender]) => [
         type,
-        (received: { toObject(): object }) => {
+        (received: { toObject(): object }, header: Header) => {
           const message = { ...received.toObject(), type } as MemberMessage;
-          if (sender === undefined || others.has((message as unknown as Record<string, number>)[sender] as number)) {
+          if (gate.admitsMessage(message, sender && (message as unknown as Record<string, number>)[sender], header)) {
             onMessage(message);
           }
         },
       ]),
-    ) as SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>;
+    ) as SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void>;
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     this.#subscription = subscription;
-    this.#assembler = new FragmentAssembler((buffer, offset, length) => {
-      reportInvalid(onError, () => router.route(buffer, offset, length, undefined));
+    this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
+      if (gate.admitsSender(buffer, offset, length, header)) {
+        reportInvalid(onError, () => router.route(buffer, offset, length, header));
+      }
     });
   }
 

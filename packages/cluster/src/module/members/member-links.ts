@@ -8,14 +8,16 @@ import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { MessageWriter } from '../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
+import { ClusterStamp } from './cluster-stamp.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 
 export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
-  readonly #writer = new MessageWriter();
+  readonly #writer: MessageWriter;
 
   constructor(services: ModuleServices) {
+    this.#writer = new MessageWriter(new ClusterStamp(services.config).buffer);
     const { members, member: own } = services.config;
     for (const member of members.filter(({ id }) => id !== own.id)) {
       this.#links.set(member.id, new MemberLink(services, member));

@@ -2,13 +2,14 @@
 /** What the services of this member ask for. All members hear the same from their services, because these apply the same log. */
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { logEvent } from '../events/member-events.ts';
 import type { MemberProgresses } from '../members/member-progress.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from './service-acks.ts';
 import type { ServiceLink, ServiceRequestHandlers } from './service-link.ts';
 
-export interface ServiceRequestTargets extends Pick<ModuleServices, 'config' | 'platform'> {
+export interface ServiceRequestTargets extends Pick<ModuleServices, 'config' | 'events' | 'platform'> {
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
@@ -24,8 +25,10 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
     ScheduleTimer: (timer) =>
       state.timers.schedule({ correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
     CancelTimer: ({ correlationIdExact }) => state.timers.cancel(correlationIdExact),
-    ServiceAck: ({ serviceId, ackId, logPosition, relevantId }) =>
-      serviceAcks.add({ serviceId, ackId, logPosition, relevantId }),
+    ServiceAck: ({ serviceId, ackId, logPosition, relevantId, timestamp }) => {
+      logEvent(targets, 'SERVICE_ACK', { serviceId, ackId, logPosition, relevantId, timestamp });
+      serviceAcks.add({ serviceId, ackId, logPosition, relevantId });
+    },
     ClusterMembersQuery: ({ correlationId, extended }) => answerQuery(targets, correlationId, extended),
     onServiceMessage: (serviceId, buffer, offset, length) =>
       state.serviceMessages[serviceId]?.enqueue(buffer.subarray(offset, length)),

@@ -5,7 +5,7 @@
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
-import { ControlledAction, type Header } from '@aeron/client';
+import { ControlledAction, type Header, type Image } from '@aeron/client';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -42,7 +42,8 @@ export class ClientRequests {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
         const { encodedCredentials, ...request } = message.toObject();
-        connecting.onConnectRequest({ ...request, ingressSessionId: header.sessionId }, encodedCredentials, nowMs());
+        const { sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
+        connecting.onConnectRequest({ ...request, ingressSessionId, sourceIdentity }, encodedCredentials, nowMs());
       },
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId)) {
@@ -56,7 +57,7 @@ export class ClientRequests {
         }
       },
       ChallengeResponse: (message) => {
-        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, nowMs());
+        connecting.onChallengeResponse(message, message.toObject().encodedCredentials);
       },
       AdminRequest: (message) => this.#onAdminRequest(message),
     });

@@ -29,6 +29,7 @@ export class ClientSide {
     readonly isStartup: boolean;
     readonly nowNs: number;
   }): void {
+    this.#open.onElectionCompleted();
     if (isLeader) {
       this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
     }

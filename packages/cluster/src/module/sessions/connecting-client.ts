@@ -2,6 +2,7 @@
 /** A client that asks for a session: it is answered, authenticated, and then gets one; or it is told why not. */
 import type { SessionProxy } from '@aeron/client';
 import { EventCode } from '@aeron/codecs/cluster';
+import type { SessionState } from '../events/member-events.ts';
 import type { ResponseStream } from './response-stream.ts';
 
 /** Longest principal that fits into the log and the snapshots of both implementations. */
@@ -21,6 +22,8 @@ export interface ConnectRequest {
   /** By which the client's messages are told from those of others. */
   readonly ingressSessionId: number;
   readonly clientInfo: string;
+  /** The address from which the client sends. */
+  readonly sourceIdentity?: string;
 }
 
 export class ConnectingClient implements SessionProxy {
@@ -35,6 +38,8 @@ export class ConnectingClient implements SessionProxy {
   isChallenged = false;
   /** Whether the authenticator waits for the answer to its challenge. */
   isAwaitingResponse = false;
+  /** For the event log. */
+  loggedState: SessionState = 'CONNECTING';
 
   constructor(request: ConnectRequest, stream: ResponseStream, deadlineMs: number) {
     this.request = request;
@@ -61,7 +66,7 @@ export class ConnectingClient implements SessionProxy {
       this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${facts}` };
       return false;
     }
-    this.principal = encodedPrincipal.slice();
+    this.principal = Uint8Array.from(encodedPrincipal);
     return true;
   }
 

@@ -7,7 +7,8 @@ it('an authenticator that fails does not stop the leader', () => {
   const errors: string[] = [];
   const context = {
     config: { sessionTimeoutNs: 1e9 },
-    state: { sessions: { takeId: () => 1, hasRoom: () => true } },
+    state: { sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true } },
+    platform: { clock: { epochMs: () => 0 } },
     view: { role: 'LEADER' },
     authenticator: {
       onConnectRequest: () => {

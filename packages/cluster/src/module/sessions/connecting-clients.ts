@@ -11,11 +11,13 @@ import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { replacedSession } from '../../consensus/replaced-session.ts';
+import { logEvent, logSessionState, type SessionState } from '../events/member-events.ts';
 import { ConnectingClient, type ConnectRequest, type Refusal } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
 
 const NO_SESSION = -1;
+const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 
 export class ConnectingClients {
   readonly #context: SessionContext;
@@ -37,27 +39,26 @@ export class ConnectingClients {
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId);
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
-    const replacedId = replacedSession(request.clientInfo);
+    const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);
     const client = new ConnectingClient({ ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
     if (refusal === undefined) {
-      this.#ask(client, () => authenticator.onConnectRequest(clusterSessionId, encodedCredentials, nowMs));
+      this.#ask(client, (epochMs) => authenticator.onConnectRequest(clusterSessionId, encodedCredentials, epochMs));
     }
   }
 
   onChallengeResponse(
     response: { readonly clusterSessionId: number; readonly correlationId: number },
     encodedCredentials: Uint8Array,
-    nowMs: number,
   ): void {
     const client = this.#clients.find(({ sessionId }) => sessionId === response.clusterSessionId);
     if (client?.isAwaitingResponse === true) {
       client.isAwaitingResponse = false;
       client.correlationId = response.correlationId;
       const { authenticator } = this.#context;
-      this.#ask(client, () => authenticator.onChallengeResponse(client.sessionId, encodedCredentials, nowMs));
+      this.#ask(client, (epochMs) => authenticator.onChallengeResponse(client.sessionId, encodedCredentials, epochMs));
     }
   }
 
@@ -88,6 +89,7 @@ export class ConnectingClients {
       if (client.refusal === undefined) {
         counters.clientTimeouts.increment();
       }
+      this.#enter(client, 'CLOSED', stream.hasFailed ? 'invalid response channel' : 'timed out');
       stream.close();
       return true;
     }
@@ -95,22 +97,31 @@ export class ConnectingClients {
       return false;
     }
     if (client.refusal === undefined && client.principal === undefined && !client.isAwaitingResponse) {
-      this.#ask(client, () =>
+      this.#enter(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
+      this.#ask(client, (epochMs) =>
         client.isChallenged
-          ? authenticator.onChallengedSession(client, nowMs)
-          : authenticator.onConnectedSession(client, nowMs),
+          ? authenticator.onChallengedSession(client, epochMs)
+          : authenticator.onConnectedSession(client, epochMs),
       );
     }
     if (client.refusal !== undefined) {
+      this.#enter(client, 'REJECTED', client.refusal.detail);
       return this.#refuse(client, client.refusal);
     }
     return client.principal !== undefined && this.#open(client, client.principal, nowMs);
   }
 
+  #enter(client: ConnectingClient, state: SessionState, reason = ''): void {
+    if (state !== client.loggedState) {
+      logSessionState(this.#context, client.sessionId, [client.loggedState, state], reason);
+      client.loggedState = state;
+    }
+  }
+
   /** Asks the authenticator. An error of it concerns only this client, which is refused. */
-  #ask(client: ConnectingClient, question: () => void): void {
+  #ask(client: ConnectingClient, question: (epochMs: number) => void): void {
     try {
-      question();
+      question(this.#context.platform.clock.epochMs());
     } catch (error) {
       this.#context.onError(toError(error));
       client.reject();
@@ -132,24 +143,50 @@ export class ConnectingClients {
   #open(client: ConnectingClient, encodedPrincipal: Uint8Array, nowMs: number): boolean {
     const { clusterClock, publisher, state, view } = this.#context;
     const { correlationId, request } = client;
-    const { clusterSessionId, responseChannel, responseStreamId, clientInfo } = request;
+    const { clusterSessionId, responseStreamId, clientInfo } = request;
+    this.#enter(client, 'AUTHENTICATED');
     if (!view.isAppending) {
       return false;
     }
-    const session = { clusterSessionId, correlationId, responseStreamId, responseChannel };
-    const openedLogPosition = publisher.appendSessionOpen({
-      ...session,
-      leadershipTermId: view.leadershipTermId,
-      timestamp: clusterClock.time(),
+    if (!this.#makeRoom(clientInfo, encodedPrincipal)) {
+      client.refusal = SESSION_LIMIT;
+      return false;
+    }
+    const session = {
+      clusterSessionId,
+      correlationId,
+      responseStreamId,
+      responseChannel: client.stream.channel,
       encodedPrincipal,
-    });
+    };
+    const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
+    const openedLogPosition = publisher.appendSessionOpen({ ...session, ...entry });
     if (openedLogPosition === undefined) {
       return false;
     }
+    logEvent(this.#context, 'APPEND_SESSION_OPEN', {
+      ...entry,
+      sessionId: clusterSessionId,
+      logPosition: openedLogPosition,
+    });
+    this.#enter(client, 'OPEN');
     state.sessions.onOpened({ ...session, openedLogPosition }, nowMs);
-    state.sessions.close(replacedSession(clientInfo), 'TIMEOUT');
     this.#onOpened(client);
     return true;
+  }
+
+  /** Closes the session that the client had before. It must not close that of somebody else. @returns whether it has a place. */
+  #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
+    const { sessions } = this.#context.state;
+    const old = replacedSession(clientInfo, sessions);
+    if (old === undefined) {
+      return true;
+    }
+    const isOwn =
+      old.encodedPrincipal === undefined
+        ? principal.length === 0
+        : Buffer.compare(old.encodedPrincipal, principal) === 0;
+    return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasRoom(0);
   }
 
   #refusal(version: number, replacedId: number): Refusal | undefined {
@@ -162,8 +199,6 @@ export class ConnectingClients {
       return { code: EventCode.ERROR, detail: `invalid client version ${versions}` };
     }
     const pendingCount = this.#clients.filter(({ refusal }) => refusal === undefined).length;
-    return state.sessions.hasRoom(pendingCount, replacedId)
-      ? undefined
-      : { code: EventCode.ERROR, detail: 'concurrent session limit' };
+    return state.sessions.hasRoom(pendingCount, replacedId) ? undefined : SESSION_LIMIT;
   }
 }

@@ -12,8 +12,13 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ModuleServices } from '../module-services.ts';
 import type { ClientRequests } from './client-requests.ts';
 
+const RETRY_DELAY_NS = 1_000_000_000;
+const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
+
 interface IngressStream {
-  readonly pending: PendingResource<Subscription>;
+  readonly add: () => PendingResource<Subscription>;
+  pending: PendingResource<Subscription> | undefined;
+  retryAtNs: number;
   readonly assembler: ControlledFragmentAssembler;
   subscription: Subscription | undefined;
 }
@@ -40,8 +45,14 @@ export class Ingress {
         this.#requests.onIngressLost(sessionId);
       };
       const handlers = { availableImageHandler: null, unavailableImageHandler };
-      const pending = addSubscription(aeron, channel, config.ingressStreamId, handlers);
-      this.#streams.push({ pending, assembler, subscription: undefined });
+      const add = () => addSubscription(aeron, channel, config.ingressStreamId, handlers);
+      this.#streams.push({
+        add,
+        pending: add(),
+        retryAtNs: Number.NEGATIVE_INFINITY,
+        assembler,
+        subscription: undefined,
+      });
     }
   }
 
@@ -63,7 +74,7 @@ export class Ingress {
   close(): void {
     for (const { pending, subscription } of this.#streams) {
       if (subscription === undefined) {
-        pending.cancel();
+        pending?.cancel();
       } else {
         subscription.close();
       }
@@ -73,10 +84,16 @@ export class Ingress {
 
   /** @cold */
   #await(stream: IngressStream, nowNs: number): void {
+    if (nowNs < stream.retryAtNs) {
+      return;
+    }
     try {
+      stream.pending ??= stream.add();
       stream.subscription = stream.pending.poll(nowNs);
     } catch (error) {
-      this.#streams = this.#streams.filter((each) => each !== stream);
+      // The port may be in use for a moment. Without ingress a leader would serve nobody.
+      stream.pending = undefined;
+      stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#services.onError(toError(error));
     }
   }
@@ -85,7 +102,7 @@ export class Ingress {
 /** A follower can't redirect clients of a multicast group: the leader hears them too. */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
-  const isGroup = uri.containsKey('endpoint') && uri.get('endpoint') !== config.member.ingressEndpoint;
+  const isGroup = MULTICAST_ENDPOINT.test(uri.get('endpoint', ''));
   const channels: string[] = [];
   if (isLeader || !isGroup) {
     if (uri.isUdp) {

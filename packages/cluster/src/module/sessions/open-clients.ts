@@ -9,6 +9,8 @@ import { CloseReason, EventCode } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import type { ClientSession, OpenedSession } from '../../consensus/client-sessions.ts';
+import { welcomeDetail } from '../../consensus/replaced-session.ts';
+import { logEvent, logSessionState } from '../events/member-events.ts';
 import type { ConnectingClient } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
@@ -25,6 +27,8 @@ interface OpenClient {
   readonly stream: ResponseStream;
   readonly principal: Uint8Array;
   readonly counter: SessionCounter;
+  /** Unknown if an earlier leader has opened the session. */
+  readonly clientInfo?: string;
   /** Undefined until something was heard of the client. */
   ingressSessionId: number | undefined;
   news: News;
@@ -41,6 +45,7 @@ export class OpenClients {
   readonly #context: SessionContext;
   readonly #clients = new Map<number, OpenClient>();
   #farewells: Farewell[] = [];
+  #firstTermId: number | undefined;
 
   constructor(context: SessionContext) {
     this.#context = context;
@@ -48,21 +53,31 @@ export class OpenClients {
 
   /** Takes over a client that has just got its session. */
   add({ sessionId, stream, principal = NO_PRINCIPAL, request }: ConnectingClient): void {
-    const { clientInfo, ingressSessionId } = request;
-    const counter = this.#newCounter(sessionId, clientInfo, ingressSessionId);
-    this.#clients.set(sessionId, { stream, principal, counter, ingressSessionId, news: 'OPENED' });
+    const { clientInfo, ingressSessionId, sourceIdentity } = request;
+    const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
+    this.#clients.set(sessionId, { stream, principal, counter, clientInfo, ingressSessionId, news: 'OPENED' });
+  }
+
+  /** The member leads or follows. */
+  onElectionCompleted(): void {
+    this.#firstTermId ??= this.#context.view.leadershipTermId;
   }
 
   /** This member leads from now on: it connects to the clients of its predecessor. */
   beginToLead(nowMs: number, isStartup: boolean): void {
     const { state } = this.#context;
     state.sessions.refresh(nowMs, isStartup);
-    for (const { clusterSessionId, responseChannel, responseStreamId } of state.sessions) {
+    for (const {
+      clusterSessionId,
+      responseChannel,
+      responseStreamId,
+      encodedPrincipal: principal = NO_PRINCIPAL,
+    } of state.sessions) {
       if (!this.#clients.has(clusterSessionId)) {
         const stream = new ResponseStream(this.#context, responseChannel, responseStreamId);
         const news: News = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
-        const client = { stream, principal: NO_PRINCIPAL, counter, ingressSessionId: undefined, news };
+        const client = { stream, principal, counter, ingressSessionId: undefined, news };
         this.#clients.set(clusterSessionId, client);
       }
     }
@@ -136,7 +151,7 @@ export class OpenClients {
     return new SessionCounter(aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId });
   }
 
-  #tell(clusterSessionId: number, { stream, news }: OpenClient): boolean {
+  #tell(clusterSessionId: number, { stream, news, clientInfo = '' }: OpenClient): boolean {
     const { config, state, view } = this.#context;
     const session = state.sessions.get(clusterSessionId);
     if (session === undefined) {
@@ -147,7 +162,8 @@ export class OpenClients {
         return false; // the next leader may not know the session
       }
       const { correlationId } = session;
-      const event = { clusterSessionId, correlationId, code: EventCode.OK, detail: '' };
+      const detail = welcomeDetail(clientInfo, this.#firstTermId ?? view.leadershipTermId);
+      const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#context, event));
     }
     return stream.send('NewLeaderEvent', {
@@ -161,15 +177,17 @@ export class OpenClients {
   #close(session: ClientSession, nowMs: number): boolean {
     const { clusterClock, counters, publisher, state, view } = this.#context;
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
+    const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
     const position = publisher.appendSessionClose({
-      leadershipTermId: view.leadershipTermId,
+      ...entry,
       clusterSessionId,
-      timestamp: clusterClock.time(),
       closeReason: CloseReason[closeReason],
     });
     if (position === undefined) {
       return false;
     }
+    logEvent(this.#context, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
+    logSessionState(this.#context, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
     state.sessions.onClosed(clusterSessionId, position);
     if (closeReason === 'TIMEOUT') {
       counters.clientTimeouts.increment();

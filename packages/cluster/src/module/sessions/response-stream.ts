@@ -11,6 +11,8 @@ import type { ModuleServices } from '../module-services.ts';
 const writer = new MessageWriter();
 
 export class ResponseStream {
+  /** The client's channel with the parameters of `egressChannel`. Services get it through the log. */
+  readonly channel: string;
   readonly #services: ModuleServices;
   #pending: PendingResource<ExclusivePublication> | undefined;
   #publication: ExclusivePublication | undefined;
@@ -18,8 +20,10 @@ export class ResponseStream {
 
   constructor(services: ModuleServices, channel: string, streamId: number) {
     this.#services = services;
+    this.channel = channel;
     try {
-      this.#pending = addPublication(services.aeron, responseChannel(services.config, channel), streamId);
+      this.channel = responseChannel(services.config, channel);
+      this.#pending = addPublication(services.aeron, this.channel, streamId);
     } catch (error) {
       this.#fail(error); // a channel that is no URI
     }

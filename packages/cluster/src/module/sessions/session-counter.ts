@@ -20,6 +20,7 @@ export interface SessionCounterFacts {
 export class SessionCounter {
   readonly #aeron: Aeron;
   readonly #registrationId: number;
+  readonly #clusterSessionId: number;
   #isLinked = false;
 
   constructor(aeron: Aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId }: SessionCounterFacts) {
@@ -29,6 +30,7 @@ export class SessionCounter {
     const { typeId, label } = CLUSTER_COUNTERS.CLUSTER_SESSION;
     const source = ingressSessionId === undefined ? '' : ` sessionId=${ingressSessionId}`;
     this.#aeron = aeron;
+    this.#clusterSessionId = clusterSessionId;
     this.#registrationId = aeron.asyncAddCounter(typeId, {
       label: `${label} ${clientInfo}${source} - clusterId=${clusterId}`.slice(0, MAX_LABEL_LENGTH),
       key,
@@ -39,6 +41,7 @@ export class SessionCounter {
   link(publicationId: number | undefined): void {
     const counter = this.#isLinked || publicationId === undefined ? null : this.#aeron.getCounter(this.#registrationId);
     if (counter !== null && publicationId !== undefined) {
+      counter.set(this.#clusterSessionId);
       counter.setReferenceId(publicationId);
       this.#isLinked = true;
     }

@@ -14,7 +14,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { ClientSession, SessionCloseReason } from '../../consensus/client-sessions.ts';
 import type { PendingServiceMessage } from '../../consensus/pending-service-messages.ts';
-import { checkCompatible } from '../log/log-entries.ts';
+import { checkCompatible, type EntryFormat } from '../compatibility.ts';
 import { SESSION_HEADER_LENGTH } from '../log/log-publisher.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { WriteMessage } from './record-snapshot.ts';
@@ -29,10 +29,9 @@ const CLOSE_REASON_NAMES = new Map<number, SessionCloseReason>(
   Object.entries(CloseReason).map(([name, value]) => [value, name as SessionCloseReason]),
 );
 
-export interface SnapshotFacts {
+export interface SnapshotFacts extends EntryFormat {
   readonly leadershipTermId: number;
   readonly logPosition: number;
-  readonly appVersion: number;
 }
 
 export function* writeModuleSnapshot(state: ReplicatedState, facts: SnapshotFacts, write: WriteMessage): Task<void> {
@@ -70,9 +69,9 @@ export function* loadModuleSnapshot(
   archive: ArchiveSession,
   recordingId: number,
   { replayChannel, replayStreamId }: { readonly replayChannel: string; readonly replayStreamId: number },
-  target: { readonly state: ReplicatedState; readonly appVersion: number; readonly nowMs: number },
+  target: { readonly state: ReplicatedState; readonly format: EntryFormat; readonly nowMs: number },
 ): Task<void> {
-  const loader = new SnapshotLoader(target.appVersion);
+  const loader = new SnapshotLoader(target.format);
   const replay = yield* openReplay(archive, {
     recordingId,
     replayChannel,
@@ -112,13 +111,13 @@ class SnapshotLoader {
   #nextSessionId = 1;
   #hasBegun = false;
 
-  constructor(appVersion: number) {
+  constructor(format: EntryFormat) {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SnapshotMarker: (message) => {
         if (message.typeId !== SNAPSHOT_TYPE_ID || (message.mark === SnapshotMark.BEGIN) === this.#hasBegun) {
           throw new AeronError('AERON', `not a snapshot of a consensus module: ${message}`);
         }
-        checkCompatible(message.timeUnit, message.appVersion, appVersion);
+        checkCompatible(format, message);
         this.#hasBegun = true;
         this.isComplete = message.mark === SnapshotMark.END;
         return this.isComplete ? ControlledAction.BREAK : undefined;
@@ -166,14 +165,14 @@ class SnapshotLoader {
   }
 }
 
-function marker({ leadershipTermId, logPosition, appVersion }: SnapshotFacts, mark: SnapshotMark) {
+function marker({ leadershipTermId, logPosition, appVersion, timeUnit }: SnapshotFacts, mark: SnapshotMark) {
   return {
     typeId: SNAPSHOT_TYPE_ID,
     logPosition,
     leadershipTermId,
     index: 0,
     mark,
-    timeUnit: ClusterTimeUnit.MILLIS,
+    timeUnit: ClusterTimeUnit[timeUnit],
     appVersion,
   };
 }

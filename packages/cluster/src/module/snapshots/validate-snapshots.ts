@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ArchiveSession } from '@aeron/archive';
 import { settled, type Task } from '@aeron/archive/internal';
+import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /**
@@ -8,10 +9,8 @@ import type { ModuleServices } from '../module-services.ts';
  *
  * @source aeron-cluster/RecordingLogValidator
  */
-export function* validateSnapshots(
-  { notice, recordingLog }: Pick<ModuleServices, 'notice' | 'recordingLog'>,
-  archive: ArchiveSession,
-): Task<void> {
+export function* validateSnapshots(services: ModuleServices, archive: ArchiveSession): Task<void> {
+  const { notice, recordingLog } = services;
   const isCandidate = ({ type, isValid }: (typeof recordingLog.entries)[number]): boolean =>
     type === 'SNAPSHOT' && isValid;
   for (const entry of recordingLog.entries.filter(isCandidate)) {
@@ -21,6 +20,8 @@ export function* validateSnapshots(
       archive.request('ListRecordingRequest', { recordingId }),
     );
     if (descriptors.length === 0 && recordingLog.entries.includes(entry)) {
+      const entryIndex = recordingLog.entries.indexOf(entry);
+      logEvent(services, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
       recordingLog.invalidate(entry);
       notice(
         `snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,

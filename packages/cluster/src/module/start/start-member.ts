@@ -40,7 +40,7 @@ export function* startMember(
   const { snapshots, recovered } = plan;
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
-    const target = { state, appVersion: config.appVersion, nowMs: platform.clock.nanoTime() / NS_PER_MS };
+    const target = { state, format: config, nowMs: platform.clock.nanoTime() / NS_PER_MS };
     yield* polling(archive, loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target));
   }
   const counter = yield* addRecoveryCounter(services, plan);

@@ -5,6 +5,7 @@ import type { ModuleLink } from '../module-link.ts';
 import type { LogEntries } from './log-entries.ts';
 
 export class LogReader {
+  /** One for all images: the commit position, where the next image begins, may lie between the fragments of an entry. */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
   #failure: { readonly error: unknown } | undefined;
@@ -21,11 +22,6 @@ export class LogReader {
       // Requests of the service must reach the consensus module before the next entry is handled.
       return link.isClear && entries.snapshotRequest === undefined ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
-  }
-
-  /** Forgets an entry of which only the beginning was read. Call it before the first poll of another image. */
-  reset(): void {
-    this.#assembler.clear();
   }
 
   /** @returns how many fragments were read. @throws what handling an entry has thrown. */

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Whether a log, a snapshot or another member means its entries as this member understands them. */
+import { ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { AgentTerminationError } from '@aeron/core';
+import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { enumNames } from '../enum-names.ts';
+
+export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'timeUnit'>;
+
+/** As messages have it. */
+interface FoundFormat {
+  readonly appVersion: number;
+  readonly timeUnit: number;
+}
+
+const timeUnitName = enumNames(ClusterTimeUnit);
+
+/** @returns what differs, or undefined. */
+export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): string | undefined {
+  if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
+    return `another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
+  }
+  if (majorVersion(appVersion) !== majorVersion(own.appVersion)) {
+    return `another major version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
+  }
+  return undefined;
+}
+
+/** @throws AgentTerminationError if this member would misunderstand the log or a snapshot. */
+export function checkCompatible(own: EntryFormat, found: FoundFormat): void {
+  const difference = formatDifference(own, found);
+  if (difference !== undefined) {
+    throw new AgentTerminationError(`the cluster has ${difference}`);
+  }
+}
