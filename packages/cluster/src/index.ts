@@ -39,6 +39,7 @@ export {
   type DerivedModuleSettings,
 } from './config/consensus-module-config.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
+export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export { ConsensusModule } from './module/consensus-module.ts';
 export type { ConsensusModuleOptions, ConsensusModuleWiring } from './module/consensus-module-options.ts';
 export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
@@ -60,3 +61,6 @@ export type { ContainerOptions, ContainerWiring } from './service/container-opti
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ClientSession } from './service/sessions/client-session.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';
+export { ClusterTool, type ClusterToolOptions, type ClusterToolWiring } from './tools/cluster-tool.ts';
+export type { ClusterMemberStatus, ClusterMembership } from './tools/members.ts';
+export { clusterToolSettings } from './tools/tool-settings.ts';

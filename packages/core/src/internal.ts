@@ -44,6 +44,7 @@ export * from './index.ts';
 export * from './lifecycle/managed-resource.ts';
 export * from './lifecycle/state-machine.ts';
 export * from './mark-file/claim-mark-file.ts';
+export { lockUnusedMarkFile } from './mark-file/lock-unused-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
 export * from './mark-file/mark-file-link.ts';

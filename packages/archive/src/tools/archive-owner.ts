@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running archive. */
 import { type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
-import { AeronError, AtomicBuffer, findMarkDirectory, MarkFileHeader } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/archive-mark-file.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
-
-const LIVENESS_TIMEOUT_MS = 10_000;
 
 export interface ArchiveOwner {
   readonly markFile: string;
@@ -67,25 +65,5 @@ export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Prom
 
 /** @returns what unlocks it again; undefined if an archive is running. */
 function lockDirectory(call: ArchiveToolCall): (() => void) | undefined {
-  const { files, mapper, clock, host } = call.ports;
-  const path = markFilePath(call);
-  if (files.kind(path) !== 'file') {
-    return () => undefined;
-  }
-  const file = files.open(path, 'read-write');
-  let isRunning = true;
-  try {
-    const lock = file.tryLock();
-    const mapped = mapper.map(path, { access: 'read-only' });
-    const content = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
-    const header = new MarkFileHeader(content, existingLayout(content));
-    const hasCrashed = lock === 'locked' && header.isLockMarked(host.bootId);
-    isRunning = lock === 'busy' || !(hasCrashed || header.isFree(clock.epochMs(), LIVENESS_TIMEOUT_MS));
-    mapped.unmap();
-  } finally {
-    if (isRunning) {
-      file.close();
-    }
-  }
-  return isRunning ? undefined : () => file.close();
+  return lockUnusedMarkFile(call.ports, markFilePath(call), existingLayout);
 }

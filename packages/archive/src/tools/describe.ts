@@ -7,6 +7,7 @@ import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-de
 import { listSegments } from '../storage/segment-files.ts';
 import { isArchiveRunning, readOwner } from './archive-owner.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
+import { localTime } from './local-time.ts';
 import { sbeText } from './sbe-text.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
 
@@ -100,19 +101,4 @@ function computeStopPosition({ ports, directory }: ArchiveToolCall, recording: R
   } finally {
     frame.close();
   }
-}
-
-/** `yyyy-MM-dd HH:mm:ss` in the time zone of this machine. */
-function localTime(epochMs: number): string {
-  const date = new Date(epochMs);
-  const [year, ...rest] = [
-    date.getFullYear(),
-    date.getMonth() + 1,
-    date.getDate(),
-    date.getHours(),
-    date.getMinutes(),
-    date.getSeconds(),
-  ];
-  const [month, day, hours, minutes, seconds] = rest.map((part) => String(part).padStart(2, '0'));
-  return `${year}-${month}-${day} ${hours}:${minutes}:${seconds}`;
 }

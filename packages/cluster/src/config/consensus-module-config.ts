@@ -22,6 +22,7 @@ import { type ClusterMember, formatClusterMembers, parseClusterMembers } from '.
 import { directorySettings } from './directory-settings.ts';
 import { electionSettings } from './election-settings.ts';
 import { sessionSettings } from './session-settings.ts';
+import { standbySettings } from './standby-settings.ts';
 
 /** Every setting of the consensus module, in the order of the documentation. */
 export const consensusModuleSettings = joinSettings(
@@ -29,6 +30,7 @@ export const consensusModuleSettings = joinSettings(
   channelSettings,
   electionSettings,
   sessionSettings,
+  standbySettings,
 );
 
 /** What a user may set. Each setting has the property and the environment variable of the reference as well. */

@@ -112,6 +112,10 @@ export function candidateTermOfMarkFile({ buffer }: Pick<MarkFile, 'buffer'>): n
   return componentType === ClusterComponentType.UNKNOWN ? -1 : candidateTermId; // a new file has no owner yet
 }
 
+export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
+  return buffer.getUint16(SCHEMA_ID_OFFSET) === CLUSTER_MARK_SCHEMA.id ? LAYOUT : OLD_LAYOUT;
+}
+
 function layoutFrom(offset: number): MarkFileLayout {
   return {
     version: offset + MARK_FILE_HEADER_VERSION_OFFSET,
@@ -125,7 +129,7 @@ function layoutFrom(offset: number): MarkFileLayout {
 
 /** @returns the layout if it is the old one. @throws AeronError if another component or release owns the file. */
 function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkFileLayout | undefined {
-  const layout = buffer.getUint16(SCHEMA_ID_OFFSET) === CLUSTER_MARK_SCHEMA.id ? LAYOUT : OLD_LAYOUT;
+  const layout = existingLayout(buffer);
   const headerOffset = layout.version - MARK_FILE_HEADER_VERSION_OFFSET;
   const owner = buffer.getInt32(headerOffset + MARK_FILE_HEADER_COMPONENT_TYPE_OFFSET);
   const isFromBackup = owner === ClusterComponentType.BACKUP && component === 'CONSENSUS_MODULE';

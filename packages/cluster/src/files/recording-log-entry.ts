@@ -9,11 +9,13 @@ import { AtomicBuffer } from '@aeron/core/internal';
 
 export const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;
 
-export type RecordingLogEntryType = keyof typeof RECORDING_LOG_ENTRY_TYPES;
+/** A STANDBY_SNAPSHOT is in the archive of a standby node. */
+export type RecordingLogEntryType = 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
 
 /** In place of a service id: the consensus module. */
 export const CONSENSUS_MODULE_ID = -1;
 
+/** An entry of the recording log: a leadership term, or the snapshot of a service or of the consensus module. */
 export interface RecordingLogEntry {
   readonly type: RecordingLogEntryType;
   /** Recording of the log, or of the snapshot. */

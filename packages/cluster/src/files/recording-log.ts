@@ -255,7 +255,7 @@ function isSameSnapshot(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
   );
 }
 
-function readAll(file: OpenFile): StoredEntry[] {
+export function readAll(file: OpenFile): StoredEntry[] {
   const content = AtomicBuffer.allocate(alignEntry(file.length()));
   const length = file.read(0, content.bytes, 0, file.length());
   const found: StoredEntry[] = [];

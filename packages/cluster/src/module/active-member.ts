@@ -9,6 +9,8 @@ import type { Authenticator, AuthorisationService, Subscription } from '@aeron/c
 import { AgentTerminationError, isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
+import type { MemberMessage } from '../consensus/messages.ts';
+import { BackupRequests } from './backup/backup-requests.ts';
 import { consensusSettings } from './consensus-settings.ts';
 import { ControlToggle } from './control-toggle.ts';
 import { EffectActions } from './effect-actions.ts';
@@ -57,6 +59,7 @@ export class ActiveMember {
   readonly #links: MemberLinks;
   readonly #inbox: MemberInbox;
   readonly #clients: ClientSide;
+  readonly #backups: BackupRequests;
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
   readonly #nodeControl: NodeControl;
@@ -102,15 +105,23 @@ export class ActiveMember {
     this.#events = new RuleEvents(this.#context, this.view);
     this.#watch = new LogWatch(this.#context, recovered.commitPosition);
     this.#links = new MemberLinks(services);
-    this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, (message) => {
+    const onMessage = (message: MemberMessage): void => {
       this.#events.onMessage(message);
       progresses.onMessage(message, this.#nowNs);
       submit(message);
-    });
+    };
     this.#toggle = new ControlToggle(counters.controlToggle);
     const { authenticator, authorisationService } = parts;
     const sessionContext = { ...services, view: this.view, state, publisher, authenticator, authorisationService };
     this.#clients = new ClientSide(sessionContext, () => this.#toggle.tryRequest('SNAPSHOT'));
+    this.#backups = new BackupRequests(sessionContext);
+    this.#inbox = new MemberInbox(
+      parts.consensusSubscription,
+      config,
+      services.onError,
+      onMessage,
+      this.#backups.handlers,
+    );
     this.#leaderWork = new LeaderWork(sessionContext);
     this.#status = new StatusDisplay(services, this.view);
     this.#nodeControl = new NodeControl(services, archive);
@@ -155,6 +166,7 @@ export class ActiveMember {
       throw new AgentTerminationError('the archive of this member is gone');
     }
     this.#links.poll(nowNs);
+    this.#backups.poll(nowNs);
     this.#parts.state.onCommit(this.view.commitPosition);
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
       this.#started.serviceWatch.check();

@@ -19,6 +19,9 @@ const ACTIONS: Readonly<Record<ControlAction, number>> = {
   STANDBY_SNAPSHOT: 7,
 };
 
+/** All values of the counter. */
+export const CLUSTER_TOGGLE = { INACTIVE, NEUTRAL, ...ACTIONS };
+
 const NAMES: ReadonlyMap<number, ControlAction> = new Map(
   Object.entries(ACTIONS).map(([name, value]) => [value, name as ControlAction]),
 );

@@ -7,12 +7,16 @@
 import type { ArchiveSession } from '@aeron/archive';
 import type { Task } from '@aeron/archive/internal';
 import { toError } from '@aeron/core/internal';
+import { fetchStandbySnapshots } from './backup/fetch-standby-snapshots.ts';
 import type { ModuleServices } from './module-services.ts';
 import { validateSnapshots } from './snapshots/validate-snapshots.ts';
 
 const NEUTRAL = 1;
 const REPLICATE_STANDBY_SNAPSHOT = 2;
 const VALIDATE_RECORDING_LOG = 3;
+
+/** All values of the counter. */
+export const NODE_TOGGLE = { INACTIVE: 0, NEUTRAL, REPLICATE_STANDBY_SNAPSHOT, VALIDATE_RECORDING_LOG };
 
 export class NodeControl {
   readonly #services: ModuleServices;
@@ -31,7 +35,7 @@ export class NodeControl {
 
   /** Every few milliseconds, while the module is active. */
   poll(): void {
-    const { counters, notice, onError } = this.#services;
+    const { counters, onError } = this.#services;
     try {
       if (this.#task?.next().done === true) {
         this.#task = undefined;
@@ -41,14 +45,15 @@ export class NodeControl {
       onError(toError(error));
     }
     const requested = counters.nodeControlToggle.get();
-    if (requested <= NEUTRAL) {
+    // A request stays in the counter until the one before it is done.
+    if (requested <= NEUTRAL || this.#task !== undefined) {
       return;
     }
     counters.nodeControlToggle.set(NEUTRAL);
     if (requested === VALIDATE_RECORDING_LOG) {
-      this.#task ??= validateSnapshots(this.#services, this.#archive);
+      this.#task = validateSnapshots(this.#services, this.#archive);
     } else if (requested === REPLICATE_STANDBY_SNAPSHOT) {
-      notice('snapshots of standby nodes are not supported: nothing was replicated');
+      this.#task = fetchStandbySnapshots(this.#services, this.#archive);
     }
   }
 }

@@ -70,7 +70,7 @@ export const CLUSTER_COUNTERS = {
     label: 'ClusterBackup State',
     kind: 'gauge',
     owner: 'backup',
-    doc: 'What the backup does.',
+    doc: '0 querying, 1 copying snapshots, 2 and 3 starting the copy of the log, 4 updating the recording log, 5 backing up, 6 waiting after a failure, 7 closed.',
   },
   BACKUP_LIVE_LOG_POSITION: {
     typeId: 209,
@@ -144,6 +144,13 @@ export const CLUSTER_COUNTERS = {
     kind: 'count',
     owner: 'service',
     doc: 'Duty cycles of a service that took longer than the threshold in the label.',
+  },
+  STANDBY_SNAPSHOTS: {
+    typeId: 232,
+    label: 'Cluster standby snapshots received',
+    kind: 'count',
+    owner: 'module',
+    doc: 'Snapshots that standby nodes have announced. Only with acceptStandbySnapshots.',
   },
   NODE_CONTROL_TOGGLE: {
     typeId: 233,

@@ -17,6 +17,8 @@ export interface ModuleCounters {
   readonly nodeControlToggle: Counter;
   readonly commitPosition: Counter;
   readonly snapshotCount: Counter;
+  /** Only if the member accepts standby snapshots. */
+  readonly standbySnapshots?: Counter;
   readonly electionState: Counter;
   readonly electionCount: Counter;
   readonly leadershipTermId: Counter;
@@ -37,6 +39,7 @@ const NAMES = {
   controlToggle: 'CONTROL_TOGGLE',
   nodeControlToggle: 'NODE_CONTROL_TOGGLE',
   snapshotCount: 'SNAPSHOT_COUNT',
+  standbySnapshots: 'STANDBY_SNAPSHOTS',
   electionState: 'ELECTION_STATE',
   electionCount: 'ELECTION_COUNT',
   leadershipTermId: 'LEADERSHIP_TERM_ID',
@@ -56,7 +59,8 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
     cycleTimeThresholdExceeded: config.cycleThresholdNs,
     snapshotDurationThresholdExceeded: config.totalSnapshotDurationThresholdNs,
   };
-  const added = Object.entries(NAMES).map(async ([key, name]) => {
+  const names = Object.entries(NAMES).filter(([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots);
+  const added = names.map(async ([key, name]) => {
     const thresholdNs = thresholds[key as keyof ModuleCounters];
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
     const details = clusterCounter(name, config.clusterId, `${CLUSTER_COUNTERS[name].label}${suffix}`);

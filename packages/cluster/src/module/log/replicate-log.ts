@@ -101,7 +101,7 @@ function responseChannelOf(replicationChannel: string, responseEndpoint: string)
 }
 
 /** Also if the archive has not answered yet: the copy must not go on beside the log of the next leader. */
-function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
+export function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (request.error !== undefined) {
     return;
   }

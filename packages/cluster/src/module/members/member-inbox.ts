@@ -35,6 +35,7 @@ export class MemberInbox {
     config: PeerSettings,
     onError: ErrorHandler,
     onMessage: (message: MemberMessage) => void,
+    backupHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
   ) {
     const gate = new PeerGate(config, onError);
     const handlers = Object.fromEntries(
@@ -48,7 +49,10 @@ export class MemberInbox {
         },
       ]),
     ) as SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void>;
-    const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>(CLUSTER_SCHEMA, {
+      ...backupHandlers,
+      ...handlers,
+    });
     this.#subscription = subscription;
     this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
       if (gate.admitsSender(buffer, offset, length, header)) {

@@ -7,6 +7,7 @@ import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/consensus-rules.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
+import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -34,6 +35,7 @@ export function* startMember(
   const { aeron, config, counters, nodeState, platform, recordingLog } = services;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
+  yield* polling(archive, fetchStandbySnapshots(services, archive));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, nodeState.candidateTermId);
   removeLostTerms(services, plan.recovered);

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Asks one member for its log, its last leadership term and a set of snapshots. */
+import { addPublication, type Task, until } from '@aeron/archive/internal';
+import {
+  type Aeron,
+  type CredentialsSupplier,
+  FragmentAssembler,
+  NULL_CREDENTIALS,
+  type Publication,
+  type Subscription,
+} from '@aeron/client';
+import { type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, toError } from '@aeron/core/internal';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { MessageWriter } from '../module/message-writer.ts';
+import { within } from './within.ts';
+
+const FRAGMENT_LIMIT = 10;
+
+export interface BackupQuery {
+  readonly aeron: Aeron;
+  /** To the consensus endpoint of the member. */
+  readonly channel: string;
+  readonly streamId: number;
+  /** Receives the answer. The query polls it, and drops all other messages. */
+  readonly subscription: Subscription;
+  /** By which the member reaches `subscription`. */
+  readonly responseChannel: string;
+  readonly timeoutNs: number;
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+  /** Asks for the newest snapshots up to this position. By default for the newest of all. */
+  readonly logPosition?: number | undefined;
+}
+
+/** @throws AeronError TIMEOUT if the member is down or in an election; AERON if it refuses. */
+export function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
+  const { aeron, channel, streamId, timeoutNs } = query;
+  const { clock } = aeron.platform;
+  const pending = addPublication(aeron, channel, streamId);
+  const problem = `the member did not answer the backup query: channel=${channel}`;
+  try {
+    const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
+    return yield* within(clock, timeoutNs, problem, exchange(query, publication));
+  } finally {
+    pending.cancel();
+  }
+}
+
+function* exchange(query: BackupQuery, publication: Publication): Task<BackupResponseFields> {
+  const { aeron, subscription, responseChannel, credentialsSupplier = NULL_CREDENTIALS } = query;
+  const writer = new MessageWriter();
+  let correlationId = aeron.nextCorrelationId();
+  const fields = {
+    correlationId,
+    responseChannel,
+    responseStreamId: subscription.streamId,
+    version: CLUSTER_PROTOCOL_VERSION,
+    logPosition: query.logPosition ?? Number.MAX_SAFE_INTEGER,
+    encodedCredentials: credentialsSupplier.encodedCredentials(),
+  };
+  yield* until('SEND_QUERY', () => writer.send(publication, 'BackupQuery', fields) || undefined);
+  for (;;) {
+    const answer = yield* nextAnswer(query, correlationId);
+    if (!('encodedChallenge' in answer)) {
+      return answer;
+    }
+    correlationId = aeron.nextCorrelationId();
+    const encodedCredentials = credentialsSupplier.onChallenge(answer.encodedChallenge);
+    const response = { correlationId, clusterSessionId: answer.clusterSessionId, encodedCredentials };
+    yield* until('ANSWER_CHALLENGE', () => writer.send(publication, 'ChallengeResponse', response) || undefined);
+  }
+}
+
+type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
+
+function* nextAnswer({ channel, subscription }: BackupQuery, correlationId: number): Task<Answer> {
+  let answer: Answer | Error | undefined;
+  const take = (message: { readonly correlationId: number; toObject(): Answer }): void => {
+    answer = message.correlationId === correlationId ? message.toObject() : answer;
+  };
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
+    BackupResponse: take,
+    Challenge: take,
+    SessionEvent: (event) => {
+      if (event.correlationId === correlationId) {
+        answer = new AeronError('AERON', `the member refused the backup query: channel=${channel}: ${event.detail}`);
+      }
+    },
+  });
+  const assembler = new FragmentAssembler((buffer, offset, length) => {
+    try {
+      router.route(buffer, offset, length, undefined);
+    } catch (error) {
+      answer ??= toError(error);
+    }
+  });
+  const result = yield* until('AWAIT_ANSWER', () => {
+    subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
+    return answer;
+  });
+  if (result instanceof Error) {
+    throw result;
+  }
+  return result;
+}

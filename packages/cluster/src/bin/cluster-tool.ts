@@ -1,0 +1,37 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: Apache-2.0
+/** The program cluster-tool. Its commands are in tools/commands.ts. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { runProgram } from '@aeron/core/program';
+import { ClusterTool, usageText } from '../tools/cluster-tool.ts';
+import { commandHelp } from '../tools/commands.ts';
+import { FAILURE } from '../tools/tool-call.ts';
+import { clusterToolSettings, TOOL_OPTIONS } from '../tools/tool-settings.ts';
+
+void runProgram({
+  name: 'cluster-tool',
+  description: `Inspects and controls the members of a cluster\n\n${commandHelp()}`,
+  arguments: [
+    { usage: '[cluster-dir]', doc: 'the cluster directory of a member or a backup' },
+    { usage: '[command]', doc: 'what to do' },
+    { usage: '[arguments...]', doc: 'arguments of the command' },
+  ],
+  settings: clusterToolSettings,
+  options: TOOL_OPTIONS,
+  examples: ['cluster-tool /data/cluster list-members', 'cluster-tool /data/cluster snapshot --timeout 120s'],
+  run: async (call) => {
+    const [directory, command, ...args] = call.arguments;
+    if (directory === undefined || command === undefined) {
+      console.log(usageText());
+      return FAILURE;
+    }
+    if (!existsSync(directory)) {
+      console.error(`ERR: cluster directory not found: ${resolve(directory)}`);
+      console.log(usageText());
+      return FAILURE;
+    }
+    const options = { ...call.resolve(), properties: call.sources.properties, signal: call.signal };
+    return await new ClusterTool(directory, options).run(command, ...args);
+  },
+});

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is authenticated by itself.
+ *
+ * @source aeron-cluster/SessionManager
+ */
+import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import type { SbeHandlers } from '@aeron/codecs/sbe';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { snapshotsForQuery } from '../../backup/snapshot-sets.ts';
+import { formatClusterMembers } from '../../config/cluster-members.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { ConnectingClient } from '../sessions/connecting-client.ts';
+import { ResponseStream } from '../sessions/response-stream.ts';
+import { type SessionContext, sessionEvent } from '../sessions/session-context.ts';
+import { StandbyNotifications } from './standby-notifications.ts';
+
+/** Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again. */
+const MAX_PENDING = 16;
+
+interface RequestFields {
+  readonly correlationId: number;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  readonly encodedCredentials: Uint8Array;
+  readonly version?: number;
+}
+
+interface PendingRequest {
+  readonly name: 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot';
+  readonly client: ConnectingClient;
+  /** @returns whether the request is done. */
+  readonly serve: (client: ConnectingClient) => boolean;
+}
+
+export class BackupRequests {
+  readonly #context: SessionContext;
+  readonly #standby: StandbyNotifications;
+  #pending: PendingRequest[] = [];
+  /** Negative, unlike those of clients. They differ, so that an authenticator can't take one sender for another. */
+  #nextSessionId = -2;
+
+  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, unknown, void> = {
+    BackupQuery: (message) => {
+      const fields = message.toObject();
+      const logPosition = fields.logPosition >= 0 ? fields.logPosition : Number.POSITIVE_INFINITY;
+      this.#add('BackupQuery', fields, (client) => this.#answerQuery(client, logPosition));
+    },
+    HeartbeatRequest: (message) =>
+      this.#add('HeartbeatRequest', message.toObject(), ({ stream, correlationId }) =>
+        stream.send('HeartbeatResponse', { correlationId }),
+      ),
+    StandbySnapshot: (message) => {
+      const fields = message.toObject();
+      this.#add('StandbySnapshot', fields, (client) => {
+        const detail = this.#standby.add(
+          fields.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
+        );
+        client.refusal = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
+        return detail === undefined;
+      });
+    },
+    ChallengeResponse: (message) => {
+      const { clusterSessionId, correlationId, encodedCredentials } = message.toObject();
+      const client = this.#pending.find((each) => each.client.sessionId === clusterSessionId)?.client;
+      if (client?.isAwaitingResponse === true) {
+        client.isAwaitingResponse = false;
+        client.correlationId = correlationId;
+        this.#guard(client, () =>
+          this.#context.authenticator.onChallengeResponse(clusterSessionId, encodedCredentials, this.#nowMs),
+        );
+      }
+    },
+  };
+
+  constructor(context: SessionContext) {
+    this.#context = context;
+    this.#standby = new StandbyNotifications(context);
+  }
+
+  /** Every few milliseconds. */
+  poll(nowNs: number): void {
+    this.#standby.poll(this.#context.view.commitPosition, nowNs);
+    if (this.#pending.length === 0) {
+      return;
+    }
+    this.#pending = this.#pending.filter((request) => {
+      const { client } = request;
+      const { stream } = client;
+      stream.poll(nowNs);
+      const isDone =
+        stream.hasFailed ||
+        this.#nowMs >= client.deadlineMs ||
+        (stream.isConnected && this.#guard(client, () => this.#advance(request)));
+      if (isDone) {
+        stream.close();
+      }
+      return !isDone;
+    });
+  }
+
+  get #nowMs(): number {
+    return this.#context.platform.clock.nanoTime() / NS_PER_MS;
+  }
+
+  #add(name: PendingRequest['name'], fields: RequestFields, serve: PendingRequest['serve']): void {
+    if (this.#pending.length >= MAX_PENDING) {
+      return;
+    }
+    const { authenticator, config } = this.#context;
+    const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
+    const client = new ConnectingClient(
+      { ...fields, clusterSessionId: this.#nextSessionId--, ingressSessionId: 0, clientInfo: name },
+      new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId),
+      this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
+    );
+    this.#pending.push({ name, client, serve });
+    if (majorVersion(version) === majorVersion(CLUSTER_PROTOCOL_VERSION)) {
+      this.#guard(client, () => authenticator.onConnectRequest(client.sessionId, encodedCredentials, this.#nowMs));
+    } else {
+      const detail = `invalid client version ${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
+      client.refusal = { code: EventCode.ERROR, detail };
+    }
+  }
+
+  /** @returns whether the request is done. */
+  #advance({ name, client, serve }: PendingRequest): boolean {
+    const { authenticator, authorisationService, view } = this.#context;
+    const { correlationId, principal, refusal, sessionId: clusterSessionId } = client;
+    if (refusal !== undefined) {
+      return client.stream.send(
+        'SessionEvent',
+        sessionEvent(this.#context, { clusterSessionId, correlationId, ...refusal }),
+      );
+    }
+    if (principal === undefined) {
+      if (!client.isAwaitingResponse) {
+        authenticator[client.isChallenged ? 'onChallengedSession' : 'onConnectedSession'](client, this.#nowMs);
+      }
+      return false;
+    }
+    if (
+      !authorisationService.isAuthorised(
+        CLUSTER_SCHEMA.id,
+        CLUSTER_SCHEMA.messages[name].templateId,
+        undefined,
+        principal,
+      )
+    ) {
+      client.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
+      return false;
+    }
+    // During an election the last term of this member may still be replaced.
+    return view.electionState === 'CLOSED' && serve(client);
+  }
+
+  #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
+    const { config, counters, recordingLog, view } = this.#context;
+    const term = recordingLog.terms.at(-1);
+    return (
+      term !== undefined &&
+      stream.send('BackupResponse', {
+        correlationId,
+        logRecordingId: term.recordingId,
+        logLeadershipTermId: term.leadershipTermId,
+        logTermBaseLogPosition: term.termBaseLogPosition,
+        lastLeadershipTermId: term.leadershipTermId,
+        lastTermBaseLogPosition: term.termBaseLogPosition,
+        commitPositionCounterId: counters.commitPosition.id,
+        leaderMemberId: view.leaderMemberId,
+        memberId: config.clusterMemberId,
+        snapshots: snapshotsForQuery(recordingLog.entries, config.serviceCount, logPosition),
+        clusterMembers: formatClusterMembers(config.members),
+      })
+    );
+  }
+
+  /** An error concerns only this request, which is refused. */
+  #guard<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
+    try {
+      return action();
+    } catch (error) {
+      this.#context.onError(toError(error));
+      client.reject();
+      return undefined;
+    }
+  }
+}

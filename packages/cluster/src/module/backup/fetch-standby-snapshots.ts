@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ArchiveSession } from '@aeron/archive';
+import type { Task } from '@aeron/archive/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, toError } from '@aeron/core/internal';
+import { type CopySource, copySnapshots } from '../../backup/copy-recording.ts';
+import { standbyCandidates } from '../../backup/snapshot-sets.ts';
+import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import type { ModuleServices } from '../module-services.ts';
+
+/**
+ * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that fails is reported and skipped.
+ *
+ * @source aeron-cluster/StandbySnapshotReplicator
+ */
+export function* fetchStandbySnapshots(services: ModuleServices, archive: ArchiveSession): Task<void> {
+  const { config, counters, onError, recordingLog } = services;
+  for (const set of config.acceptStandbySnapshots ? standbyCandidates(recordingLog.entries, config.serviceCount) : []) {
+    const [{ archiveEndpoint }] = set;
+    let copies: RecordingLogEntry[];
+    try {
+      copies = yield* copySnapshots(archive, standbySource(services, archive, archiveEndpoint), set);
+    } catch (cause) {
+      const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
+      onError(new AeronError('AERON', text, { category: 'WARN', cause }));
+      continue;
+    }
+    for (const copy of copies.reverse()) {
+      recordingLog.appendSnapshot(copy);
+    }
+    recordingLog.sync();
+    counters.snapshotCount.increment();
+    return;
+  }
+}
+
+function standbySource({ config }: ModuleServices, archive: ArchiveSession, endpoint: string): CopySource {
+  const uri = ChannelUri.parse(config.leaderArchiveControlChannel);
+  uri.put('endpoint', endpoint);
+  return {
+    controlChannel: uri.toString(),
+    controlStreamId: config.archiveControlStreamId,
+    replicationChannel: config.replicationChannel,
+    progressTimeoutNs: 2 * archive.config.settings.messageTimeoutNs,
+  };
+}

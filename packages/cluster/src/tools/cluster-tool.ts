@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/** cluster-tool as a library. */
+import { AeronError, nodePlatform, type Platform, resolveSettings, type SettingsOptions } from '@aeron/core/internal';
+import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
+import { readRecordingLog } from '../files/whole-recording-log.ts';
+import { COMMANDS, commandHelp } from './commands.ts';
+import { withNode } from './live-node.ts';
+import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
+import { clusterToolSettings } from './tool-settings.ts';
+
+/** The options of a {@link ClusterTool} that are code, not data. */
+export interface ClusterToolWiring {
+  /** Takes the output of commands. By default it goes to standard output. */
+  readonly print?: (line: string) => void;
+  /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
+  readonly properties?: Readonly<Record<string, string | undefined>>;
+  /** Cancels commands. */
+  readonly signal?: AbortSignal;
+  /** Access to the operating system; by default through Node. */
+  readonly platform?: Platform;
+}
+
+/** All options of a {@link ClusterTool}. */
+export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolWiring;
+
+export function usageText(): string {
+  return `Usage: cluster-tool <cluster-dir> <command> [options]\n\n${commandHelp()}\n\nOptions: cluster-tool --help`;
+}
+
+/** Inspects and controls a member or a backup on this machine, also one of the reference. It holds no resources between calls. */
+export class ClusterTool {
+  readonly #call: ClusterToolCall;
+
+  /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
+  constructor(directory: string, options: ClusterToolOptions = {}) {
+    const {
+      print = (line) => console.log(line),
+      properties = {},
+      signal = new AbortController().signal,
+      platform = nodePlatform(),
+      ...data
+    } = options;
+    const settings = resolveSettings(clusterToolSettings, {
+      options: data,
+      properties,
+      environment: platform.host.environment,
+    });
+    this.#call = { directory: platform.files.canonical(directory), platform, print, properties, settings, signal };
+  }
+
+  /**
+   * Runs a command as the program does.
+   *
+   * @returns its exit code: 0 for success.
+   * @throws AeronError if a file is damaged, or the node can't be reached.
+   */
+  async run(command: string, ...args: readonly string[]): Promise<number> {
+    const row = Object.hasOwn(COMMANDS, command) ? COMMANDS[command] : undefined;
+    if (row === undefined) {
+      return fail(this.#call, `Unknown command: ${command}\n${usageText()}`);
+    }
+    if (args.length < (row.usage?.match(/</g)?.length ?? 0)) {
+      return fail(this.#call, `Usage: cluster-tool <cluster-dir> ${command} ${row.usage}`);
+    }
+    return await row.run(this.#call, args);
+  }
+
+  /** Asks the running member about the cluster. @throws AeronError TIMEOUT if it does not answer. */
+  async members(): Promise<ClusterMembership> {
+    const membership = await withNode(this.#call, (node) => queryMembers(this.#call, node));
+    if (membership === undefined) {
+      throw new AeronError('TIMEOUT', `the consensus module did not answer: directory=${this.#call.directory}`);
+    }
+    return membership;
+  }
+
+  /** Whether the running member leads, and its election is over. */
+  isLeader(): Promise<boolean> {
+    return withNode(this.#call, isLeader);
+  }
+
+  /** The leadership terms and snapshots, from old to new. The member may be stopped. */
+  recordingLog(): readonly RecordingLogEntry[] {
+    return readRecordingLog(this.#call.platform.files, this.#call.directory);
+  }
+}

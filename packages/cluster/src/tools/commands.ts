@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The commands of cluster-tool: one row each. Those that the reference has keep its output and exit codes.
+ *
+ * @source aeron-cluster/ClusterTool
+ */
+import { backupQuery } from './backup-query.ts';
+import { describe, printErrors } from './describe.ts';
+import { describeSnapshot } from './describe-snapshot.ts';
+import { withNode } from './live-node.ts';
+import { awaitMark, NO_MARK_FILE, readMark } from './mark-files.ts';
+import { isLeader, listMembers } from './members.ts';
+import {
+  invalidateLatestSnapshot,
+  printRecordingLog,
+  printRecoveryPlan,
+  seedRecordingLog,
+  sortRecordingLog,
+} from './recording-log-commands.ts';
+import { applyToggle, type ToggleRow } from './toggles.ts';
+import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';
+
+const NOT_LEADER = 1;
+
+export interface CommandRow {
+  /** The arguments: `<required>` and `[optional]`. */
+  readonly usage?: string;
+  readonly doc: string;
+  /** @returns the exit code. */
+  readonly run: (call: ClusterToolCall, args: readonly string[]) => number | Promise<number>;
+}
+
+export const COMMANDS: Readonly<Record<string, CommandRow>> = {
+  describe: { doc: 'Prints the mark files of the member and its services.', run: describe },
+  pid: { doc: 'Prints the process id of the member or backup.', run: printPid },
+  errors: { doc: 'Prints the error logs of member, media driver and services.', run: printErrors },
+  'list-members': { doc: 'Prints the leader and all members.', run: withMark(listMembers) },
+  'is-leader': {
+    doc: 'Exits with 0 if the member leads, otherwise with 1.',
+    run: withMark(async (call) => ((await withNode(call, isLeader)) ? SUCCESS : NOT_LEADER)),
+  },
+  snapshot: {
+    doc: 'On the leader: all members take a snapshot.',
+    run: toggle({ action: 'SNAPSHOT', isAwaited: true }),
+  },
+  suspend: { doc: 'On the leader: stops appending to the log.', run: toggle({ action: 'SUSPEND', isAwaited: false }) },
+  resume: {
+    doc: 'On the leader: goes on after suspend.',
+    run: toggle({ action: 'RESUME', during: 'SUSPENDED', isAwaited: true }),
+  },
+  shutdown: {
+    doc: 'On the leader: all members take a snapshot and stop.',
+    run: toggle({ action: 'SHUTDOWN', isAwaited: false }),
+  },
+  abort: {
+    doc: 'On the leader: all members stop without a snapshot.',
+    run: toggle({ action: 'ABORT', isAwaited: false }),
+  },
+  'standby-snapshot': {
+    doc: 'On the leader: only standby nodes take a snapshot.',
+    run: toggle({ action: 'STANDBY_SNAPSHOT', isAwaited: true }),
+  },
+  'replicate-standby-snapshot': {
+    doc: 'Makes the member copy the newest snapshot of a standby.',
+    run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT', isAwaited: false }),
+  },
+  'recording-log': { doc: 'Prints all leadership terms and snapshots.', run: printRecordingLog },
+  'recovery-plan': {
+    usage: '<service-count>',
+    doc: 'Prints the newest snapshots and the log after them.',
+    run: printRecoveryPlan,
+  },
+  'describe-latest-cm-snapshot': { doc: 'Prints the newest snapshot of the consensus module.', run: describeSnapshot },
+  'validate-recording-log': {
+    doc: 'Invalidates snapshots whose recordings are gone.',
+    run: toggle({ action: 'VALIDATE_RECORDING_LOG', isAwaited: true }),
+  },
+  'invalidate-latest-snapshot': {
+    doc: 'Makes the next start use the snapshot before the newest.',
+    run: invalidateLatestSnapshot,
+  },
+  'sort-recording-log': { doc: 'Rewrites the recording log in the order of use.', run: sortRecordingLog },
+  'seed-recording-log-from-snapshot': {
+    doc: 'Drops the log, and keeps only the newest snapshot.',
+    run: seedRecordingLog,
+  },
+  'backup-query': {
+    usage: '[delay]',
+    doc: 'Prints or sets when a backup next asks for snapshots.',
+    run: withMark(backupQuery),
+  },
+};
+
+/** One line for each command. */
+export function commandHelp(): string {
+  return Object.entries(COMMANDS)
+    .map(([name, { usage, doc }]) => `  ${usage === undefined ? name : `${name} ${usage}`}: ${doc}`)
+    .join('\n');
+}
+
+function withMark(run: CommandRow['run']): CommandRow['run'] {
+  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, NO_MARK_FILE));
+}
+
+function toggle(row: ToggleRow): CommandRow['run'] {
+  return withMark((call) => applyToggle(call, row));
+}
+
+/** Prints nothing else, because scripts pass the output to `kill`. */
+async function printPid(call: ClusterToolCall): Promise<number> {
+  if (!(await awaitMark(call))) {
+    return FAILURE;
+  }
+  call.print(String(readMark(call).header.pid));
+  return SUCCESS;
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `describe-latest-cm-snapshot`: the sessions, timers and pending messages in the newest snapshot of the consensus module.
+ *
+ * @source aeron-cluster/ConsensusModuleSnapshotPrinter
+ */
+import { CLUSTER_SCHEMA, CloseReason, SnapshotMark } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { latestSnapshots } from '../backup/snapshot-sets.ts';
+import { enumNames } from '../enum-names.ts';
+import { readRecordingLog } from '../files/whole-recording-log.ts';
+import { fieldsText } from './fields-text.ts';
+import { withArchive } from './live-node.ts';
+import { readMark } from './mark-files.ts';
+import { readRecording } from './read-recording.ts';
+import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+
+const TIME_UNITS = ['MILLISECONDS', 'MICROSECONDS', 'NANOSECONDS'];
+const END = 'End Snapshot';
+const ROW_LENGTH = 16;
+
+export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
+  const recordingId = latestSnapshots(readRecordingLog(call.platform.files, call.directory))?.[0].recordingId;
+  if (recordingId === undefined) {
+    return fail(call, 'Snapshot not found');
+  }
+  const router = textRouter();
+  let endPosition: number | undefined;
+  await withArchive(call, (archive) =>
+    readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
+      // What follows the end marker belongs to an extension.
+      const text =
+        endPosition === undefined ? router.route(buffer, offset, length, buffer.subarray(offset, length)) : undefined;
+      if (text !== undefined) {
+        call.print(text);
+        endPosition = text.startsWith(END) ? position : undefined;
+      }
+    }),
+  );
+  if (endPosition === undefined) {
+    return fail(call, `the snapshot is incomplete: recordingId=${recordingId}`);
+  }
+  call.print(
+    line('Consensus Module Snapshot End', {
+      memberId: readMark(call).header.memberId,
+      recordingId,
+      length: endPosition,
+    }),
+  );
+  return SUCCESS;
+}
+
+function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, string> {
+  return new SbeRouter(CLUSTER_SCHEMA, {
+    SnapshotMarker: ({ mark, appVersion, timeUnit, messageStart }, bytes) =>
+      mark === SnapshotMark.END
+        ? `${END}, offset=${messageStart}, length=${bytes.length}\n${hexDump(bytes)}`
+        : line('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] }),
+    ConsensusModule: (message, bytes) => `${line('Consensus Module State', message.toObject())}\n${hexDump(bytes)}`,
+    ClusterSession: (message) =>
+      line('Cluster Session', {
+        ...message.toObject(),
+        closeReason: enumNames(CloseReason)(message.closeReason) ?? 'NULL_VAL',
+      }),
+    Timer: (timer) => line('Timer', { correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
+    PendingMessageTracker: (message) => line('Pending Message Tracker', message.toObject()),
+    SessionMessageHeader: (header, { length }) =>
+      line('Pending Message', { length, clusterSessionId: header.clusterSessionIdExact }),
+  });
+}
+
+function line(title: string, fields: object): string {
+  return `${title}: ${fieldsText(fields, ' ')}`;
+}
+
+function hexDump(bytes: Uint8Array): string {
+  let dump = '';
+  for (let offset = 0; offset < bytes.length; offset += ROW_LENGTH) {
+    const row = bytes.slice(offset, offset + ROW_LENGTH);
+    const hex = Array.from(row, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+    const text = String.fromCharCode(...row).replace(/[^ -~]/g, '.');
+    dump += `${String(offset).padStart(6, '0')}:  ${hex.padEnd(3 * ROW_LENGTH)}  |  ${text}\n`;
+  }
+  return dump;
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the mark files of a cluster directory, and keeps tools from replacing the files of a running node. */
+import { type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/cluster';
+import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
+import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
+import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
+
+export const NO_MARK_FILE = 'cluster-mark.dat does not exist.';
+
+export interface Mark {
+  readonly path: string;
+  readonly header: MarkFileHeaderFields;
+  readonly errorLog: AtomicBuffer;
+}
+
+/** Whether a consensus module or a backup has run in the directory. Waits for one as long as the settings say. */
+export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
+  const { files } = call.platform;
+  const exists = (): boolean => files.kind(markPath(call)) === 'file' && files.length(markPath(call)) > 0;
+  const isReady = (): boolean => {
+    const buffer = new AtomicBuffer(files.read(markPath(call)));
+    return buffer.getInt32(existingLayout(buffer).version) !== 0;
+  };
+  await waitFor(call, limitMs(call, 0), () => (exists() && isReady()) || undefined);
+  return exists();
+}
+
+/** By default the mark file of the consensus module or backup. @throws AeronError FILE_ACCESS if it is missing or damaged. */
+export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
+  const buffer = new AtomicBuffer(call.platform.files.read(path));
+  const message = new MarkFileHeaderFlyweight().wrap(buffer, 0);
+  const problem = message.validate(buffer.capacity);
+  if (problem !== undefined) {
+    throw new AeronError('FILE_ACCESS', `the mark file can't be read: path=${path} ${problem}`);
+  }
+  const header = message.toObject();
+  const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);
+  return { path, header, errorLog: buffer.slice(header.headerLength, Math.max(0, errorLogLength)) };
+}
+
+/** The mark files of the services, by service id. */
+export function readServiceMarks(call: ClusterToolCall, module: Mark | undefined): Mark[] {
+  const { files } = call.platform;
+  const named = module?.header.servicesClusterDir ?? '';
+  const directory = named !== '' && files.kind(named) === 'directory' ? named : call.directory;
+  const ids = files
+    .list(directory)
+    .flatMap((name) => /^cluster-mark-service-(\d+)\.(?:dat|lnk)$/.exec(name)?.[1] ?? []);
+  return [...new Set(ids)].map((id) => readMark(call, markPath({ ...call, directory }, 'CONTAINER', Number(id))));
+}
+
+/** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */
+export async function whileStopped<Result>(
+  call: ClusterToolCall,
+  act: () => Result | Promise<Result>,
+): Promise<Result> {
+  const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
+  if (unlock === undefined) {
+    throw new AeronError(
+      'ACTIVE_MARK_FILE',
+      `a member or backup is running in this directory: path=${call.directory}; stop it first`,
+    );
+  }
+  try {
+    return await act();
+  } finally {
+    unlock();
+  }
+}
+
+function markPath(
+  { platform, directory }: ClusterToolCall,
+  component: ClusterComponent = 'CONSENSUS_MODULE',
+  serviceId = -1,
+): string {
+  const link = `${directory}/${clusterMarkFileName(component, serviceId, 'lnk')}`;
+  return `${findMarkDirectory(platform.files, link, directory)}/${clusterMarkFileName(component, serviceId, 'dat')}`;
+}

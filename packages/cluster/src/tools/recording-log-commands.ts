@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands that print or change recording.log. */
+import { AeronError } from '@aeron/core/internal';
+import { latestSnapshots, snapshotSets } from '../backup/snapshot-sets.ts';
+import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
+import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
+import { type IndexedEntry, readRecordingLog, replaceRecordingLog, syncFile } from '../files/whole-recording-log.ts';
+import { fieldsText } from './fields-text.ts';
+import { withArchive } from './live-node.ts';
+import { whileStopped } from './mark-files.ts';
+import { type ClusterToolCall, FAILURE, SUCCESS } from './tool-call.ts';
+
+export function printRecordingLog({ platform, directory, print }: ClusterToolCall): number {
+  const entries = readRecordingLog(platform.files, directory);
+  const terms = entries.flatMap((entry, index) => (isValidTerm(entry) ? `${entry.leadershipTermId}=${index}` : []));
+  print(`RecordingLog{${fieldsText({ entries: entries.map(entryText), cacheIndex: `{${terms.join(', ')}}` })}}`);
+  return SUCCESS;
+}
+
+/** Fails if there is nothing to do, as the reference does. */
+export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
+  const {
+    directory,
+    platform: { files },
+  } = call;
+  const read = (): IndexedEntry[] => readRecordingLog(files, directory);
+  if (
+    files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'none' ||
+    read().every(({ entryIndex }, index) => entryIndex === index)
+  ) {
+    return FAILURE;
+  }
+  await whileStopped(call, () => replaceRecordingLog(files, directory, read()));
+  return SUCCESS;
+}
+
+/** Keeps only the newest snapshots, and moves them to position 0. The member then begins a new log. */
+export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
+  const {
+    directory,
+    platform: { files },
+  } = call;
+  const path = `${directory}/${RECORDING_LOG_NAME}`;
+  return whileStopped(call, () => {
+    const snapshots = latestSnapshots(readRecordingLog(files, directory));
+    files.write(`${path}.bak`, files.read(path));
+    syncFile(files, `${path}.bak`);
+    if (snapshots === undefined) {
+      files.deleteFile(path);
+    } else {
+      replaceRecordingLog(
+        files,
+        directory,
+        snapshots.map((entry) => ({ ...entry, termBaseLogPosition: 0, logPosition: 0 })).reverse(),
+      );
+    }
+    return SUCCESS;
+  });
+}
+
+export function invalidateLatestSnapshot({ platform, directory, print }: ClusterToolCall): number {
+  readRecordingLog(platform.files, directory); // throws if there is no file; opening the log would create one
+  const log = new RecordingLog(platform.files, directory);
+  try {
+    const isDone = log.invalidateLatestSnapshots();
+    log.sync();
+    print(` invalidate latest snapshot: ${isDone}`);
+    return isDone ? SUCCESS : FAILURE;
+  } finally {
+    log.close();
+  }
+}
+
+export async function printRecoveryPlan(
+  call: ClusterToolCall,
+  [serviceCount = '']: readonly string[],
+): Promise<number> {
+  if (!/^\d{1,3}$/.test(serviceCount)) {
+    throw new AeronError('INVALID_ARGUMENT', `expected the number of services: serviceCount=${serviceCount}`);
+  }
+  const entries = readRecordingLog(call.platform.files, call.directory);
+  const snapshots: readonly RecordingLogEntry[] = snapshotSets(entries, Number(serviceCount)).at(-1) ?? [];
+  const [snapshot] = snapshots;
+  const term = entries.findLast(isValidTerm);
+  const log = term === undefined ? undefined : await describeLog(call, term, snapshot);
+  const snapshotPosition = snapshot?.logPosition ?? 0;
+  const plan = {
+    lastLeadershipTermId: (term ?? snapshot)?.leadershipTermId ?? -1,
+    lastTermBaseLogPosition: (term ?? snapshot)?.termBaseLogPosition ?? 0,
+    appendedLogPosition: log?.stopPosition ?? snapshotPosition,
+    committedLogPosition: term !== undefined && term.logPosition >= 0 ? term.logPosition : snapshotPosition,
+    snapshots: snapshots.map((entry) => `Snapshot[${fieldsText(commonFields(entry))}]`),
+    log: log === undefined ? null : `Log[${fieldsText(log)}]`,
+  };
+  call.print(`RecoveryPlan[${fieldsText(plan)}]`);
+  return SUCCESS;
+}
+
+async function describeLog(call: ClusterToolCall, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
+  const recording = await withArchive(call, (archive) => archive.listRecording(term.recordingId));
+  if (recording === undefined) {
+    throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${term.recordingId}`);
+  }
+  const { timestamp: _, serviceId: __, ...fields } = commonFields(term);
+  const { stopPosition, initialTermId, termBufferLength, mtuLength, sessionId } = recording;
+  const startPosition = snapshot?.logPosition ?? recording.startPosition;
+  return { ...fields, startPosition, stopPosition, initialTermId, termBufferLength, mtuLength, sessionId };
+}
+
+function entryText(entry: IndexedEntry): string {
+  const { type, isValid, entryIndex, archiveEndpoint } = entry;
+  const endpoint = type === 'STANDBY_SNAPSHOT' ? `, archiveEndpoint=${archiveEndpoint}` : '';
+  return `Entry{${fieldsText({ ...commonFields(entry), type, isValid, entryIndex })}${endpoint}}`;
+}
+
+function commonFields(entry: RecordingLogEntry) {
+  const { recordingId, leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId } = entry;
+  return { recordingId, leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId };
+}
+
+function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
+  return type === 'TERM' && isValid;
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Asks a running member for an action by setting one of its two toggle counters.
+ *
+ * @source aeron-cluster/ClusterToolOperator, aeron-cluster/ClusterControl, aeron-cluster/NodeControl
+ */
+import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
+import { enumNames } from '../enum-names.ts';
+import { CLUSTER_TOGGLE } from '../module/control-toggle.ts';
+import { NODE_TOGGLE } from '../module/node-control.ts';
+import { type LiveNode, nodeCounter, withNode } from './live-node.ts';
+import { queryMembers } from './members.ts';
+import { type ClusterToolCall, fail, limitMs, SUCCESS, waitFor } from './tool-call.ts';
+
+const COMPLETION_TIMEOUT_MS = 30_000;
+const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
+
+export interface ToggleRow {
+  /** Only the leader takes the actions of the cluster toggle. */
+  readonly action: keyof typeof VALUES;
+  /** The state in which the module takes the action. Default ACTIVE. */
+  readonly during?: ModuleState;
+  /** Whether to wait until the member is ready for the next action. */
+  readonly isAwaited: boolean;
+}
+
+export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<number> {
+  return withNode(call, async (node) => {
+    const membership = await queryMembers(call, node);
+    if (membership === undefined) {
+      return fail(call, 'Timed out querying cluster.');
+    }
+    const { memberId, leaderMemberId } = membership;
+    const problem =
+      row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
+        ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
+        : (stateProblem(node, row) ?? (await toggle(call, node, row)));
+    if (problem !== undefined) {
+      return fail(call, `Member [${memberId}]: ${problem}`);
+    }
+    call.print(`Member [${memberId}]: ${row.action} applied successfully`);
+    return SUCCESS;
+  });
+}
+
+function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow): string | undefined {
+  const state = enumNames(MODULE_STATES)(nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get() ?? -1);
+  if (state === undefined) {
+    return 'Unable to resolve state of consensus module.';
+  }
+  return state === during
+    ? undefined
+    : `Unable to ${action} as the state of the consensus module is ${state}, but needs to be ${during}`;
+}
+
+/** @returns what has gone wrong. */
+async function toggle(
+  call: ClusterToolCall,
+  node: LiveNode,
+  { action, isAwaited }: ToggleRow,
+): Promise<string | undefined> {
+  const isForCluster = action in CLUSTER_TOGGLE;
+  const counter = nodeCounter(node, isForCluster ? 'CONTROL_TOGGLE' : 'NODE_CONTROL_TOGGLE');
+  if (counter === undefined) {
+    return 'Failed to find control toggle';
+  }
+  // SUSPEND stays in the counter for as long as the cluster is suspended.
+  const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
+  if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
+    return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get())}`;
+  }
+  const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
+  const isDone = await waitFor(call, timeoutMs, () => !isAwaited || counter.get() === VALUES.NEUTRAL || undefined);
+  return isDone ? undefined : `Timed out after ${timeoutMs}ms waiting for ${action} to complete.`;
+}

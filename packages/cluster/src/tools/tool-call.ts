@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a command of cluster-tool works with. */
+import { delay } from '@aeron/client/internal';
+import { NS_PER_MS, type Platform, type SettingsConfig } from '@aeron/core/internal';
+import type { clusterToolSettings } from './tool-settings.ts';
+
+export const SUCCESS = 0;
+/** The reference exits with -1. */
+export const FAILURE = 255;
+
+const POLL_INTERVAL_MS = 2;
+
+export interface ClusterToolCall {
+  readonly platform: Platform;
+  /** The cluster directory, as an absolute path. */
+  readonly directory: string;
+  readonly settings: SettingsConfig<typeof clusterToolSettings>;
+  /** For the components that a command launches or connects. */
+  readonly properties: Readonly<Record<string, string | undefined>>;
+  /** Takes the output, line by line. */
+  readonly print: (line: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Prints why a command has failed. @returns its exit code. */
+export function fail(call: ClusterToolCall, line: string): number {
+  call.print(line);
+  return FAILURE;
+}
+
+/** A time limit, which the setting `timeoutNs` can extend. */
+export function limitMs({ settings }: ClusterToolCall, minMs: number): number {
+  return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
+}
+
+/** Calls `probe` until it returns something. @returns undefined if the time is up. */
+export async function waitFor<Result>(
+  { platform, signal }: ClusterToolCall,
+  timeoutMs: number,
+  probe: () => Result | undefined,
+): Promise<Result | undefined> {
+  const deadlineNs = platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+  for (;;) {
+    const result = probe();
+    if (result !== undefined || platform.clock.nanoTime() >= deadlineNs) {
+      return result;
+    }
+    await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
+  }
+}
