@@ -5,7 +5,8 @@ import type { Aeron } from '../aeron.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
-import { copyOf, Message } from '../streams/message.ts';
+import type { Message } from '../streams/message.ts';
+import { copyMessage } from '../streams/message-copy.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Subscription } from '../subscription/subscription.ts';
@@ -59,7 +60,7 @@ export async function* readFeed(
 /** Polls complete messages as copies. */
 function pollOf(subscription: Subscription, onMessage: (message: Message) => void): () => number {
   const assembler = new FragmentAssembler((buffer: AtomicBuffer, offset: number, length: number, header: Header) =>
-    onMessage(new Message(copyOf(buffer, offset, length), header)),
+    onMessage(copyMessage(buffer, offset, length, header)),
   );
   return () => subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
 }

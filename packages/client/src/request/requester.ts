@@ -11,7 +11,8 @@ import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
-import { copyOf, Message } from '../streams/message.ts';
+import type { Message } from '../streams/message.ts';
+import { copyMessage } from '../streams/message-copy.ts';
 import type { Polling } from '../streams/polling.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
@@ -163,7 +164,7 @@ export class Requester {
     if (pending === undefined) {
       return; // the request has timed out or was cancelled
     }
-    const response = new Message(copyOf(buffer, offset, length), header);
+    const response = copyMessage(buffer, offset, length, header);
     if (id > 0) {
       pending.resolve(response);
     } else {

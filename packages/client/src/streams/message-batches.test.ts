@@ -34,6 +34,18 @@ describe('Subscription.batches', () => {
     expect(fixture.publishedPosition(first.image)).toBe(first.image.position);
   });
 
+  it('assembles fragments, and keeps copies of every length intact', async () => {
+    const fixture = new SubscriptionFixture();
+    const { log } = fixture.addImage();
+    const payloads = Array.from({ length: 90 }, (_, i) => Buffer.alloc(i * 7, i));
+    for (const payload of payloads) {
+      log.append({ payload: payload.subarray(0, 64), flags: 0x80 });
+      log.append({ payload: payload.subarray(64), flags: 0x40 });
+    }
+    const { value = [] } = await fixture.subscription.batches().next();
+    expect(value.map(({ data }) => data.toString('hex'))).toEqual(payloads.map((each) => each.toString('hex')));
+  });
+
   it('ends when the subscription closes, and rejects with the reason of its signal', async () => {
     const fixture = new SubscriptionFixture();
     fixture.addImage();

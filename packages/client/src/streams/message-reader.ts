@@ -6,12 +6,13 @@
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at any point.
  */
 import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH, UNFRAGMENTED } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core';
+import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { beginMessage, continueMessage } from '../subscription/assembly.ts';
 import { BufferBuilder } from '../subscription/buffer-builder.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
-import { copyOf, Message, viewOf } from './message.ts';
+import { Message } from './message.ts';
+import { copyMessage } from './message-copy.ts';
 
 /** The part of a subscription that the reader uses. */
 export interface MessageSource {
@@ -27,7 +28,8 @@ export interface ReadMode {
   readonly fragmentLimit: number;
 }
 
-const COPIES: ReadMode = { copy: true, assemble: true, fragmentLimit: 64 };
+/** Number of fragments that one image may add to a batch before the next one gets its turn. */
+const BATCH_TURN_FRAGMENTS = 64;
 
 export class MessageReader {
   /** Number of fragments that the last `read` has taken. 0 means that nothing was available. */
@@ -39,6 +41,16 @@ export class MessageReader {
   #heldImage: Image | undefined;
   #heldPosition = 0;
   #owner: object | undefined;
+  #batch: Message[] = [];
+  readonly #addToBatch = (buffer: AtomicBuffer, offset: number, length: number, header: Header): void => {
+    const message =
+      (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+        ? copyMessage(buffer, offset, length, header)
+        : this.#assemble(offset, length, header, true);
+    if (message !== undefined) {
+      this.#batch.push(message);
+    }
+  };
 
   constructor(source: MessageSource) {
     this.#source = source;
@@ -90,40 +102,48 @@ export class MessageReader {
 
   /** Reads the available messages as copies. @param limit maximum number. */
   readBatch(limit: number): Message[] {
-    const batch: Message[] = [];
+    const batch = this.#batch;
+    const { images } = this.#source;
+    const fragmentLimit = Math.max(limit, BATCH_TURN_FRAGMENTS);
     let fragmentsRead = 0;
-    while (batch.length < limit) {
-      const message = this.read(COPIES);
-      fragmentsRead += this.fragmentsRead;
-      if (message === undefined) {
-        break;
-      }
-      batch.push(message);
+    let emptyCount = 0;
+    while (emptyCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
+      this.#endTurn(images.length);
+      const image = images[this.#imageIndex] as Image;
+      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, BATCH_TURN_FRAGMENTS));
+      emptyCount = count === 0 ? emptyCount + 1 : 0;
+      fragmentsRead += count;
     }
     this.fragmentsRead = fragmentsRead;
+    this.#batch = [];
     return batch;
   }
 
   #take(image: Image, header: Header, mode: ReadMode): Message | undefined {
-    const { buffer, flags, position } = header;
     const offset = header.offset + DATA_HEADER_BLOCK_LENGTH;
     const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
-    if (!mode.assemble || (flags & UNFRAGMENTED) === UNFRAGMENTED) {
-      const message = new Message((mode.copy ? copyOf : viewOf)(buffer, offset, length), header);
-      this.#settle(image, position, mode.copy);
-      return message;
+    const message =
+      !mode.assemble || (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+        ? messageOf(header.buffer, offset, length, header, mode.copy)
+        : this.#assemble(offset, length, header, mode.copy);
+    if (message === undefined) {
+      image.advanceTo(header.position);
+    } else {
+      this.#settle(image, message.position, mode.copy);
     }
-    const builder = this.#builderOf(image);
-    if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
-      beginMessage(builder, buffer, offset, length, header);
-    } else if (continueMessage(builder, buffer, offset, length, header)) {
-      const data = (mode.copy ? copyOf : viewOf)(builder.buffer, 0, builder.limit);
-      const message = new Message(data, builder.completeHeader(header));
+    return message;
+  }
+
+  /** Adds a fragment to the message of its image. @returns the message if it is complete. */
+  #assemble(offset: number, length: number, header: Header, isCopy: boolean): Message | undefined {
+    const builder = this.#builderOf(header.context as Image);
+    if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(builder, header.buffer, offset, length, header);
+    } else if (continueMessage(builder, header.buffer, offset, length, header)) {
+      const message = messageOf(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
       builder.reset();
-      this.#settle(image, position, mode.copy);
       return message;
     }
-    image.advanceTo(position);
     return undefined;
   }
 
@@ -155,4 +175,8 @@ export class MessageReader {
     }
     return builder;
   }
+}
+
+function messageOf(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
+  return isCopy ? copyMessage(buffer, offset, length, header) : new Message(buffer.view, offset, length, header);
 }

@@ -157,7 +157,11 @@ export class Image extends ImageState {
 
   /** Counts everything before `position` as read. Never moves backwards. @internal */
   advanceTo(position: number): void {
-    if (!this.closed && position > this.position) {
+    const unreadOffset = this.#unreadOffset();
+    const offset = position - this.#termBeginPosition;
+    if (unreadOffset >= 0 && offset > unreadOffset && offset < this.#readableLength) {
+      this.#publishInTerm(this.#termBeginPosition, offset | 0);
+    } else if (!this.closed && position > this.position) {
       this.#publish(position);
     }
   }

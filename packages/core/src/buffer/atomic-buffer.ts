@@ -151,6 +151,36 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     this.view.setInt32(offset, value, true);
   }
 
+  /** Loads an unsigned 32-bit integer. Any alignment. */
+  getUint32(offset: number): number {
+    return this.view.getUint32(offset, true);
+  }
+
+  /** Stores an unsigned 32-bit integer. Any alignment. */
+  putUint32(offset: number, value: number): void {
+    this.view.setUint32(offset, value, true);
+  }
+
+  /** Loads a 32-bit floating-point number. Any alignment. */
+  getFloat32(offset: number): number {
+    return this.view.getFloat32(offset, true);
+  }
+
+  /** Stores a 32-bit floating-point number. Any alignment. */
+  putFloat32(offset: number, value: number): void {
+    this.view.setFloat32(offset, value, true);
+  }
+
+  /** Loads a 64-bit floating-point number. Any alignment. */
+  getFloat64(offset: number): number {
+    return this.view.getFloat64(offset, true);
+  }
+
+  /** Stores a 64-bit floating-point number. Any alignment. */
+  putFloat64(offset: number, value: number): void {
+    this.view.setFloat64(offset, value, true);
+  }
+
   /** Load with acquire order. `offset` must be a multiple of 4. */
   getInt32Volatile(offset: number): number {
     const index = wordIndex(offset);
