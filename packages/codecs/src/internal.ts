@@ -36,6 +36,7 @@ export * from './logbuffer/message-batch.ts';
 export * from './logbuffer/message-parts.ts';
 export * from './logbuffer/metadata.ts';
 export * from './logbuffer/offer-result.ts';
+export * from './logbuffer/packed-messages.ts';
 export * from './logbuffer/payload-copy.ts';
 export * from './logbuffer/position.ts';
 export * from './logbuffer/producer-position.ts';

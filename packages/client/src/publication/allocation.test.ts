@@ -72,6 +72,7 @@ describe.each<[string, 'concurrent' | 'exclusive', position: number, maxPerCall:
     ['a text', () => void publication.offer('thirty-two bytes of ascii, or so'), TEXT_BYTES_ON_NODE_20],
     ['two parts', () => void publication.offer(buffer, 0, 16, array, 0, 16)],
     ['vectors', () => void publication.offer(vectors)],
+    ['packed messages', () => void publication.offerPacked(buffer, 0, 32, 4)],
     ['fragments', () => void publication.offer(buffer, 0, 4096)],
     ['a place between words', () => void publication.offer(buffer, 3, 32)],
     ['a whole array', () => void publication.offer(whole)],

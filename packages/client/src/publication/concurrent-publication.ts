@@ -6,7 +6,6 @@
  * @hot
  */
 import {
-  type BatchMessage,
   backPressureStatus,
   checkPayloadLength,
   DATA_HEADER_BLOCK_LENGTH,
@@ -19,6 +18,7 @@ import {
   tryAppendBatch,
   tryAppendFrame,
   tryAppendMessage,
+  tryAppendPacked,
   tryAppendParts,
   tryAppendShort,
   tryAppendShortParts,
@@ -91,7 +91,11 @@ export class ConcurrentPublication extends Publication {
     return refusal < 0 ? refusal : tryAppendParts(log, vectors, length, supplier);
   }
 
-  protected override appendBatch(messages: readonly BatchMessage[], from: number): number {
+  protected override appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number {
+    return tryAppendPacked(this.log, source, offset, length, count);
+  }
+
+  protected override appendBatch(messages: readonly unknown[], from: number): number {
     return tryAppendBatch(this.log, messages, from);
   }
 

@@ -8,7 +8,6 @@
 import {
   appendBlockExclusive,
   appendPaddingExclusive,
-  type BatchMessage,
   backPressureStatus,
   checkPayloadLength,
   DATA_HEADER_BLOCK_LENGTH,
@@ -23,6 +22,7 @@ import {
   tryAppendBatchExclusive,
   tryAppendFrameExclusive,
   tryAppendMessageExclusive,
+  tryAppendPackedExclusive,
   tryAppendPartsExclusive,
   tryAppendShortExclusive,
   tryAppendShortPartsExclusive,
@@ -163,7 +163,11 @@ export class ExclusivePublication extends Publication {
     return refusal < 0 ? refusal : tryAppendPartsExclusive(log, vectors, length, supplier);
   }
 
-  protected override appendBatch(messages: readonly BatchMessage[], from: number): number {
+  protected override appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number {
+    return tryAppendPackedExclusive(this.log, source, offset, length, count);
+  }
+
+  protected override appendBatch(messages: readonly unknown[], from: number): number {
     return tryAppendBatchExclusive(this.log, messages, from);
   }
 

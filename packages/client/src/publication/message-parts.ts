@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Converts the parts of a message, and the messages of a batch, into the form that the append functions take. */
-import type { BatchMessage } from '@aeron/codecs/internal';
+import { checkMessageRange, isInside } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
+import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
 import type { MessageBytes, MessageParts } from './message-types.ts';
 
 /** @throws AeronError INVALID_ARGUMENT for an unsupported part. */
@@ -15,15 +16,16 @@ export function vectorsOf(parts: MessageParts): readonly DirectBufferVector[] {
   return parts as readonly DirectBufferVector[];
 }
 
-/** As `vectorsOf`, for the messages of a batch, which can also be arrays. */
-export function batchOf(messages: MessageParts): readonly BatchMessage[] {
-  for (let i = 0; i < messages.length; i++) {
-    const message = messages[i];
-    if (!(message instanceof DirectBufferVector || message instanceof Uint8Array)) {
-      return messages.map(vectorOf);
-    }
+/** Whether a message of a batch can be offered without an error. */
+export function isValidMessage(message: unknown, maxLength: number): boolean {
+  if (typeof message === 'string') {
+    return message.length * MAX_UTF8_BYTES_PER_UNIT <= maxLength || Buffer.byteLength(message) <= maxLength;
   }
-  return messages as readonly BatchMessage[];
+  if (message instanceof DirectBufferVector) {
+    return message.length <= maxLength && isInside(message.buffer, message.offset, message.length);
+  }
+  const bytes = message instanceof AtomicBuffer ? message.bytes : message;
+  return (bytes instanceof Uint8Array || bytes instanceof DataView) && bytes.byteLength <= maxLength;
 }
 
 /** @throws AeronError INVALID_ARGUMENT for an unsupported part. */
@@ -41,4 +43,18 @@ export function vectorOf(part: DirectBufferVector | MessageBytes): DirectBufferV
     return new DirectBufferVector(Buffer.from(part));
   }
   throw new AeronError('INVALID_ARGUMENT', `unsupported message part: part=${String(part)}`);
+}
+
+/** @throws AeronError INVALID_ARGUMENT unless `buffer` holds `count` messages from `offset` on. */
+export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
+  if (!(buffer instanceof AtomicBuffer)) {
+    throw new AeronError('INVALID_ARGUMENT', 'packed messages must be in an AtomicBuffer: use new AtomicBuffer(bytes)');
+  }
+  if ((messageLength | 0) !== messageLength || (count | 0) !== count || (messageLength | count) < 0) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `expected integers of 0 or more: messageLength=${messageLength} count=${count}`,
+    );
+  }
+  checkMessageRange(buffer.bytes, offset, messageLength * count);
 }

@@ -8,7 +8,7 @@
 import { AtomicBuffer } from '@aeron/core';
 
 const INITIAL_LENGTH = 256;
-const MAX_UTF8_BYTES_PER_UNIT = 3;
+export const MAX_UTF8_BYTES_PER_UNIT = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NOT_ASCII = 0x80;

@@ -60,11 +60,47 @@ describe.each(['concurrent', 'exclusive'] as const)('offerBatch of a %s publicat
     expect(publication.offerBatch(messages)).toBe(CLOSED);
   });
 
-  it('rejects an invalid message, after those before it were published', () => {
+  it('reports the messages before an invalid one, and rejects it in the next call', () => {
     const [fixture, publication] = make();
     const messages = [new DirectBufferVector(Buffer.from('fine')), new DirectBufferVector(Buffer.alloc(8), 4, 8)];
-    expect(() => publication.offerBatch(messages)).toThrow('message outside of its buffer');
+    expect(publication.offerBatch(messages)).toBe(1);
+    expect(() => publication.offerBatch(messages, -1)).toThrow('from=-1');
+    expect(() => publication.offerBatch(messages, 1)).toThrow('message outside of its buffer');
     expect(fixture.read().map(({ text }) => text)).toEqual(['fine']);
+  });
+
+  it.each([
+    [0, 32],
+    [8, 200],
+    [3, 41],
+    [0, 0],
+  ])('publishes packed messages as single offers would, over several terms: offset=%d length=%d', (offset, length) => {
+    const count = 3000;
+    const buffer = new AtomicBuffer(Uint8Array.from({ length: offset + count * length }, (_, i) => 33 + (i % 89)));
+    const [[packedLog, packed], [singleLog, single]] = [make(), make()];
+    for (let next = 0; next < count; ) {
+      packedLog.limit = packed.position + 10_000;
+      singleLog.limit = single.position + 10_000;
+      const result = packed.offerPacked(buffer, offset + next * length, length, count - next);
+      const first = next;
+      while (next < count && single.offer(buffer, offset + next * length, length) > 0) {
+        next++;
+      }
+      expect([Math.max(0, result), packed.position]).toEqual([next - first, single.position]);
+      expect(packedLog.read().map(({ text }) => text)).toEqual(singleLog.read().map(({ text }) => text));
+    }
+  });
+
+  it('publishes no packed message if one is outside of the buffer, or after close', () => {
+    const [fixture, publication] = make();
+    const buffer = AtomicBuffer.allocate(64);
+    expect(() => publication.offerPacked(buffer, 8, 32, 2)).toThrow('message outside of its buffer');
+    expect(() => publication.offerPacked(buffer, 0, 0.5, 2)).toThrow('expected integers');
+    expect(() => publication.offerPacked(buffer, 0, -8, -2)).toThrow('expected integers');
+    expect(fixture.read()).toEqual([]);
+    expect(publication.offerPacked(buffer, 0, 32, 2)).toBe(2);
+    publication.close();
+    expect(publication.offerPacked(buffer, 0, 32, 2)).toBe(CLOSED);
   });
 });
 
@@ -74,7 +110,7 @@ it('batches of several publications do not overlap', () => {
   const received: string[] = [];
   for (let round = 0; round < 200; round++) {
     for (const [index, publication] of publications.entries()) {
-      const messages = Array.from({ length: 10 }, (_, i) => `${index}:${round * 10 + i}`);
+      const messages = Array.from({ length: 10 }, (_, i) => Buffer.from(`${index}:${round * 10 + i}`));
       for (let next = 0; next < messages.length; ) {
         const result = publication.offerBatch(messages, next);
         expect(result === ADMIN_ACTION || result > 0).toBe(true);

@@ -6,7 +6,6 @@
  * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches no memory.
  */
 import {
-  type BatchMessage,
   checkedPartsLength,
   isConnected,
   type LogBuffers,
@@ -22,7 +21,7 @@ import type { PublicationParameters, PublicationPort, WaitOptions } from '../con
 import { waitFor } from '../streams/wait-for.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
-import { batchOf, vectorsOf } from './message-parts.ts';
+import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
 import type { MessageBytes, MessageParts, MessageRange, ReservedValueSupplier } from './message-types.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
@@ -146,7 +145,10 @@ export abstract class Publication {
   ): number;
 
   /** @returns the number of appended messages, TRY_OTHERWISE, or a negative code. */
-  protected abstract appendBatch(messages: readonly BatchMessage[], from: number): number;
+  protected abstract appendBatch(messages: readonly unknown[], from: number): number;
+
+  /** @returns as `appendBatch`. */
+  protected abstract appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number;
 
   /** Whether the publication was closed, by the application or together with the client. */
   get isClosed(): boolean {
@@ -234,20 +236,26 @@ export abstract class Publication {
   }
 
   /**
-   * Publishes several messages, without waiting. They are copied and committed together, which takes much less time than single
+   * Publishes several messages, without waiting. They are copied and committed together, which takes less time than single
    * offers. Each remains a message of its own for every subscriber.
    *
-   * @param messages reuse {@link DirectBufferVector} objects to avoid allocations. Each may have `maxMessageLength` bytes.
+   * @param messages Buffers and {@link DirectBufferVector} objects are committed together; other forms are offered one by one.
+   * Each may have `maxMessageLength` bytes.
    * @param from index of the first message to publish.
    * @returns the number of messages that were published. It is less than requested when flow control does not allow more: then
    * continue later from the next one. A negative result, as from `offer`, when none was published.
    * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
    */
   offerBatch(messages: MessageParts, from = 0): number {
-    const batch = batchOf(messages);
+    if (!(Number.isInteger(from) && from >= 0)) {
+      throw new AeronError('INVALID_ARGUMENT', `index of the first message must be 0 or more: from=${from}`);
+    }
     let next = from;
-    while (next < batch.length) {
-      const result = this.offerNext(batch, next);
+    while (next < messages.length) {
+      if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
+        break; // the caller must learn how many were published; its next call throws
+      }
+      const result = this.offerNext(messages, next);
       if (result < 0) {
         return next > from ? next - from : result;
       }
@@ -257,20 +265,48 @@ export abstract class Publication {
   }
 
   /**
+   * As `offerBatch`, for messages of the same length that follow each other in one buffer. This is the fastest way to publish short
+   * messages, above all if `offset` and `messageLength` are multiples of 8.
+   *
+   * @param offset of the first message, in bytes.
+   * @returns the number of messages that were published, at most `count`. A negative result, as from `offer`, when none was published.
+   * @throws AeronError INVALID_ARGUMENT when the messages are not inside the buffer, or longer than `maxMessageLength`.
+   */
+  offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
+    checkPacked(buffer, offset, messageLength, count);
+    let published = 0;
+    while (published < count) {
+      const next = offset + published * messageLength;
+      let result = this.appendPacked(buffer, next, messageLength, count - published);
+      if (result === TRY_OTHERWISE) {
+        result = this.offerRange(buffer, next, messageLength, undefined); // APPENDED, which is 1
+      }
+      if (result < 0) {
+        return published > 0 ? published : result;
+      }
+      published += result;
+    }
+    return published;
+  }
+
+  /**
    * Publishes the message at index `from`, and the following ones as far as one commit can publish them.
    *
    * @returns the number of published messages, or a negative code.
    * @internal
    */
-  offerNext(messages: readonly BatchMessage[], from: number): number {
+  offerNext(messages: MessageParts, from: number): number {
     const result = this.appendBatch(messages, from);
     if (result !== TRY_OTHERWISE) {
       return result;
     }
-    const message = messages[from] as BatchMessage;
-    return message instanceof Uint8Array // APPENDED, which is 1
-      ? this.offerRange(message, 0, message.length, undefined)
-      : this.offerRange(message.buffer, message.offset, message.length, undefined);
+    // A single offer returns APPENDED, which is 1.
+    const message = messages[from] as MessageParts[number];
+    if (typeof message === 'string') {
+      return this.#offerText(message, undefined);
+    }
+    const { buffer, offset, length } = vectorOf(message);
+    return this.offerRange(buffer, offset, length, undefined);
   }
 
   /** Stream position after the last message that this object has published. @internal */

@@ -7,7 +7,9 @@
  * the driver replaces them by padding.
  *
  * A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return TRY_OTHERWISE before
- * anything has changed, and the caller offers the first message alone.
+ * anything has changed, and the caller offers the first message alone. A batch ends before an element that is not a valid `BatchMessage`.
+ *
+ * The loops keep what they need in local variables, and check the type of a buffer only when it changes.
  *
  * @hot
  */
@@ -15,25 +17,25 @@ import { AtomicBuffer, copyLongs, storeInt32Release } from '@aeron/core/internal
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { handleEndOfTerm } from './concurrent-append.ts';
 import { alignFrame } from './frame-descriptor.ts';
-import { writeHeaderFields } from './frame-writer.ts';
 import type { MessagePart } from './message-parts.ts';
-import { copyPayload, isInside } from './payload-copy.ts';
+import { copyPayload } from './payload-copy.ts';
 import type { PublicationLog } from './publication-log.ts';
 import { TRY_OTHERWISE } from './short-message.ts';
 import { isLimitSame } from './window.ts';
 
 /** A message of a batch: a range of bytes, or a whole array. */
-export type BatchMessage = MessagePart | Uint8Array;
+type BatchMessage = MessagePart | Uint8Array;
 
 /** Readers wait for a whole batch, so a batch is not longer than this, in bytes. */
-const MAX_BATCH_LENGTH = 64 * 1024;
+export const MAX_BATCH_LENGTH = 64 * 1024;
+const NO_SOURCE = AtomicBuffer.allocate(0);
 
 /**
  * Appends messages from index `from` on to a log with several writers.
  *
  * @returns the number of appended messages, TRY_OTHERWISE, or a negative result.
  */
-export function tryAppendBatch(log: PublicationLog, messages: readonly BatchMessage[], from: number): number {
+export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[], from: number): number {
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
@@ -49,69 +51,66 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly BatchMess
   if (frameOffset < 0 || frameOffset > log.termLength - claimLength) {
     return handleEndOfTerm(log, frameOffset >>> 0, termId, claimLength);
   }
-  return writeBatch(log, messages, from, termId, frameOffset, frameOffset + claimLength);
+  const count = writeBatch(
+    log,
+    messages as readonly BatchMessage[],
+    from,
+    termId,
+    frameOffset,
+    frameOffset + claimLength,
+  );
+  commitFirst(log.termBuffer, frameOffset, messages[from] as BatchMessage);
+  return count;
 }
 
 /**
- * As `tryAppendBatch`, for a log with a single writer. Nobody else can claim the bytes behind the tail, so they are written before the
- * tail moves, which takes one pass over the messages instead of two.
+ * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only when all frames
+ * are written.
  *
  * @returns the number of appended messages, or TRY_OTHERWISE.
  */
-export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly BatchMessage[], from: number): number {
-  const { termBuffer, termId, termOffset: startOffset, termLength, maxPayloadLength } = log;
-  if (startOffset >= log.windowOffset || !isLimitSame(log)) {
+export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly unknown[], from: number): number {
+  const { termBuffer, termId, termOffset: startOffset } = log;
+  const length = isLimitSame(log) ? fittingLength(log, messages, from, startOffset) : 0;
+  if (length === 0) {
     return TRY_OTHERWISE;
   }
-  const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);
-  let frameOffset = startOffset;
-  let index = from;
-  let isWritten = false;
+  let count = 0;
   try {
-    for (; index < messages.length && frameOffset < limitOffset; index++) {
-      const message = messages[index] as BatchMessage;
-      const { length } = message;
-      const endOffset = frameOffset + alignFrame(length + DATA_HEADER_LENGTH);
-      if (!(length <= maxPayloadLength) || endOffset > termLength || !isSound(message)) {
-        break;
-      }
-      writeFrame(log, termBuffer, termId, frameOffset, message);
-      if (index > from) {
-        termBuffer.int32[frameOffset >> 2] = length + DATA_HEADER_LENGTH;
-      }
-      frameOffset = endOffset;
-    }
-    isWritten = true;
+    count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
   } finally {
-    if (!isWritten) {
-      termBuffer.setMemory(startOffset, termLength - startOffset, 0); // or readers would find these frames behind the next message
+    if (count === 0) {
+      termBuffer.setMemory(startOffset, length, 0); // or readers would find these frames behind the next message
     }
   }
-  if (index === from) {
-    return TRY_OTHERWISE;
-  }
-  log.metadataWords[log.tailWord] = frameOffset;
-  log.termOffset = frameOffset;
-  log.endOffset = frameOffset;
-  log.endTermId = termId;
+  log.metadataWords[log.tailWord] = startOffset + length;
+  log.termOffset = startOffset + length;
   commitFirst(termBuffer, startOffset, messages[from] as BatchMessage);
-  return index - from;
+  return count;
 }
 
 /** Bytes that the next messages occupy, as far as they may be appended at `startOffset` as one batch. */
-function fittingLength(
-  log: PublicationLog,
-  messages: readonly BatchMessage[],
-  from: number,
-  startOffset: number,
-): number {
+function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
   const { termLength, maxPayloadLength } = log;
   const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);
+  let source: unknown = NO_SOURCE;
+  let capacity = 0;
   let endOffset = startOffset;
   for (let i = from; i < messages.length && endOffset < limitOffset; i++) {
-    const message = messages[i] as BatchMessage;
-    const nextOffset = endOffset + alignFrame(message.length + DATA_HEADER_LENGTH);
-    if (!(message.length <= maxPayloadLength) || nextOffset > termLength || !isSound(message)) {
+    const message = (messages[i] ?? NO_SOURCE) as MessagePart;
+    const { length } = message;
+    if (!isArray(message)) {
+      const { buffer, offset } = message;
+      if (buffer !== source) {
+        source = buffer;
+        capacity = capacityOf(buffer);
+      }
+      if (!isRange(offset, length, capacity)) {
+        break;
+      }
+    }
+    const nextOffset = endOffset + alignFrame(length + DATA_HEADER_LENGTH);
+    if (length > maxPayloadLength || nextOffset > termLength) {
       break;
     }
     endOffset = nextOffset;
@@ -119,7 +118,7 @@ function fittingLength(
   return endOffset - startOffset;
 }
 
-/** Writes the batch into claimed space. @returns the number of messages. */
+/** Writes the batch, except for the length of its first frame. @returns the number of messages. */
 function writeBatch(
   log: PublicationLog,
   messages: readonly BatchMessage[],
@@ -128,55 +127,61 @@ function writeBatch(
   startOffset: number,
   endOffset: number,
 ): number {
-  const { termBuffer } = log;
+  const { termBuffer, versionFlagsType, sessionId, streamId, maxShortLength } = log;
   const words = termBuffer.int32;
-  words[startOffset >> 2] = startOffset - endOffset;
+  let source = NO_SOURCE;
   let index = from;
   let frameOffset = startOffset;
   do {
     const message = messages[index] as BatchMessage;
-    const frameLength = message.length + DATA_HEADER_LENGTH;
-    writeFrame(log, termBuffer, termId, frameOffset, message);
-    if (index > from) {
-      words[frameOffset >> 2] = frameLength;
+    const { length } = message;
+    const word = frameOffset >> 2;
+    const payloadOffset = frameOffset + DATA_HEADER_LENGTH;
+    words[word] = index > from ? length + DATA_HEADER_LENGTH : startOffset - endOffset;
+    words[word + 1] = versionFlagsType;
+    words[word + 2] = frameOffset;
+    words[word + 3] = sessionId;
+    words[word + 4] = streamId;
+    words[word + 5] = termId;
+    if (ArrayBuffer.isView(message)) {
+      termBuffer.bytes.set(message, payloadOffset);
+    } else {
+      const { buffer, offset } = message;
+      if (buffer !== source && hasWords(buffer)) {
+        source = buffer;
+      }
+      if (buffer === source && length <= maxShortLength && (offset & 7) === 0) {
+        copyLongs(termBuffer, payloadOffset, source, offset, length);
+      } else {
+        copyPayload(termBuffer, payloadOffset, buffer, offset, length);
+      }
     }
-    frameOffset += alignFrame(frameLength);
+    frameOffset = alignFrame(payloadOffset + length);
     index++;
   } while (frameOffset < endOffset);
   log.endOffset = endOffset;
   log.endTermId = termId;
-  commitFirst(termBuffer, startOffset, messages[from] as BatchMessage);
   return index - from;
 }
 
-function isSound(message: BatchMessage): boolean {
-  return message instanceof Uint8Array || isInside(message.buffer, message.offset, message.length);
+function isArray(message: unknown): boolean {
+  return ArrayBuffer.isView(message) && message instanceof Uint8Array; // the first test is the faster way to say no
 }
 
-/** Writes header and payload, except for the frame length. */
-function writeFrame(
-  log: PublicationLog,
-  termBuffer: AtomicBuffer,
-  termId: number,
-  frameOffset: number,
-  message: BatchMessage,
-): void {
-  writeHeaderFields(log, termBuffer.int32, termId, frameOffset);
-  if (message instanceof Uint8Array) {
-    copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, message, 0, message.length);
-    return;
+function isRange(offset: number, length: number, capacity: number): boolean {
+  return (offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && length <= capacity - offset;
+}
+
+/** @returns -1 for what can't hold a message. */
+function capacityOf(buffer: unknown): number {
+  if (buffer instanceof AtomicBuffer) {
+    return buffer.capacity;
   }
-  const { buffer, offset, length } = message;
-  if (
-    buffer instanceof AtomicBuffer &&
-    length <= log.maxShortLength &&
-    (offset & 7) === 0 &&
-    offset + length <= buffer.wordCapacity
-  ) {
-    copyLongs(termBuffer, frameOffset + DATA_HEADER_LENGTH, buffer, offset, length);
-  } else {
-    copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, buffer, offset, length);
-  }
+  return buffer instanceof Uint8Array ? buffer.length : -1;
+}
+
+function hasWords(buffer: unknown): buffer is AtomicBuffer {
+  return buffer instanceof AtomicBuffer && buffer.wordCapacity > 0;
 }
 
 /** Makes the whole batch visible. */
