@@ -50,6 +50,11 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
   }
 
   drain(handler: (command: Command) => void, limit: number): number {
+    return this.isEmpty ? 0 : this.#drain(handler, limit);
+  }
+
+  /** A method of its own, so that a pass without commands does not allocate the closure. */
+  #drain(handler: (command: Command) => void, limit: number): number {
     return this.#ring.drain((typeId, buffer, offset, length) => {
       if (typeId !== COMMAND_TYPE_ID) {
         throw new AeronError('AERON', `unknown agent command typeId=${typeId}`);

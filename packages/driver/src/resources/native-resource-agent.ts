@@ -141,10 +141,13 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
+  /** A field, because a method that contains a closure allocates its context in every call. */
+  readonly #isPending = (resolution: Resolution): boolean => !this.#step(resolution);
+
   #resolve(): number {
     const before = this.#resolutions.length;
     if (before > 0) {
-      this.#resolutions = this.#resolutions.filter((resolution) => !this.#step(resolution));
+      this.#resolutions = this.#resolutions.filter(this.#isPending);
     }
     return before - this.#resolutions.length;
   }
