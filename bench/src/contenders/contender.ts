@@ -93,6 +93,6 @@ function defines(properties: DriverProperties): string[] {
   return Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
 }
 
-function pairs(args: ProgramArguments): string[] {
+export function pairs(args: ProgramArguments): string[] {
   return Object.entries(args).map(([name, value]) => `${name}=${value}`);
 }

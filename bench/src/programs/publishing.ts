@@ -7,6 +7,7 @@ import { integer, text } from './arguments.ts';
 export type Batch = (publication: Publication, attempts: number) => number;
 
 const HEAD_LENGTH = 8;
+const BATCH_COUNT = 64;
 
 interface Kind {
   readonly isExclusive: boolean;
@@ -18,6 +19,12 @@ const KINDS: Readonly<Record<string, Kind>> = {
   exclusive: { isExclusive: true, batch: offers },
   claim: { isExclusive: false, batch: claims },
   vectored: { isExclusive: false, batch: vectors },
+  buffer: { isExclusive: false, batch: (length) => wholes(Buffer.alloc(length, 'x')) },
+  text: { isExclusive: false, batch: (length) => wholes(Buffer.alloc(length, 'x').toString()) },
+  batch: { isExclusive: false, batch: (length) => batches(rangesOf(length)) },
+  packed: { isExclusive: false, batch: packs },
+  'exclusive-batch': { isExclusive: true, batch: (length) => batches(rangesOf(length)) },
+  'buffer-batch': { isExclusive: false, batch: (length) => batches(rangesOf(length).map(() => Buffer.alloc(length))) },
 };
 
 function offers(length: number): Batch {
@@ -26,6 +33,50 @@ function offers(length: number): Batch {
     let sent = 0;
     while (sent < attempts && publication.offer(message, 0, length) > 0) {
       sent++;
+    }
+    return sent;
+  };
+}
+
+function wholes(message: Buffer | string): Batch {
+  return (publication, attempts) => {
+    let sent = 0;
+    while (sent < attempts && publication.offer(message) > 0) {
+      sent++;
+    }
+    return sent;
+  };
+}
+
+function rangesOf(length: number): DirectBufferVector[] {
+  const buffer = AtomicBuffer.allocate(BATCH_COUNT * length);
+  return Array.from({ length: BATCH_COUNT }, (_, i) => new DirectBufferVector(buffer, i * length, length));
+}
+
+function batches(messages: readonly (DirectBufferVector | Buffer)[]): Batch {
+  return (publication, attempts) => {
+    let sent = 0;
+    while (sent < attempts) {
+      const count = publication.offerBatch(messages);
+      if (count < 0) {
+        break;
+      }
+      sent += count;
+    }
+    return sent;
+  };
+}
+
+function packs(length: number): Batch {
+  const buffer = AtomicBuffer.allocate(BATCH_COUNT * length);
+  return (publication, attempts) => {
+    let sent = 0;
+    while (sent < attempts) {
+      const count = publication.offerPacked(buffer, 0, length, BATCH_COUNT);
+      if (count < 0) {
+        break;
+      }
+      sent += count;
     }
     return sent;
   };

@@ -42,7 +42,7 @@ async function takeTurns(to: Publication, send: Batch, from: Receiving, messageC
     const middle = process.cpuUsage();
     receive(from, from.received + sent);
     const receiving = process.cpuUsage(middle);
-    if (sent === MESSAGES_PER_TURN) {
+    if (sent >= MESSAGES_PER_TURN) {
       costs.sendNs += (sending.user + sending.system) * NS_PER_US;
       costs.receiveNs += (receiving.user + receiving.system) * NS_PER_US;
       costs.messages += sent;

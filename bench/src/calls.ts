@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Compares the forms of publishing and reading between two processes. All clients take turns on one driver of this checkout.
+ *
+ *     node bench/dist/calls.js [--before CHECKOUT] [--java] [--c PROGRAM] [--rounds N] KIND,READING,LENGTH[,MTU]…
+ *
+ * KIND and READING: see programs/publishing.ts and programs/subscriber.ts. CHECKOUT is another commit, built; this checkout's programs
+ * are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against the reference's C client.
+ */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { type Contender, ours, pairs, referenceContender } from './contenders/contender.ts';
+import { Program } from './contenders/program.ts';
+import { prepareReference } from './reference/maven.ts';
+import { QUICK } from './workloads/scale.ts';
+import { createStage } from './workloads/stage.ts';
+import { megaRate } from './workloads/workload.ts';
+
+interface Client extends Pick<Contender, 'name' | 'program'> {
+  /** The rows that its programs can run. */
+  readonly rows: RegExp;
+}
+
+const TIMES = { warmUpMs: 400, windowMs: 400 };
+const MIN_TERM_LENGTH = 16 * 1024 * 1024;
+/** From this length on, rates are in GB/s. */
+const LARGE_LENGTH = 65_536;
+
+const { values: options, positionals: rows } = parseArgs({
+  allowPositionals: true,
+  options: {
+    before: { type: 'string' },
+    java: { type: 'boolean' },
+    c: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+  },
+});
+const clients = chosenClients();
+let stream = 0;
+
+await createStage(ours, QUICK, {}).withDriver({}, async ({ directory }) => {
+  for (const row of rows) {
+    const results = clients
+      .filter((client) => client.rows.test(row))
+      .map((client) => ({ client, rates: [] as number[] }));
+    for (let round = 0; round < Number(options.rounds); round++) {
+      for (const { client, rates } of results) {
+        rates.push(await rateOf(client, directory, row));
+      }
+    }
+    const cells = results.map(
+      ({ client, rates }) => `${client.name} ${rates.map((rate) => rate.toFixed(1)).join(' ')}`,
+    );
+    console.log([row, ...cells].join(' | '));
+  }
+});
+
+function chosenClients(): Client[] {
+  const { before, c } = options;
+  const chosen: Client[] = [{ ...ours, rows: /./ }];
+  if (before !== undefined) {
+    const folder = join(before, 'bench', 'dist', 'compared');
+    cpSync(fileURLToPath(new URL('.', import.meta.url)), folder, { recursive: true });
+    chosen.unshift({
+      name: 'before',
+      rows: /./,
+      program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
+    });
+  }
+  const java = options.java ? referenceContender(prepareReference()) : undefined;
+  if (java !== undefined) {
+    chosen.push({ ...java, rows: /^(offer|exclusive|claim),poll,/ });
+  }
+  if (c !== undefined) {
+    chosen.push({
+      name: 'C',
+      rows: /^(offer|exclusive),poll,\d{1,3}$/,
+      program: (name, args) => ({ command: c, args: [name, ...pairs(args)] }),
+    });
+  }
+  return chosen;
+}
+
+/** @returns millions of messages a second, or GB/s for large messages. */
+async function rateOf({ program }: Client, directory: string, row: string): Promise<number> {
+  const [kind = '', reading = 'poll', bytes = '32', mtu = '1408'] = row.split(',');
+  const length = Number(bytes);
+  const channel = `aeron:ipc?term-length=${Math.max(MIN_TERM_LENGTH, 8 * length)}|mtu=${mtu}`;
+  const place = { directory, channel, stream: ++stream, length };
+  const [received] = await Promise.all([
+    new Program(program('subscriber', { ...place, reading, ...TIMES }, {})).result(),
+    new Program(program('publisher', { ...place, kind }, {})).result(),
+  ]);
+  return megaRate(received) * (length >= LARGE_LENGTH ? length / 1000 : 1);
+}
