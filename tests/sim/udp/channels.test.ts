@@ -238,6 +238,23 @@ describe('a spy', () => {
     spy.close();
     world.until('disconnection', () => !publication.isConnected);
   });
+
+  it('does not take the sender away from a receiver that is joining', async () => {
+    const [world, a, b] = (await nodes(42, 'a', 'b')) as [UdpWorld, UdpNode, UdpNode];
+    const channel = `aeron:udp?control=${A}:40200|control-mode=dynamic`;
+    const publication = world.addPublication(a, `${channel}|ssc=true|term-length=64k`);
+    const spy = world.addSubscription(a, `aeron-spy:${channel}`);
+    connect(world, publication, spy);
+    const [producer, local] = [new Producer(publication), new Consumer(spy)];
+    const remote = new Consumer(world.addSubscription(b, `${channel}|endpoint=${B}:0`));
+    const isReceiving = (): boolean => {
+      producer.offer(100);
+      while (local.poll() + remote.poll() > 0) {}
+      return remote.count > 100;
+    };
+    world.until('messages at the receiver', isReceiving, 500);
+    expectNoErrors(a, b);
+  });
 });
 
 describe('a response channel', () => {

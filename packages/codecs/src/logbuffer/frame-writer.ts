@@ -54,7 +54,7 @@ export function writeHeader(
 }
 
 /** Writes a header at `offset`, except for the frame length. @param words the term. */
-export function writeHeaderFields(log: PublicationLog, words: Int32Array, termId: number, offset: number): void {
+function writeHeaderFields(log: PublicationLog, words: Int32Array, termId: number, offset: number): void {
   const index = offset >> 2;
   words[index + 1] = log.versionFlagsType;
   words[index + 2] = offset;

@@ -140,7 +140,9 @@ export class ControlTransportPoller {
     }
     const report = this.#reportOf(message, position);
     const { receiverIdLow: idLow, receiverIdHigh: idHigh } = report;
-    endpoint.destinations?.onStatusMessage(idLow, idHigh, this.#sourceAddress, this.#sourcePort);
+    if (endpoint.destinations?.onStatusMessage(idLow, idHigh, this.#sourceAddress, this.#sourcePort)) {
+      endpoint.expectReceiver();
+    }
     if (publication === undefined) {
       return;
     }

@@ -116,14 +116,15 @@ export class MultiDestination {
     return result;
   }
 
-  /** Called for each valid status message, of any stream. */
-  onStatusMessage(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): void {
+  /** Called for each valid status message, of any stream. @returns whether it has added a destination. */
+  onStatusMessage(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): boolean {
     const index = this.#indexOf(idLow, idHigh, sourceAddress, sourcePort);
     if (index < 0) {
+      const count = this.#destinations.length;
       if (this.mode === 'dynamic') {
         this.#addReceiver(idLow, idHigh, sourceAddress, sourcePort);
       }
-      return;
+      return this.#destinations.length > count;
     }
     const destination = this.#destinations[index] as Destination;
     if (destination.address?.address === sourceAddress) {
@@ -134,6 +135,7 @@ export class MultiDestination {
       destination.receiverIdHigh = idHigh;
       destination.isReceiverIdKnown = true;
     }
+    return false;
   }
 
   /** @returns the id of the destination that a frame of this receiver came from, or `NO_DESTINATION`. */

@@ -191,6 +191,13 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.#publicationsByStream.get(streamId)?.get(sessionId);
   }
 
+  /** Called for a new dynamic destination, which does not say which streams it wants. @cold */
+  expectReceiver(): void {
+    for (const publication of this.#publications) {
+      publication.expectReceiver();
+    }
+  }
+
   /** @cold */
   addPublication(publication: SenderPublication): void {
     const { streamId, sessionId } = publication.spec;

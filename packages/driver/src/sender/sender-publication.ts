@@ -37,6 +37,8 @@ import type { StreamOutput } from './stream-output.ts';
 const SETUP_INTERVAL_NS = 100_000_000;
 /** Idle time after which a heartbeat is sent. */
 const HEARTBEAT_INTERVAL_NS = 100_000_000;
+/** How long the sender stops following the spies for a receiver that is about to join. */
+const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 
 /** Interval at which an idle stream checks the timeouts of its receivers. */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
@@ -98,6 +100,11 @@ export class SenderPublication {
   #lastSetupNs: number;
   /** An idle stream checks only for new data until this time, unless a control frame arrives. */
   #restUntilNs = Number.NEGATIVE_INFINITY;
+  /**
+   * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies took the sender
+   * more than half a term beyond it, its status messages would be rejected, and it would get nothing.
+   */
+  #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /** Whether the last pass found no data, so that the conductor may skip the stream. */
   #isQuiet = true;
   #hasInitialConnection = false;
@@ -193,12 +200,21 @@ export class SenderPublication {
     return computePosition(termId, termOffset, this.termLength, this.#initialTermId);
   }
 
+  /** Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good. */
+  expectReceiver(): void {
+    const nowNs = this.#clock.nanoTime();
+    if (!this.#hasReceivers && nowNs > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
+      this.#joinDeadlineNs = nowNs + JOIN_TIMEOUT_NS;
+    }
+  }
+
   /** Called when a receiver requests a SETUP. This neither changes the limit nor connects the stream. */
   onSetupRequested(report: ReceiverReport, sourceAddress: string, sourcePort: number): void {
     if (this.#state.isEndOfStream) {
       return;
     }
     this.lastStatusMessageNs = this.#clock.nanoTime();
+    this.expectReceiver();
     this.#isSetupElicited = true;
     this.#restUntilNs = Number.NEGATIVE_INFINITY;
     this.#flowControl.onSetupTriggered(report);
@@ -218,6 +234,7 @@ export class SenderPublication {
       this.#liveness.onStatusMessage(idLow, idHigh, nowNs);
     }
     this.#hasInitialConnection = true;
+    this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
     this.#restUntilNs = Number.NEGATIVE_INFINITY;
     this.lastStatusMessageNs = nowNs;
     this.#setLimit(this.#flowControl.onStatusMessage(report, this.#limit.getPlain(), nowNs));
@@ -320,7 +337,12 @@ export class SenderPublication {
   }
 
   #onIdle(nowNs: number): void {
-    if (this.spec.spiesSimulateConnection && !this.#hasReceivers && this.#state.hasSpies) {
+    if (
+      this.spec.spiesSimulateConnection &&
+      !this.#hasReceivers &&
+      this.#state.hasSpies &&
+      nowNs > this.#joinDeadlineNs
+    ) {
       // No receivers: the fastest spy determines the sender position.
       const position = this.#position.getPlain();
       const spyPosition = Math.max(this.#state.maxSpyPosition, position);
