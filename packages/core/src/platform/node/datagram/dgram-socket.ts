@@ -292,8 +292,16 @@ export class DgramSocket implements DatagramSocket {
  * address of its interface.
  */
 function bindAddress({ bind, multicast }: DatagramOptions): string {
-  const isOnAny = bind.address === '0.0.0.0' && process.platform === 'linux';
-  return isOnAny && multicast?.group !== undefined ? multicast.group.address : bind.address;
+  const isOnAny = (bind.address === '0.0.0.0' || bind.address === '::') && process.platform === 'linux';
+  if (!isOnAny || multicast?.group === undefined) {
+    return bind.address;
+  }
+  if (bind.family === 'IPv4') {
+    return multicast.group.address;
+  }
+  // Linux refuses an interface-local or link-local group without its interface.
+  const scope = scoped(multicast).split('%')[1];
+  return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
 
 function scoped(multicast: { readonly interfaceAddress: string; readonly interfaceName?: string }): string {
