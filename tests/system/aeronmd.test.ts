@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tests the driver as it is published: the program aeronmd, and the worker thread of an embedded driver, on real files. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -166,6 +166,11 @@ describe('aeronmd', () => {
       parseProperties(readFileSync(join(PRESETS, name), 'utf8')),
     ) as [[string, string]];
     expect(stdout).toContain(`${property}=${value}\n`);
+  });
+
+  it.each(['.js', '.cjs'])('finds its presets as aeronmd%s', (extension) => {
+    const help = execFileSync(process.execPath, [AERONMD.replace(/\.js$/, extension), '--help'], { encoding: 'utf8' });
+    expect(help).toContain('fan-out.properties');
   });
 
   it('reports all invalid settings', async () => {

@@ -28,6 +28,9 @@ export function packageBuild(entry: Record<string, string>): Options {
         // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in hot
         // code; esbuild lowers them to plain conditions before it.
         options.supported = { ...options.supported, 'optional-chain': false, 'nullish-coalescing': false };
+        // The shim of tsup is in a shared chunk, so it would give the URL of that chunk to the programs in dist/bin.
+        options.define = { ...options.define, 'import.meta.url': 'ownModuleUrl' };
+        options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
     plugins: [constants, relativeMaps],
