@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the packages whose output is missing or older than a source, in dependency order.
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureProgramsLinked } from './link-programs.mjs';
@@ -25,6 +25,9 @@ export function ensureBuilt(root, { types, force = false }) {
     console.log(`Building ${folder} …`);
     const startedMs = Date.now();
     runTsup(root, path, types);
+    if (types) {
+      commentSettings(root, path);
+    }
     writeStamp(root, folder, { builtMs: startedMs, types });
   }
   ensureProgramsLinked(root);
@@ -44,6 +47,11 @@ function runTsup(root, path, types) {
     console.error(`build of ${path} failed with status ${result.status}`);
     process.exit(1);
   }
+}
+
+function commentSettings(root, path) {
+  const script = join(root, 'tools', 'build', 'comment-settings.ts');
+  execFileSync(process.execPath, ['--import', 'tsx', script, path], { cwd: root, stdio: 'inherit' });
 }
 
 function newestMs(path) {

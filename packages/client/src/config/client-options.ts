@@ -39,10 +39,15 @@ export interface ClientWiring {
   readonly errorHandler?: ErrorHandler;
   /** Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Throw the error again to make the poll throw. */
   readonly subscriberErrorHandler?: ErrorHandler;
+  /** Called when a subscription without a handler of its own gets an image. */
   readonly availableImageHandler?: AvailableImageHandler;
+  /** Called when a subscription without a handler of its own loses an image. */
   readonly unavailableImageHandler?: UnavailableImageHandler;
+  /** Called when a counter was added. */
   readonly availableCounterHandler?: AvailableCounterHandler;
+  /** Called when a counter was removed. */
   readonly unavailableCounterHandler?: UnavailableCounterHandler;
+  /** Called when a receiver reports an error to a publication. */
   readonly publicationErrorFrameHandler?: PublicationErrorFrameHandler;
   /** Called when the client closes, for whatever reason. */
   readonly closeHandler?: () => void;
