@@ -6,6 +6,8 @@ const PROGRAMS = [
   'archive',
   'churn',
   'circuit',
+  'cluster-client',
+  'cluster-service',
   'driver-collections',
   'duplex',
   'first-message',

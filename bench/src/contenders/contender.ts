@@ -18,6 +18,7 @@ export type ProgramName =
   | 'streams'
   | 'first-message'
   | 'churn'
+  | 'cluster-client'
   | 'archive'
   | 'recording';
 
@@ -34,6 +35,8 @@ export interface Contender {
   /** @param hasEventLog whether the driver's process loads the event log. Properties select the events. */
   driver(directory: string, properties: DriverProperties, hasEventLog: boolean): Command;
   program(name: ProgramName, args: ProgramArguments, properties: DriverProperties): Command;
+  /** A whole member of a cluster, with a service that sends each message back. */
+  clusterNode(properties: DriverProperties): Command;
 }
 
 const DIST = dirname(fileURLToPath(import.meta.url));
@@ -55,6 +58,11 @@ export const ours: Contender = {
     endsBySignal: true,
   }),
   program: (name, args) => ({ command: process.execPath, args: [join(DIST, `${name}.js`), ...pairs(args)] }),
+  clusterNode: (properties) => ({
+    command: process.execPath,
+    args: [aeronCluster(), 'node', join(DIST, 'cluster-service.js'), ...defines(properties)],
+    endsBySignal: true,
+  }),
 };
 
 /** @returns undefined if the reference is not available. */
@@ -73,6 +81,10 @@ export function referenceContender(reference: Reference): Contender | undefined 
       command: 'java',
       args: [...options, ...defines({ ...THREADS, ...properties }), main, name, ...pairs(args)],
     }),
+    clusterNode: (properties) => ({
+      command: 'java',
+      args: [...options, ...defines({ ...THREADS, ...properties }), main, 'cluster-node'],
+    }),
   };
 }
 
@@ -82,6 +94,10 @@ const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 /** Resolved at run time, because the packages can differ from those at build time. */
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
+}
+
+function aeronCluster(): string {
+  return join(dirname(createRequire(import.meta.url).resolve('@aeron/cluster')), 'bin', 'aeron-cluster.js');
 }
 
 /** Path of the ES module `@aeron/agent/register`. */

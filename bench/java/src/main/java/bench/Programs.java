@@ -27,6 +27,8 @@ public final class Programs
             case "churn" -> Churn.run(arguments);
             case "archive" -> ArchiveServer.run(arguments);
             case "recording" -> Recording.run(arguments);
+            case "cluster-node" -> ClusterNode.run();
+            case "cluster-client" -> ClusterClient.run(arguments);
             default -> throw new IllegalArgumentException(args[0]);
         }
     }

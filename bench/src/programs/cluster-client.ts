@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A client of an echoing cluster. Measures throughput, then round trips, and then the outage after it has killed the leader. */
+import { AeronCluster } from '@aeron/cluster';
+import { AtomicBuffer } from '@aeron/core';
+import { connect, integer, text } from './arguments.ts';
+import { Latencies } from './latencies.ts';
+
+/** A client that spins would take a core from the members. */
+const PARK_MS = 0.01;
+const MOST_ROUND_TRIPS = 1_000_000;
+
+const word = new Int32Array(new SharedArrayBuffer(4));
+const message = AtomicBuffer.allocate(integer('length'));
+let sent = 0;
+let received = 0;
+
+await using aeron = await connect({ useConductorAgentInvoker: true });
+const options = { aeron, ingressEndpoints: text('ingress'), messageTimeoutNs: '60s' };
+const cluster = await AeronCluster.connect({ onMessage: () => void received++ }, options);
+
+stream(integer('warmUpMs'));
+const rate = stream(integer('windowMs'));
+roundTrips(integer('windowMs'));
+const percentiles = roundTrips(integer('windowMs')).percentiles();
+console.log(JSON.stringify({ ...percentiles, rate, outageMs: killLeader() }));
+await cluster.close();
+
+function poll(): void {
+  if (cluster.pollEgress() === 0) {
+    aeron.conductorAgentInvoker?.invoke();
+    if (cluster.isClosed) {
+      throw cluster.closeReason;
+    }
+    Atomics.wait(word, 0, 0, PARK_MS);
+  }
+}
+
+function sendUpTo(window: number): void {
+  while (sent - received < window && cluster.offer(message, 0, message.capacity) > 0) {
+    sent++;
+  }
+}
+
+function awaitAnswers(): void {
+  while (received < sent) {
+    poll();
+  }
+}
+
+/** @returns answers per second. */
+function stream(durationMs: number): number {
+  const window = integer('window');
+  const before = received;
+  const startMs = performance.now();
+  while (performance.now() - startMs < durationMs) {
+    sendUpTo(window);
+    poll();
+  }
+  awaitAnswers();
+  return ((received - before) * 1000) / (performance.now() - startMs);
+}
+
+function roundTrip(): void {
+  const before = received;
+  while (received === before) {
+    sendUpTo(1);
+    poll();
+  }
+}
+
+function roundTrips(durationMs: number): Latencies {
+  const latencies = new Latencies(MOST_ROUND_TRIPS);
+  const endMs = performance.now() + durationMs;
+  for (let startMs = performance.now(); startMs < endMs && !latencies.isFull; startMs = performance.now()) {
+    roundTrip();
+    latencies.addMs(performance.now() - startMs);
+  }
+  return latencies;
+}
+
+/** @returns the time until the next leader has answered, in ms. */
+function killLeader(): number {
+  const { leaderMemberId } = cluster;
+  const startMs = performance.now();
+  process.kill(Number(text('pids').split(',')[leaderMemberId]), 'SIGKILL');
+  while (cluster.leaderMemberId === leaderMemberId) {
+    poll();
+  }
+  roundTrip();
+  return performance.now() - startMs;
+}
