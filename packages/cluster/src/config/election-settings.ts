@@ -18,7 +18,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.election.timeout',
       default: '1s',
       min: '1ms',
-      doc: 'How long a candidate waits for votes.',
+      doc: 'How long a candidate waits for votes. While ballots keep expiring, it doubles up to eight times this value.',
     }),
     electionStatusIntervalNs: duration({
       property: 'aeron.cluster.election.status.interval',

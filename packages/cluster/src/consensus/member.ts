@@ -77,6 +77,8 @@ export class Member {
   /** The member tries nothing until then, because its last attempts have failed. It still votes. */
   pausedUntilMs = Number.NEGATIVE_INFINITY;
   failureCount = 0;
+  /** Ballots that have timed out since the member last led or followed. */
+  expiredBallotCount = 0;
   nominationDelayMs = 0;
   /** A `closeLog` is running. */
   isClosingLog = false;

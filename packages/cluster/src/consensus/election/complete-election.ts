@@ -14,6 +14,7 @@ export function completeElection(member: Member, leaderMemberId: number, logPosi
     isStartup: member.isStartup,
   });
   member.isStartup = false;
+  member.expiredBallotCount = 0;
   member.departedLeaderId = NULL_VALUE;
   member.enter('CLOSED', role === 'LEADER' ? 'leads' : `follows member ${leaderMemberId}`);
 }

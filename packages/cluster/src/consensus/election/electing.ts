@@ -10,6 +10,8 @@ import { compareLogs } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
 import { meetLeader } from './meet-leader.ts';
 
+const MOST_BALLOT_DOUBLINGS = 3;
+
 const comparing: StateRules = {
   CanvassPosition: onCanvassPosition,
   RequestVote: onRequestVote,
@@ -47,8 +49,7 @@ export const CANVASS: StateRules = {
 export const NOMINATE: StateRules = {
   ...comparing,
   enter: (member) => {
-    const { electionTimeoutMs, random } = member.settings;
-    member.nominationDelayMs = (random() * electionTimeoutMs) / 2;
+    member.nominationDelayMs = (member.settings.random() * ballotTimeoutMs(member)) / 2;
   },
   tick: (member) => {
     if (member.hasBeenInStateFor(member.nominationDelayMs)) {
@@ -69,7 +70,8 @@ export const CANDIDATE_BALLOT: StateRules = {
   },
   Vote: onVote,
   tick: (member) => {
-    if (member.hasBeenInStateFor(member.settings.electionTimeoutMs)) {
+    if (member.hasBeenInStateFor(ballotTimeoutMs(member))) {
+      member.expiredBallotCount++;
       member.enter('CANVASS', 'not enough votes');
     } else {
       requestVotes(member);
@@ -83,11 +85,20 @@ export const FOLLOWER_BALLOT: StateRules = {
     member.role = 'FOLLOWER';
   },
   tick: (member) => {
-    if (member.hasBeenInStateFor(member.settings.electionTimeoutMs)) {
+    if (member.hasBeenInStateFor(ballotTimeoutMs(member))) {
+      member.expiredBallotCount++;
       member.enter('CANVASS', 'the candidate was not elected');
     }
   },
 };
+
+/**
+ * A ballot takes several writes to disks, one after the other. If those are slower than a fixed timeout, no ballot ever succeeds. So the timeout
+ * doubles when ballots keep expiring. The first one does not count, because it is usually a split vote.
+ */
+function ballotTimeoutMs({ expiredBallotCount, settings }: Member): number {
+  return settings.electionTimeoutMs * 2 ** Math.min(Math.max(expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
+}
 
 function begin(member: Member): void {
   if (member.peers.all.length > 0) {
