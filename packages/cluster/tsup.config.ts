@@ -7,6 +7,7 @@ export default defineConfig(
     index: 'src/index.ts',
     testing: 'src/testing.ts',
     internal: 'src/internal.ts',
+    'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
   }),
 );

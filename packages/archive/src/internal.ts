@@ -14,5 +14,6 @@ export { type Polled, Polling } from './client/polling.ts';
 export { type OpenReplayStep, openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { replicationFields } from './client/replay/replay-params.ts';
+export { archiveSettings } from './server/config/archive-config.ts';
 export { localTime } from './tools/local-time.ts';
 export { sbeText } from './tools/sbe-text.ts';

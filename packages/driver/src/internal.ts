@@ -2,4 +2,5 @@
 /** The door for sister packages; no promise of stability. */
 
 export * from './config/driver-config.ts';
+export { platformOptions } from './config/platform-options.ts';
 export * from './index.ts';

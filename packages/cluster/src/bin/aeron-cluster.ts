@@ -5,16 +5,15 @@
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
+import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { integer, list, nodePlatform, settingsTable, text } from '@aeron/core/internal';
+import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
 import { formatClusterMembers } from '../config/cluster-members.ts';
-import { ClusterNode, NODE_PARTS, type NodePart, nodeOptions } from '../launcher/cluster-node.ts';
+import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
-
-const SERVICE_PROPERTY = 'aeron.cluster.service.class.name';
 
 const settings = settingsTable({
   parts: list({
@@ -45,7 +44,7 @@ void runProgram({
       choices: ['node', 'dev'],
       doc: 'node: one node, set by properties; dev: a whole cluster on this machine',
     },
-    { usage: '[service]', doc: 'a module whose export `createService` returns the replicated service' },
+    { usage: '[services...]', doc: 'modules whose export `createService` returns a replicated service' },
   ],
   settings,
   options: {
@@ -63,23 +62,29 @@ void runProgram({
 });
 
 async function runNode({
-  arguments: [, service],
+  arguments: [, ...services],
   resolve: resolveOptions,
   signal,
   sources,
 }: Call): Promise<number | undefined> {
   const { parts } = resolveOptions();
-  const properties = { ...sources.properties };
-  if (service !== undefined) {
-    properties[SERVICE_PROPERTY] = resolve(service);
+  if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
+    throw new ConfigurationError(
+      `unknown parts of a node: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`,
+    );
   }
+  const properties = { ...sources.properties };
   properties['aeron.cluster.members'] ??=
     sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
-  const onError = (error: Error): void => console.error(error.message);
-  const options = nodeOptions(parts as NodePart[], { ...sources, properties }, { onError, platform: nodePlatform() });
-  const node = await ClusterNode.launch(options);
+  const node = await launchNode({
+    parts: parts as NodePart[],
+    sources: { properties, environment: { ...sources.environment } },
+    serviceModules: services.map((service) => resolve(service)),
+    serviceThreadModule: new URL('./service-thread.js', import.meta.url).href,
+    onError: (error) => console.error(error.message),
+  });
   console.log(`node is running: parts=${parts.join()}`);
-  const stopped = new Promise<undefined>((onStop) => signal.addEventListener('abort', () => onStop(undefined)));
+  const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);
   const status = await Promise.race([
     stopped,
     node.closed.then(
@@ -92,23 +97,23 @@ async function runNode({
 }
 
 async function runDevCluster({
-  arguments: [, service],
+  arguments: [, ...services],
   resolve: resolveOptions,
   signal,
   sources,
-}: Call): Promise<undefined> {
+}: Call): Promise<number | undefined> {
   const { nodes, basePort, directory } = resolveOptions();
   const own = fileURLToPath(import.meta.url);
   const cluster = new DevCluster({
     nodeCount: nodes,
     basePort,
     directory: resolve(directory),
-    program: [process.execPath, ...process.execArgv, own, 'node', ...(service === undefined ? [] : [resolve(service)])],
+    program: [process.execPath, ...process.execArgv, own, 'node', ...services],
     properties: sources.properties,
     environment: sources.environment,
     print: (line) => console.log(line),
   });
   console.log(`ingress endpoints: ${cluster.ingressEndpoints}`);
   signal.addEventListener('abort', () => void cluster.close());
-  await cluster.ended;
+  return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;
 }

@@ -14,9 +14,9 @@ export const sessionSettings = settingsTable(
   {
     maxConcurrentSessions: integer({
       property: 'aeron.cluster.max.sessions',
-      default: 10,
+      default: 100,
       min: 1,
-      doc: 'Most clients at a time.',
+      doc: "Most clients at a time. The reference's default is 10.",
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
@@ -83,6 +83,14 @@ export const sessionSettings = settingsTable(
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'backoff', 'the consensus module'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
+    dormantParkPeriodNs: duration({
+      property: 'aeron.cluster.dormant.park.period',
+      default: '50ms',
+      max: '100ms',
+      doc:
+        'Park time of `aeron-cluster` while the log stands still, if it runs driver and module in one thread. A datagram ends it at once. ' +
+        "It can delay the first message of a client that uses the member's own media driver. With 0, only the idle strategy decides.",
+    }),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',
       default: '100ms',

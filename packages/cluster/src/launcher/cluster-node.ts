@@ -1,104 +1,153 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A node of a cluster in one process: media driver, archive, consensus module and services, or only some of them.
+ * A node of a cluster in a process that does nothing else, or only some of its parts. See ADR 50.
+ *
+ *     calling thread: media driver ─▶ archive ─▶ consensus module ──doorbell──▶ a worker thread for each service
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
-import { Archive, type ArchiveOptions } from '@aeron/archive';
+import { Archive } from '@aeron/archive';
+import { archiveSettings } from '@aeron/archive/internal';
 import type { ErrorHandler } from '@aeron/core';
-import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
+import {
+  createIdleStrategy,
+  nodePlatform,
+  resolveSettings,
+  runAgent,
+  type ThreadPlatform,
+  threadPlatform,
+} from '@aeron/core/internal';
+import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
-import type { ConsensusModuleOptions } from '../module/consensus-module-options.ts';
-import type { ContainerOptions } from '../service/container-options.ts';
-import { ClusteredServiceContainer } from '../service/service-container.ts';
+import { Doorbell } from './doorbell.ts';
+import { NodeAgent } from './node-agent.ts';
+import { type NodeSources, withBackoff, withDefaults } from './node-defaults.ts';
+import { startServiceThread } from './service-thread.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
-
-/** What a node consists of. A part that is left out runs in another process. */
-export interface ClusterNodeOptions {
-  readonly driver?: MediaDriverOptions | undefined;
-  readonly archive?: ArchiveOptions | undefined;
-  readonly module?: ConsensusModuleOptions | undefined;
-  readonly services?: readonly ContainerOptions[] | undefined;
-}
-
-/** A node that this process has launched. */
-export class ClusterNode implements AsyncDisposable {
-  /** Settles when the node has ended, because one of its parts has; rejects if that has failed. Needs no handler. */
-  readonly closed: Promise<void>;
-  /** In the order in which they were launched: each one needs those before it. */
-  readonly #parts: readonly Part[];
-
-  private constructor(parts: readonly Part[]) {
-    this.#parts = parts;
-    this.closed = Promise.race(parts.map(({ closed }) => closed)).finally(() => this.#closeParts());
-    this.closed.catch(() => undefined);
-  }
-
-  /** Launches the parts one after the other. If one can't start or ends meanwhile, the others are closed. @throws what the parts throw. */
-  static async launch({ driver, archive, module, services = [] }: ClusterNodeOptions): Promise<ClusterNode> {
-    const starts: (() => Promise<Part>)[] = [];
-    if (driver !== undefined) {
-      starts.push(() => MediaDriver.launch(driver));
-    }
-    if (archive !== undefined) {
-      starts.push(() => Archive.launch(archive));
-    }
-    if (module !== undefined) {
-      starts.push(() => ConsensusModule.launch(module));
-    }
-    starts.push(...services.map((service) => () => ClusteredServiceContainer.launch(service)));
-    return new ClusterNode(await startParts(starts));
-  }
-
-  /** Ends all parts in order. The other nodes go on. Idempotent. */
-  close(): Promise<void> {
-    return this.#closeParts();
-  }
-
-  /** As `close`, for `await using`. */
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  #closeParts(): Promise<void> {
-    return closeInReverse(this.#parts);
-  }
-}
-
-/** What is the same for all parts of a node, as properties. */
-export interface NodeSources {
-  readonly properties: Readonly<Record<string, string | undefined>>;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-}
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
 export type NodePart = (typeof NODE_PARTS)[number];
 
-/**
- * The options of a node that is described by properties. The archive gets the endpoint that the list of members says.
- *
- * @throws ConfigurationError if the list is missing or wrong.
- */
-export function nodeOptions(
-  parts: readonly NodePart[],
-  sources: NodeSources,
-  {
-    onError,
-    platform,
-  }: { readonly onError: ErrorHandler; readonly platform: Parameters<typeof resolveConsensusModuleConfig>[1] },
-): ClusterNodeOptions {
-  const has = (part: NodePart): boolean => parts.includes(part);
-  const common = { ...sources, errorHandler: onError };
-  const archive = (): ArchiveOptions => {
-    const { member } = resolveConsensusModuleConfig(sources, platform);
-    return { ...common, controlChannel: `aeron:udp?endpoint=${member.archiveEndpoint}` };
+const IN_ONE_THREAD = { 'aeron.threading.mode': 'INVOKER', 'aeron.archive.threading.mode': 'INVOKER' } as const;
+
+export interface ClusterNodeOptions {
+  /** A part that is left out runs in another process. */
+  readonly parts: readonly NodePart[];
+  readonly sources: NodeSources;
+  /** Modules of the services; several get the ids 0, 1, and so on. If there is none, the settings name one. */
+  readonly serviceModules: readonly string[];
+  /** URL of bin/service-thread. */
+  readonly serviceThreadModule: string;
+  readonly onError: ErrorHandler;
+}
+
+/** Launches the parts one after the other. When one of them ends, the others are closed. @throws what the parts throw. */
+export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
+  const parts = await startParts(new NodeParts(options).starts());
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    closing ??= closeInReverse(parts);
+    return closing;
   };
-  return {
-    driver: has('driver') ? common : undefined,
-    archive: has('archive') ? archive() : undefined,
-    module: has('module') ? common : undefined,
-    services: has('service') ? [common] : [],
-  };
+  const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
+  closed.catch(() => undefined);
+  return { closed, close };
+}
+
+class NodeParts {
+  readonly #options: ClusterNodeOptions;
+  readonly #sources: NodeSources;
+  readonly #platform: ThreadPlatform;
+  /** Then datagrams wake up the calling thread. */
+  readonly #invokesDriver: boolean;
+  readonly #agent = new NodeAgent();
+  readonly #doorbell = new Doorbell();
+
+  constructor(options: ClusterNodeOptions) {
+    this.#options = options;
+    this.#sources = withDefaults(options.sources, {
+      ...(this.#has('module') && IN_ONE_THREAD),
+      'aeron.cluster.service.count': String(Math.max(1, options.serviceModules.length)),
+    });
+    const driver = this.#has('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
+    this.#invokesDriver = driver?.threadingMode === 'INVOKER';
+    this.#platform = threadPlatform(nodePlatform(driver && platformOptions(driver)));
+  }
+
+  /** Each one needs those before it. */
+  starts(): readonly (() => Promise<Part>)[] {
+    const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
+    return [
+      ...(this.#has('module') ? [() => this.#startThread()] : []),
+      ...(this.#has('driver') ? [() => this.#startDriver()] : []),
+      ...(this.#has('archive') ? [() => this.#startArchive()] : []),
+      ...(this.#has('module') ? [() => this.#startModule()] : []),
+      ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
+    ];
+  }
+
+  #has(part: NodePart): boolean {
+    return this.#options.parts.includes(part);
+  }
+
+  get #common() {
+    return { ...this.#sources, errorHandler: this.#options.onError };
+  }
+
+  async #startThread(): Promise<Part> {
+    const sources = this.#invokesDriver ? withBackoff(this.#sources, 'node') : this.#sources;
+    const config = resolveConsensusModuleConfig(sources, this.#platform);
+    const options = {
+      agent: this.#agent,
+      idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
+      dormantParkPeriodNs: this.#invokesDriver ? config.dormantParkPeriodNs : 0,
+      errorHandler: this.#options.onError,
+    };
+    return runAgent(options, this.#platform, 'owner');
+  }
+
+  async #startDriver(): Promise<Part> {
+    if (!this.#invokesDriver) {
+      return MediaDriver.launch(this.#common);
+    }
+    const driver = await MediaDriver.launch({ ...this.#common, platform: this.#platform });
+    this.#agent.add(driver.invoker);
+    return driver;
+  }
+
+  async #startArchive(): Promise<Part> {
+    const { member } = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${member.archiveEndpoint}` };
+    if (resolveSettings(archiveSettings, this.#sources).threadingMode !== 'INVOKER') {
+      return Archive.launch(options);
+    }
+    const archive = await Archive.launch({ ...options, platform: this.#platform });
+    this.#agent.add(archive.invoker);
+    return archive;
+  }
+
+  async #startModule(): Promise<Part> {
+    const module = await ConsensusModule.launch({
+      ...this.#common,
+      platform: this.#platform,
+      callingThread: 'invoked',
+      wakeServices: () => this.#doorbell.ring(),
+    });
+    this.#agent.addModule(module.invoker);
+    return module;
+  }
+
+  #startService(index: number): Promise<Part> {
+    const { serviceModules, serviceThreadModule, onError } = this.#options;
+    const serviceModule = serviceModules[index];
+    const options = {
+      ...(this.#has('module') ? withBackoff(this.#sources, 'service') : this.#sources),
+      ...(serviceModule !== undefined && { serviceModule }),
+      ...(serviceModules.length > 1 && { serviceId: index }),
+    };
+    const doorbell = this.#has('module') ? this.#doorbell.memory : undefined;
+    return startServiceThread(this.#platform, serviceThreadModule, { options, doorbell }, onError);
+  }
 }

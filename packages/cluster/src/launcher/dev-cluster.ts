@@ -32,8 +32,8 @@ const KILL_AFTER_MS = 15_000;
 export class DevCluster {
   /** For clients. */
   readonly ingressEndpoints: string;
-  /** Resolves when all nodes have ended. */
-  readonly ended: Promise<void>;
+  /** Resolves when all nodes have ended, with whether all of them did so in order. */
+  readonly ended: Promise<boolean>;
   readonly #nodes: readonly ChildProcess[];
 
   constructor(options: DevClusterOptions) {
@@ -47,8 +47,9 @@ export class DevCluster {
           node.once('exit', (code, signal) => resolve(signal ?? `status ${code}`)),
         );
         print(`node ${id} has ended: ${status}`);
+        return node.exitCode === 0;
       }),
-    ).then(() => undefined);
+    ).then((ends) => ends.every(Boolean));
   }
 
   /** Ends all nodes in order, or by force if that takes too long. */

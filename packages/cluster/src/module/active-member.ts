@@ -10,6 +10,7 @@ import { AgentTerminationError, isAeronError, NS_PER_MS, toError } from '@aeron/
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
+import { AwakeClock } from './awake-clock.ts';
 import { BackupRequests } from './backup/backup-requests.ts';
 import { consensusSettings } from './consensus-settings.ts';
 import { ControlToggle } from './control-toggle.ts';
@@ -36,6 +37,9 @@ import type { StartedMember } from './start/start-member.ts';
 import { StatusDisplay } from './status-display.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
+const DORMANT_AFTER_NS = 100_000_000;
+/** A longer time between two duty cycles is a stall. */
+const LONGEST_CYCLE_NS = 250_000_000;
 const TICK: Input = { type: 'tick' };
 
 export interface MemberParts {
@@ -69,6 +73,8 @@ export class ActiveMember {
   #isStepping = false;
   #nowNs: number;
   #nextTickNs = 0;
+  #progressAtNs = 0;
+  readonly #awakeClock: AwakeClock;
 
   constructor(parts: MemberParts, started: StartedMember) {
     const { services, state, serviceLink, serviceAcks, progresses } = parts;
@@ -77,6 +83,7 @@ export class ActiveMember {
     this.#parts = parts;
     this.#started = started;
     this.#nowNs = platform.clock.nanoTime();
+    this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
     this.view = createConsensusRules(consensusSettings(config, recording.format, random), recovered);
     const submit = (input: Input): void => this.submit(input);
@@ -135,6 +142,17 @@ export class ActiveMember {
     });
   }
 
+  /** Whether only heartbeats are to be expected until a datagram arrives. A leader with timers has to watch the clock. */
+  get isDormant(): boolean {
+    const { electionState, moduleState, isAppending } = this.view;
+    return (
+      electionState === 'CLOSED' &&
+      (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
+      this.#nowNs - this.#progressAtNs > DORMANT_AFTER_NS &&
+      !(isAppending && this.#parts.state.timers.size > 0)
+    );
+  }
+
   /** One duty cycle. @returns how much was done. */
   work(nowNs: number): number {
     this.#nowNs = nowNs;
@@ -149,13 +167,16 @@ export class ActiveMember {
     const progress = this.#watch.poll();
     if (progress !== undefined) {
       workCount++;
+      this.#progressAtNs = nowNs;
       this.submit(progress);
     }
     if (nowNs >= this.#nextTickNs) {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
       this.submit(TICK);
     }
-    this.#status.showCommitPosition();
+    if (this.#status.showCommitPosition()) {
+      serviceLink.wake();
+    }
     return workCount;
   }
 
@@ -201,7 +222,7 @@ export class ActiveMember {
     this.#isStepping = true;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-        for (const effect of this.view.step(this.#nowNs / NS_PER_MS, next)) {
+        for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
           this.#actions.carryOut(effect);
         }

@@ -97,7 +97,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
   const { markFile, errors, recordingLog, nodeState } = holdings;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
-    ServiceLink.open(aeron, config),
+    ServiceLink.open(aeron, config, plan.wakeServices),
     MemberInbox.open(aeron, config),
   ]);
   const counters = await addModuleCounters(aeron, config);

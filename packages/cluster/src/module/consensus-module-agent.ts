@@ -50,6 +50,10 @@ export class ConsensusModuleAgent implements Agent {
     });
   }
 
+  get isDormant(): boolean {
+    return this.#member?.isDormant === true;
+  }
+
   doWork(): number {
     const nowNs = this.#parts.services.platform.clock.nanoTime();
     let workCount = 0;

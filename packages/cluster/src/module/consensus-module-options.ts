@@ -22,8 +22,13 @@ export interface ConsensusModuleWiring {
   readonly errorHandler?: ErrorHandler;
   /** Receives texts for users. By default they are written to standard error. */
   readonly notice?: (text: string) => void;
-  /** How the module shares the calling thread: as `guest` of its event loop (default), or as `owner`, which is faster and blocks the loop. */
-  readonly callingThread?: ThreadUse;
+  /**
+   * How the module shares the calling thread: as `guest` of its event loop (default), as `owner`, which is faster and blocks the loop, or as `invoked`: then
+   * nothing runs until the application calls `module.invoker.invoke()`.
+   */
+  readonly callingThread?: ThreadUse | 'invoked';
+  /** Called when the services have something new to read, so that the application can wake up their threads. */
+  readonly wakeServices?: () => void;
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
@@ -47,7 +52,8 @@ export interface ConsensusModulePlan {
   readonly platform: Platform;
   readonly onError: ErrorHandler;
   readonly notice: (text: string) => void;
-  readonly callingThread: ThreadUse;
+  readonly callingThread: ThreadUse | 'invoked';
+  readonly wakeServices: (() => void) | undefined;
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
   readonly signal: AbortSignal | undefined;
@@ -77,6 +83,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     errorHandler,
     notice = (text) => console.error(text),
     callingThread = 'guest',
+    wakeServices,
     authenticator,
     authorisationService,
     properties = {},
@@ -92,6 +99,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     platform,
     notice,
     callingThread,
+    wakeServices,
     signal,
     onError: errorHandler ?? ((error) => notice(`consensus module: ${error.message}`)),
     authenticator:

@@ -5,7 +5,16 @@
  *
  * @source aeron-cluster/ConsensusModule
  */
-import { describeSettings, type RunningServer, runServer, threadPlatform } from '@aeron/core/internal';
+
+import {
+  type AgentInvoker,
+  ConfigurationError,
+  describeSettings,
+  invokeServer,
+  type RunningServer,
+  runServer,
+  threadPlatform,
+} from '@aeron/core/internal';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
@@ -17,7 +26,7 @@ export class ConsensusModule implements AsyncDisposable {
   readonly config: ConsensusModuleConfig;
   /** Settles when the module has ended: resolves after `close` and a shutdown of the cluster, rejects after a failure. Needs no handler. */
   readonly closed: Promise<void>;
-  readonly #running: RunningServer;
+  readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
 
   private constructor(config: ConsensusModuleConfig, running: RunningServer) {
     this.config = config;
@@ -36,12 +45,23 @@ export class ConsensusModule implements AsyncDisposable {
     const { config, notice, callingThread } = plan;
     plan.signal?.throwIfAborted();
     const platform = threadPlatform(plan.platform);
-    const running = await runServer(await assembleModule({ ...plan, platform }), platform, callingThread);
+    const server = await assembleModule({ ...plan, platform });
+    const running =
+      callingThread === 'invoked' ? invokeServer(server) : await runServer(server, platform, callingThread);
     if (config.printConfiguration) {
       const { members, member: _, ...settings } = config;
       notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
     }
     return new ConsensusModule(config, running);
+  }
+
+  /** Runs the duty cycles when the application calls `invoke()`. @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`. */
+  get invoker(): AgentInvoker {
+    const { invoker } = this.#running;
+    if (invoker === undefined) {
+      throw new ConfigurationError("only a module that was launched with callingThread='invoked' has an invoker");
+    }
+    return invoker;
   }
 
   /** Ends the module and its services. The other members go on. Idempotent. */

@@ -18,13 +18,15 @@ export class StatusDisplay {
     services.counters.electionCount.increment(); // a member starts with an election
   }
 
-  /** In each duty cycle. */
-  showCommitPosition(): void {
+  /** In each duty cycle. @returns whether it has advanced. */
+  showCommitPosition(): boolean {
     const { commitPosition } = this.#view;
     if (commitPosition > this.#commitPosition) {
       this.#commitPosition = commitPosition;
       this.#services.counters.commitPosition.set(commitPosition);
+      return true;
     }
+    return false;
   }
 
   showStates(): void {

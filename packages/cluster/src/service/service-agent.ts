@@ -7,6 +7,7 @@ import { ServiceLife, type ServiceParts } from './service-life.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
 const SIGN_OF_LIFE_INTERVAL_MS = 1000;
+const CYCLES_UNTIL_DORMANT = 50;
 
 export class ServiceAgent implements Agent {
   readonly roleName: string;
@@ -16,6 +17,9 @@ export class ServiceAgent implements Agent {
   readonly #task: Task<never>;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextSignOfLifeMs = 0;
+  /** What the task waits for. */
+  #step = '';
+  #idleCycles = 0;
 
   constructor(parts: ServiceParts, markFile: MarkFile) {
     this.roleName = parts.config.serviceName;
@@ -23,6 +27,18 @@ export class ServiceAgent implements Agent {
     this.#markFile = markFile;
     this.#life = new ServiceLife(parts);
     this.#task = this.#life.run();
+  }
+
+  /** Whether all further work comes from the consensus module. */
+  get isDormant(): boolean {
+    const { service, sessions, link } = this.#parts;
+    const isWaiting = this.#step === 'READ_LOG' && this.#idleCycles > CYCLES_UNTIL_DORMANT;
+    return isWaiting && link.isClear && !sessions.isBusy && service.doBackgroundWork === undefined;
+  }
+
+  /** A service may use promises to load and to write snapshots. */
+  get needsEventLoop(): boolean {
+    return this.#step === 'START_SERVICE' || this.#step === 'AWAIT_SERVICE';
   }
 
   onStart(): void {
@@ -38,11 +54,12 @@ export class ServiceAgent implements Agent {
       this.#life.workCount = 0;
       let workCount = nowNs >= this.#nextTickNs ? this.#tick(nowNs) : 0;
       workCount += link.flush();
-      this.#task.next();
+      this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs);
       if (service.doBackgroundWork !== undefined) {
         workCount += callbacks.run('doBackgroundWork', () => service.doBackgroundWork?.(nowNs)) ?? 0;
       }
+      this.#idleCycles = workCount > 0 ? 0 : this.#idleCycles + 1;
       return workCount;
     } catch (error) {
       throw isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error));

@@ -16,6 +16,8 @@ export interface Agent {
   doWork(): number;
   /** Whether the agent has nothing to look after and may be polled less often; default false. */
   readonly isDormant?: boolean;
+  /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
+  readonly needsEventLoop?: boolean;
   /** Whether a duty cycle would find something to do. Called between the duty cycles of a dormant agent; default true. */
   hasPendingWork?(): boolean;
   /** Called before the first duty cycle after a rest, so that the pause is not taken for a stall. */

@@ -83,7 +83,7 @@ function start(
     {
       ...options,
       dormancy: options.idleStrategy,
-      needsEventLoop: () => eventLoop.isNeeded,
+      needsEventLoop: () => eventLoop.isNeeded || options.agent.needsEventLoop === true,
       wait: () => eventLoop.wait,
     },
     platform,

@@ -21,6 +21,10 @@ export class ClusterTimers {
     this.#service = service;
   }
 
+  get size(): number {
+    return this.#service.size;
+  }
+
   /** A service schedules a timer. */
   schedule(timer: Timer): void {
     const { correlationId } = timer;

@@ -29,6 +29,8 @@ export type ServiceRequestHandlers = Pick<
 };
 
 export class ServiceLink {
+  /** Tells services in this process that there is something new for them. */
+  readonly wake: () => void;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -36,18 +38,19 @@ export class ServiceLink {
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
 
-  private constructor(publication: ExclusivePublication, subscription: Subscription) {
+  private constructor(publication: ExclusivePublication, subscription: Subscription, wake: () => void) {
+    this.wake = wake;
     this.#publication = publication;
     this.#subscription = subscription;
   }
 
-  static async open(aeron: Aeron, config: ConsensusModuleConfig): Promise<ServiceLink> {
+  static async open(aeron: Aeron, config: ConsensusModuleConfig, wake = (): void => undefined): Promise<ServiceLink> {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
     const [publication, subscription] = await Promise.all([
       aeron.addExclusivePublication(controlChannel, serviceStreamId),
       aeron.addSubscription(controlChannel, consensusModuleStreamId),
     ]);
-    return new ServiceLink(publication, subscription);
+    return new ServiceLink(publication, subscription, wake);
   }
 
   /** Whoever handles the requests. Set once, before the first `poll`. */
@@ -92,7 +95,9 @@ export class ServiceLink {
 
   /** @returns false if the services do not take the message now. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
-    return this.#writer.send(this.#publication, name, fields);
+    const isSent = this.#writer.send(this.#publication, name, fields);
+    this.wake();
+    return isSent;
   }
 }
 

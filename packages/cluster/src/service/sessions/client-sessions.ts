@@ -29,6 +29,11 @@ export class ClientSessions {
     };
   }
 
+  /** Whether messages or connections wait. */
+  get isBusy(): boolean {
+    return this.#busy.size > 0;
+  }
+
   get count(): number {
     return this.#entries.size;
   }

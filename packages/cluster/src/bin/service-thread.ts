@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Module of the worker thread in which aeron-cluster runs a service. */
+import { nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import { runService } from '../launcher/service-thread.ts';
+
+// Timers and sockets of the service would keep the thread alive. In a worker, `exit` ends only that thread.
+void serveServerThread(nodeThreadContext(), runService).then(() => process.exit());

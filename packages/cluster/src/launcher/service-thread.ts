@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A service in a worker thread. Whatever it does there, the member goes on sending heartbeats and votes. */
+import type { ErrorHandler } from '@aeron/core';
+import {
+  describeSettings,
+  nodePlatform,
+  type Platform,
+  type RunningServer,
+  runServer,
+  type ServerThread,
+  type StartedServer,
+  startServerThread,
+  threadPlatform,
+} from '@aeron/core/internal';
+import { assembleContainer } from '../service/assemble-container.ts';
+import type { ContainerSettingsOptions } from '../service/config/container-config.ts';
+import { containerSettings } from '../service/config/container-settings.ts';
+import { planContainer } from '../service/container-options.ts';
+import { Doorbell } from './doorbell.ts';
+import type { NodeSources } from './node-defaults.ts';
+
+/** The doorbell announces all work. Only the signs of life need a timer. */
+const DORMANT_PARK_PERIOD_NS = 80_000_000;
+
+export interface ServiceThreadData {
+  readonly options: ContainerSettingsOptions & NodeSources;
+  /** Undefined if the consensus module runs in another process. */
+  readonly doorbell: SharedArrayBuffer | undefined;
+}
+
+/** @param module URL of bin/service-thread. @throws what `ClusteredServiceContainer.launch` throws. */
+export function startServiceThread(
+  platform: Platform,
+  module: string,
+  data: ServiceThreadData,
+  onError: ErrorHandler,
+): Promise<RunningServer> {
+  const onFailure = (failure: Error, hasClosed: boolean): void => {
+    if (!hasClosed) {
+      onError(failure); // a service that has closed has reported it
+    }
+  };
+  return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, onFailure });
+}
+
+/** The inside of the thread. */
+export async function runService({ data, onError }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
+  const { options, doorbell } = data;
+  const platform = threadPlatform(doorbell === undefined ? nodePlatform() : wokenBy(new Doorbell(doorbell)));
+  const plan = await planContainer({ ...options, platform, errorHandler: onError });
+  if (plan.config.printConfiguration) {
+    plan.notice(describeSettings(containerSettings, plan.config));
+  }
+  const dormantParkPeriodNs = doorbell === undefined ? 0 : DORMANT_PARK_PERIOD_NS;
+  return { server: await runServer({ ...(await assembleContainer(plan)), dormantParkPeriodNs }, platform, 'owner') };
+}
+
+function wokenBy(doorbell: Doorbell): Platform {
+  const platform = nodePlatform();
+  const spawn = platform.threads.spawn.bind(platform.threads);
+  return { ...platform, threads: { spawn, mayBlock: true, park: (durationNs) => doorbell.wait(durationNs) } };
+}
