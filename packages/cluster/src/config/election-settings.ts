@@ -43,6 +43,11 @@ export const electionSettings = settingsTable(
       default: '10s',
       doc: 'How long the leader waits for the other members when the cluster shuts down.',
     }),
+    serviceStallTimeoutNs: duration({
+      property: 'aeron.cluster.service.stall.timeout',
+      default: '30s',
+      doc: 'How long a service of the leader may leave committed entries unread, except during a snapshot. Then the member ends, so that another one leads. 0 for no limit.',
+    }),
     serviceJoinTimeoutNs: duration({
       default: '60s',
       min: '1ms',

@@ -192,6 +192,10 @@ export class ActiveMember {
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
       this.#started.serviceWatch.check();
     }
+    const { publication } = this.#context.streams;
+    if (this.view.isAppending && publication !== undefined) {
+      this.#started.serviceProgress.check(nowNs, publication, this.view.commitPosition);
+    }
     const failure = this.#watch.failure;
     if (failure !== undefined) {
       this.submit(failure);

@@ -113,7 +113,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     // The consensus module counts one acknowledgement for each request.
     requests: new ModuleRequests(subscription, ({ logPosition }) => link.acknowledge(logPosition, state.time)),
     entries,
-    reader: new LogReader(entries, link, config.logFragmentLimit),
+    reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
     onError,

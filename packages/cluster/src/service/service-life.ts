@@ -321,6 +321,7 @@ export class ServiceLife {
           appVersion: config.appVersion,
           state,
           sessions: sessions.values(),
+          onWritten: () => this.workCount++,
           contents: () => callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.()),
         }),
       );

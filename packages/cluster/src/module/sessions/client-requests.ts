@@ -15,7 +15,7 @@ import {
 } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../log/log-publisher.ts';
 import { reportInvalid } from '../report-invalid.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
@@ -87,6 +87,10 @@ export class ClientRequests {
     if (!view.isAppending) {
       return ControlledAction.ABORT;
     }
+    if (length > (publisher.publication?.maxMessageLength ?? length)) {
+      this.#refuseTooLong(clusterSessionId, length);
+      return ControlledAction.CONTINUE;
+    }
     const ids = { leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
     if (publisher.appendMessage(ids, buffer, payloadOffset, length - SESSION_HEADER_LENGTH) === undefined) {
@@ -95,6 +99,15 @@ export class ClientRequests {
     state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
     this.#open.onHeard(clusterSessionId, header.sessionId);
     return ControlledAction.CONTINUE;
+  }
+
+  /** The session ends, because its next messages would follow a gap. */
+  #refuseTooLong(clusterSessionId: number, length: number): void {
+    const { onError, publisher, state } = this.#context;
+    state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
+    const facts = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
+    const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${facts}`;
+    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 
   #isOpen(leadershipTermId: number, clusterSessionId: number): boolean {

@@ -13,6 +13,7 @@ import type { LogRecording } from '../log/log-recording.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
+import { ServiceProgress } from '../services/service-progress.ts';
 import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { findLog } from './find-log.ts';
@@ -24,6 +25,7 @@ export interface StartedMember {
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
   readonly serviceWatch: ServiceWatch;
+  readonly serviceProgress: ServiceProgress;
 }
 
 /** @param connect polls the connection to the archive of this member. */
@@ -53,7 +55,10 @@ export function* startMember(
       throw new AeronError('AERON', `the services have loaded a state of another position: ${facts}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
-    return { archive, recording, recovered, serviceWatch };
+    // A single member has no successor.
+    const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
+    const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
+    return { archive, recording, recovered, serviceWatch, serviceProgress };
   } finally {
     counter.close();
   }

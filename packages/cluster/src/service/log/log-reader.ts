@@ -1,16 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 import { ControlledAction, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
+import type { Clock } from '@aeron/core/internal';
 import type { ModuleLink } from '../module-link.ts';
 import type { LogEntries } from './log-entries.ts';
+
+/** A slow service must return to its duty cycle between entries, or the media driver takes it for dead. */
+const LONGEST_POLL_NS = 10_000_000;
 
 export class LogReader {
   /** One for all images: the commit position, where the next image begins, may lie between the fragments of an entry. */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
+  readonly #clock: Clock;
+  #endNs = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(entries: LogEntries, link: ModuleLink, fragmentLimit: number) {
+  constructor(entries: LogEntries, link: ModuleLink, fragmentLimit: number, clock: Clock) {
+    this.#clock = clock;
     this.#fragmentLimit = fragmentLimit;
     this.#assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       try {
@@ -20,12 +27,14 @@ export class LogReader {
         return ControlledAction.BREAK;
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
-      return link.isClear && entries.snapshotRequest === undefined ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+      const goesOn = link.isClear && entries.snapshotRequest === undefined && clock.nanoTime() < this.#endNs;
+      return goesOn ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }
 
   /** @returns how many fragments were read. @throws what handling an entry has thrown. */
   poll(image: Image, limitPosition: number): number {
+    this.#endNs = this.#clock.nanoTime() + LONGEST_POLL_NS;
     const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
     if (this.#failure !== undefined) {
       throw this.#failure.error;

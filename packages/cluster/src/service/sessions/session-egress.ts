@@ -77,14 +77,14 @@ export class SessionEgress {
     const { leadershipTermId, time: timestamp } = this.#services.state;
     if (this.#waiting.length === 0 && this.#publication !== undefined) {
       this.#stamp(leadershipTermId, timestamp);
-      if (this.#isDone(offerBehind(this.#header, this.#publication, message, offset, length))) {
+      if (this.#offer(this.#publication, message, offset, length)) {
         return;
       }
     }
     const bytes = copyOf(message, offset, length);
     this.#waitingLength += bytes.length;
     if (this.#waitingLength > this.#services.maxWaitingLength) {
-      this.#giveUp();
+      this.#giveUp('a client does not read what the service sends', `waiting=${this.#waitingLength} bytes`);
     } else {
       this.#waiting.push({ bytes, leadershipTermId, timestamp });
       this.#services.busy.add(this);
@@ -101,8 +101,11 @@ export class SessionEgress {
     let sent = 0;
     for (const { bytes, leadershipTermId, timestamp } of this.#waiting) {
       this.#stamp(leadershipTermId, timestamp);
-      if (!this.#isDone(offerBehind(this.#header, publication, bytes))) {
+      if (!this.#offer(publication, bytes)) {
         break;
+      }
+      if (this.#publication === undefined) {
+        return sent; // the client was given up
       }
       this.#waitingLength -= bytes.length;
       sent++;
@@ -134,6 +137,16 @@ export class SessionEgress {
   }
 
   /** @returns false if the message has to wait. */
+  #offer(publication: Publication, message: MessageBytes | MessageParts, offset?: number, length?: number): boolean {
+    try {
+      return this.#isDone(offerBehind(this.#header, publication, message, offset, length));
+    } catch (error) {
+      // The client chooses the channel, and with it the longest message. An error would interrupt the service on the leader alone.
+      this.#giveUp("a message can't be sent to a client", toError(error).message);
+      return true;
+    }
+  }
+
   #isDone(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
       this.disconnect();
@@ -144,12 +157,12 @@ export class SessionEgress {
     return result > 0;
   }
 
-  #giveUp(): void {
+  #giveUp(problem: string, details: string): void {
     const { clusterSessionId } = this.#facts;
-    const facts = `clusterSessionId=${clusterSessionId} waiting=${this.#waitingLength} bytes`;
+    const facts = `clusterSessionId=${clusterSessionId} ${details}`;
     this.disconnect();
     this.#services.onError(
-      new AeronError('CLUSTER', `a client does not read what the service sends, its session is closed: ${facts}`),
+      new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`),
     );
     this.#services.giveUp(clusterSessionId);
   }

@@ -40,6 +40,8 @@ export interface SnapshotSource {
   readonly appVersion: number;
   readonly sessions: Iterable<ClientSession>;
   readonly contents: () => SnapshotContents;
+  /** Called for each message, so that the thread does not idle between them. */
+  readonly onWritten: () => void;
 }
 
 /** @returns the id of the recording, which is complete. @throws Error if the snapshot failed, whatever the reason. */
@@ -49,7 +51,7 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
     const recording = yield* startRecording(archive, publication);
-    const writer = new SnapshotWriter(publication, recording);
+    const writer = new SnapshotWriter(publication, recording, source.onWritten);
     yield* writer.mark('BEGIN', source);
     for (const session of source.sessions) {
       yield* writer.session(session);
@@ -114,9 +116,11 @@ function* startRecording(archive: ArchiveSession, publication: ExclusivePublicat
 class SnapshotWriter {
   readonly #publication: ExclusivePublication;
   readonly #recording: ActiveRecording;
+  readonly #onWritten: () => void;
   #count = 0;
 
-  constructor(publication: ExclusivePublication, recording: ActiveRecording) {
+  constructor(publication: ExclusivePublication, recording: ActiveRecording, onWritten: () => void) {
+    this.#onWritten = onWritten;
     this.#publication = publication;
     this.#recording = recording;
   }
@@ -179,5 +183,6 @@ class SnapshotWriter {
       }
       return result > 0 || undefined;
     });
+    this.#onWritten();
   }
 }
