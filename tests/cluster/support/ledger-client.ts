@@ -14,7 +14,7 @@ const WINDOW = 64;
 /** After that a request was lost with a leader. */
 const REQUEST_LIMIT_MS = 10_000;
 /** Leaves processor time for the members and for other tests. */
-const PAUSE_MS = 10;
+const PAUSE_MS = 25;
 
 /** Between two changes of leader or session nothing may be missing. */
 interface Period {

@@ -248,3 +248,16 @@ it('takes a suspension back that was not committed', () => {
   member.step(requestVote({ candidateTermId: 9 }));
   expect(member.rules).toMatchObject({ moduleState: 'ACTIVE', role: 'FOLLOWER' });
 });
+
+it('waits longer for votes while ballots keep expiring', () => {
+  const member = new LoneMember();
+  const durationsMs = Array.from({ length: 6 }, () => {
+    member.step(canvass({ followerMemberId: 1 })).step(canvass({ followerMemberId: 2 }));
+    const startMs = member.step({ type: 'tick' }).step({ type: 'tick' }).nowMs;
+    while (member.rules.electionState === 'CANDIDATE_BALLOT') {
+      member.step({ type: 'tick' }, 100);
+    }
+    return member.nowMs - startMs;
+  });
+  expect(durationsMs).toEqual([1000, 1000, 2000, 4000, 8000, 8000]);
+});

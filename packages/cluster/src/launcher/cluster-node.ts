@@ -8,7 +8,7 @@
  */
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
-import type { ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   createIdleStrategy,
   nodePlatform,
@@ -22,7 +22,8 @@ import { resolveConsensusModuleConfig } from '../config/consensus-module-config.
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { Doorbell } from './doorbell.ts';
 import { NodeAgent } from './node-agent.ts';
-import { type NodeSources, withBackoff, withDefaults } from './node-defaults.ts';
+import { type NodeSources, withDefaults, withoutSpinning } from './node-defaults.ts';
+import { NodeIdleStrategy } from './node-idle.ts';
 import { startServiceThread } from './service-thread.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
 
@@ -56,12 +57,18 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   return { closed, close };
 }
 
+/** When the cluster shuts down, the services end first. The module still has work to do then. */
+function endingOnlyByFailure(part: Part): Part {
+  return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
+}
+
 class NodeParts {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
   readonly #platform: ThreadPlatform;
   /** Then datagrams wake up the calling thread. */
   readonly #invokesDriver: boolean;
+  readonly #invokesArchive: boolean;
   readonly #agent = new NodeAgent();
   readonly #doorbell = new Doorbell();
 
@@ -73,18 +80,23 @@ class NodeParts {
     });
     const driver = this.#has('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
     this.#invokesDriver = driver?.threadingMode === 'INVOKER';
+    this.#invokesArchive =
+      this.#has('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
+    if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
+      throw new ConfigurationError(`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`);
+    }
     this.#platform = threadPlatform(nodePlatform(driver && platformOptions(driver)));
   }
 
-  /** Each one needs those before it. */
+  /** They close in reverse. The module is the first, or it would take the end of a service for a failure. */
   starts(): readonly (() => Promise<Part>)[] {
     const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
     return [
       ...(this.#has('module') ? [() => this.#startThread()] : []),
       ...(this.#has('driver') ? [() => this.#startDriver()] : []),
       ...(this.#has('archive') ? [() => this.#startArchive()] : []),
-      ...(this.#has('module') ? [() => this.#startModule()] : []),
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
+      ...(this.#has('module') ? [() => this.#startModule()] : []),
     ];
   }
 
@@ -97,15 +109,16 @@ class NodeParts {
   }
 
   async #startThread(): Promise<Part> {
-    const sources = this.#invokesDriver ? withBackoff(this.#sources, 'node') : this.#sources;
-    const config = resolveConsensusModuleConfig(sources, this.#platform);
-    const options = {
-      agent: this.#agent,
-      idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
-      dormantParkPeriodNs: this.#invokesDriver ? config.dormantParkPeriodNs : 0,
-      errorHandler: this.#options.onError,
-    };
-    return runAgent(options, this.#platform, 'owner');
+    const isWoken = this.#invokesDriver && this.#invokesArchive && this.#has('service');
+    const config = resolveConsensusModuleConfig(
+      isWoken ? withoutSpinning(this.#sources) : this.#sources,
+      this.#platform,
+    );
+    const agent = this.#agent;
+    const strategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
+    const dormantParkPeriodNs = this.#invokesDriver ? config.dormantParkPeriodNs : 0;
+    const idleStrategy = new NodeIdleStrategy(strategy, agent, this.#doorbell, dormantParkPeriodNs);
+    return runAgent({ agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
   }
 
   async #startDriver(): Promise<Part> {
@@ -120,7 +133,7 @@ class NodeParts {
   async #startArchive(): Promise<Part> {
     const { member } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${member.archiveEndpoint}` };
-    if (resolveSettings(archiveSettings, this.#sources).threadingMode !== 'INVOKER') {
+    if (!this.#invokesArchive) {
       return Archive.launch(options);
     }
     const archive = await Archive.launch({ ...options, platform: this.#platform });
@@ -133,21 +146,22 @@ class NodeParts {
       ...this.#common,
       platform: this.#platform,
       callingThread: 'invoked',
-      wakeServices: () => this.#doorbell.ring(),
+      ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),
     });
     this.#agent.addModule(module.invoker);
     return module;
   }
 
-  #startService(index: number): Promise<Part> {
+  async #startService(index: number): Promise<Part> {
     const { serviceModules, serviceThreadModule, onError } = this.#options;
     const serviceModule = serviceModules[index];
     const options = {
-      ...(this.#has('module') ? withBackoff(this.#sources, 'service') : this.#sources),
+      ...(this.#has('module') ? withoutSpinning(this.#sources) : this.#sources),
       ...(serviceModule !== undefined && { serviceModule }),
       ...(serviceModules.length > 1 && { serviceId: index }),
     };
     const doorbell = this.#has('module') ? this.#doorbell.memory : undefined;
-    return startServiceThread(this.#platform, serviceThreadModule, { options, doorbell }, onError);
+    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options, doorbell }, onError);
+    return this.#has('module') ? endingOnlyByFailure(thread) : thread;
   }
 }

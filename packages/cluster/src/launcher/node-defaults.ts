@@ -10,20 +10,14 @@ export interface NodeSources {
 
 const IDLE_STRATEGY = 'aeron.cluster.idle.strategy';
 
-/** Limits of the backoff strategy for threads that are woken up. Spinning would take the processor from whoever they wait for. */
-const BACKOFFS = {
-  /** Datagrams wake it. It has to look for the answers of the services. */
-  node: '0-0-10us-1ms',
-  /** The doorbell wakes it. */
-  service: '0-0-500us-1ms',
-} as const;
+const PARK_AT_ONCE = '0-0-1ms-1ms';
 
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };
 }
 
-/** Sets the limits of the backoff strategy, unless the user has chosen a strategy. */
-export function withBackoff(sources: NodeSources, thread: keyof typeof BACKOFFS): NodeSources {
+/** For a thread that is woken up: spinning would take the processor from whoever it waits for. No effect if the user has chosen a strategy. */
+export function withoutSpinning(sources: NodeSources): NodeSources {
   const chosen = sources.environment[environmentNameOf(IDLE_STRATEGY)] ?? sources.properties[IDLE_STRATEGY];
-  return chosen === undefined ? withDefaults(sources, { [`${IDLE_STRATEGY}.init.args`]: BACKOFFS[thread] }) : sources;
+  return chosen === undefined ? withDefaults(sources, { [`${IDLE_STRATEGY}.init.args`]: PARK_AT_ONCE }) : sources;
 }

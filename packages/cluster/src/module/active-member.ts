@@ -175,7 +175,7 @@ export class ActiveMember {
       this.submit(TICK);
     }
     if (this.#status.showCommitPosition()) {
-      serviceLink.wake();
+      serviceLink.wake(this.view.role === 'LEADER');
     }
     return workCount;
   }

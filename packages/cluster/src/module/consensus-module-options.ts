@@ -27,8 +27,8 @@ export interface ConsensusModuleWiring {
    * nothing runs until the application calls `module.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
-  /** Called when the services have something new to read, so that the application can wake up their threads. */
-  readonly wakeServices?: () => void;
+  /** Called when the services have something new to read, so that the application can wake up their threads. `expectsAnswer` is true on the leader. */
+  readonly wakeServices?: (expectsAnswer: boolean) => void;
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
@@ -53,7 +53,7 @@ export interface ConsensusModulePlan {
   readonly onError: ErrorHandler;
   readonly notice: (text: string) => void;
   readonly callingThread: ThreadUse | 'invoked';
-  readonly wakeServices: (() => void) | undefined;
+  readonly wakeServices: ConsensusModuleWiring['wakeServices'];
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
   readonly signal: AbortSignal | undefined;

@@ -42,7 +42,7 @@ export class MemberInbox {
       Object.entries(SENDERS).map(([type, sender]) => [
         type,
         (received: { toObject(): object }, header: Header) => {
-          const message = { ...received.toObject(), type } as MemberMessage;
+          const message = Object.assign(received.toObject(), { type }) as MemberMessage;
           if (gate.admitsMessage(message, sender && (message as unknown as Record<string, number>)[sender], header)) {
             onMessage(message);
           }

@@ -32,8 +32,8 @@ export class MemberLinks {
   }
 
   /** Sends without waiting. What can't be sent is dropped. */
-  send(memberId: number, { type, ...fields }: MemberMessage): void {
-    this.#writer.send(this.#links.get(memberId)?.publication, type, fields as never);
+  send(memberId: number, message: MemberMessage): void {
+    this.#writer.send(this.#links.get(memberId)?.publication, message.type, message as never);
   }
 
   close(): void {

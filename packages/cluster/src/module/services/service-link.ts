@@ -30,7 +30,7 @@ export type ServiceRequestHandlers = Pick<
 
 export class ServiceLink {
   /** Tells services in this process that there is something new for them. */
-  readonly wake: () => void;
+  readonly wake: (expectsAnswer: boolean) => void;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -38,13 +38,17 @@ export class ServiceLink {
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
 
-  private constructor(publication: ExclusivePublication, subscription: Subscription, wake: () => void) {
+  private constructor(publication: ExclusivePublication, subscription: Subscription, wake: ServiceLink['wake']) {
     this.wake = wake;
     this.#publication = publication;
     this.#subscription = subscription;
   }
 
-  static async open(aeron: Aeron, config: ConsensusModuleConfig, wake = (): void => undefined): Promise<ServiceLink> {
+  static async open(
+    aeron: Aeron,
+    config: ConsensusModuleConfig,
+    wake: ServiceLink['wake'] = () => undefined,
+  ): Promise<ServiceLink> {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
     const [publication, subscription] = await Promise.all([
       aeron.addExclusivePublication(controlChannel, serviceStreamId),
@@ -96,7 +100,7 @@ export class ServiceLink {
   /** @returns false if the services do not take the message now. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     const isSent = this.#writer.send(this.#publication, name, fields);
-    this.wake();
+    this.wake(false);
     return isSent;
   }
 }

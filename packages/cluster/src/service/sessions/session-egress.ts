@@ -161,9 +161,7 @@ export class SessionEgress {
     const { clusterSessionId } = this.#facts;
     const facts = `clusterSessionId=${clusterSessionId} ${details}`;
     this.disconnect();
-    this.#services.onError(
-      new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`),
-    );
+    this.#services.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
     this.#services.giveUp(clusterSessionId);
   }
 }

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-cluster node`: its parts, its threads and its exit status. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterClient } from '@aeron/cluster';
+import { ClusterNodes } from './support/cluster-nodes.ts';
+
+const service = join(__dirname, 'programs', 'trial-service.mjs');
+const OPTIONS = { count: 1, service };
+
+jest.setTimeout(300_000);
+
+const ask = (client: ClusterClient, text: string, answer = text) =>
+  client.request(text, (message) => message.text().startsWith(answer), { timeoutMs: 60_000 });
+
+it('goes on committing while its service blocks, and ends with the error of its service', async () => {
+  await using nodes = await ClusterNodes.start(OPTIONS);
+  const client = await nodes.connect();
+  const gate = join(nodes.folder, 'gate');
+  await client.offerAsync(`block=${gate}`);
+  await nodes.until(() => existsSync(gate), 'the service blocks');
+  const before = nodes.status(0)?.commitPosition;
+  const answer = ask(client, 'hello');
+  await nodes.until(() => nodes.status(0)?.commitPosition !== before, 'the next message is committed');
+  rmSync(gate);
+  await answer;
+
+  await client.offerAsync('throw=out of stock');
+  const stderr = expect.stringContaining('service 0 has failed in onSessionMessage: out of stock');
+  expect(await nodes.expectEnd(0)).toMatchObject({ code: 1, stderr });
+});
+
+it('runs several services, gives the archive its own thread on request, and ends in order', async () => {
+  await using nodes = await ClusterNodes.plan(OPTIONS);
+  await nodes.startNode(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
+  const client = await nodes.connect();
+  await ask(client, 'describe', 'serviceId=0');
+  await ask(client, 'describe', 'serviceId=1');
+  expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('a service has ended') });
+});
+
+it('runs each part in a process of its own', async () => {
+  await using nodes = await ClusterNodes.plan(OPTIONS);
+  await nodes.startNode(0, {}, ['--parts', 'driver']);
+  for (const part of ['archive', 'module', 'service']) {
+    const child = nodes.spawn(0, {}, ['--parts', part]);
+    await nodes.until(() => child.stdout.includes(`parts=${part}`), `the ${part} runs`);
+  }
+  await ask(await nodes.connect(), 'hello');
+});
+
+it.each([
+  [['--parts', 'modul'], /unknown parts of a node/],
+  [['./missing.mjs'], /module can't be loaded.*missing\.mjs/],
+])('refuses %j', async (args, error) => {
+  await using nodes = await ClusterNodes.plan(OPTIONS);
+  const { code, stderr } = await nodes.spawn(0, {}, args).ended;
+  expect(stderr).toMatch(error);
+  expect(code).toBeGreaterThan(0);
+});
