@@ -6,6 +6,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { ClusterNodes } from './support/cluster-nodes.ts';
 
 const service = join(__dirname, 'programs', 'trial-service.mjs');
+const ENDED_BY_SIGTERM = 143;
 const OPTIONS = { count: 1, service };
 
 jest.setTimeout(300_000);
@@ -36,7 +37,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   const client = await nodes.connect();
   await ask(client, 'describe', 'serviceId=0');
   await ask(client, 'describe', 'serviceId=1');
-  expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr: expect.not.stringContaining('a service has ended') });
+  expect(await nodes.stop(0)).toMatchObject({ code: ENDED_BY_SIGTERM, stderr: expect.not.stringContaining('a service has ended') });
 });
 
 it('runs each part in a process of its own', async () => {

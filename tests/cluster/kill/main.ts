@@ -11,7 +11,9 @@ import { killMembers, type Victim } from './kill-members.ts';
 const SLOW_DISK = fileURLToPath(new URL('../programs/slow-disk.cjs', import.meta.url));
 const TURNS: readonly Victim[] = ['leader', 'leader', 'follower', 'leader', 'follower', 'leader', 'all'];
 
-const { values } = parseArgs({ options: { kills: { type: 'string', default: '10' }, 'sync-delay-ms': { type: 'string' } } });
+const { values } = parseArgs({
+  options: { kills: { type: 'string', default: '10' }, 'sync-delay-ms': { type: 'string' } },
+});
 const victims = Array.from({ length: Number(values.kills) }, (_, i) => TURNS[i % TURNS.length] as Victim);
 const delayMs = values['sync-delay-ms'];
 const environment = delayMs === undefined ? {} : { SYNC_DELAY_MS: delayMs, NODE_OPTIONS: `--require "${SLOW_DISK}"` };

@@ -104,7 +104,11 @@ async function message(): Promise<void> {
 /** The service checks every byte when it loads the snapshot. */
 async function snapshot(): Promise<void> {
   const properties = { 'aeron.archive.segment.file.length': '128m' };
-  await using nodes = await ClusterNodes.start({ service, properties, environment: { SNAPSHOT_MIB: String(SNAPSHOT_MIB) } });
+  await using nodes = await ClusterNodes.start({
+    service,
+    properties,
+    environment: { SNAPSHOT_MIB: String(SNAPSHOT_MIB) },
+  });
   const client = await nodes.connect();
   const termId = nodes.status(0)?.leadershipTermId;
   await client.requestSnapshot();

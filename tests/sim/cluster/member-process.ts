@@ -424,6 +424,9 @@ export class MemberProcess {
     }
     const { memberId, rules } = this;
     const { checks, nowMs } = this.#stage;
+    if (this.disk.log.endPosition < rules.commitPosition && this.service.position < rules.commitPosition) {
+      throw new Error(`(a) member ${memberId} has lost committed entries: commitPosition=${rules.commitPosition}`);
+    }
     const acknowledgement = this.service.work(nowMs, rules.commitPosition, (entry, result) => {
       checks.onApplied(memberId, entry);
       const isOwn = rules.role === 'LEADER' && entry.leadershipTermId === rules.leadershipTermId;

@@ -31,7 +31,9 @@ export class ServiceWatch {
   check(): void {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
-        throw new AgentTerminationError(`a service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout: serviceId=${serviceId} clientId=${clientId}`);
+        throw new AgentTerminationError(
+          `a service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout: serviceId=${serviceId} clientId=${clientId}`,
+        );
       }
     }
   }
