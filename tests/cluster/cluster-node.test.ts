@@ -37,7 +37,10 @@ it('runs several services, gives the archive its own thread on request, and ends
   const client = await nodes.connect();
   await ask(client, 'describe', 'serviceId=0');
   await ask(client, 'describe', 'serviceId=1');
-  expect(await nodes.stop(0)).toMatchObject({ code: ENDED_BY_SIGTERM, stderr: expect.not.stringContaining('a service has ended') });
+  expect(await nodes.stop(0)).toMatchObject({
+    code: ENDED_BY_SIGTERM,
+    stderr: expect.not.stringContaining('a service has ended'),
+  });
 });
 
 it('runs each part in a process of its own', async () => {

@@ -40,7 +40,10 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
   { path: /^packages\/codecs\/src\/testing\/log-worker\.ts$/, reason: 'loaded by the source text of a worker thread' },
   { path: /^samples\/src\/archive-security\.ts$/, reason: 'loaded by an archive, by a setting' },
   { path: /^samples\/src\/cluster\/[a-z]+-service\.ts$/, reason: 'loaded by aeron-cluster, by an argument' },
-  { path: /^tests\/system\/programs\/[a-z]+-service\.mjs$/, reason: 'loaded by aeron-cluster, by an argument' },
+  {
+    path: /^(tests|bench)\/[a-z]+\/programs\/[a-z]+-service\.(mjs|ts)$/,
+    reason: 'loaded by aeron-cluster, by an argument',
+  },
   { path: /^tests\/system\/programs\/own-reader\.mjs$/, reason: 'loaded by the agent, by a setting' },
   { path: /^tools\/ci\/run-steps\.mjs$/, reason: 'tested through the source text of a process' },
   { path: /^tools\/docs\/links\.ts$/, reason: 'the checks that the test of links applies to all pages' },
