@@ -36,6 +36,8 @@ export class ArchiveSession {
   archiveId = -1n;
   readonly #stream: ControlStream;
   readonly #pending: PendingRequests;
+  /** Correlation ids of followed replications, by replication id: their signals and late errors carry that id. */
+  readonly #replications = new Map<number, number>();
   /** By correlation id. */
   readonly #followers = new Map<number, RequestFollower>();
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
@@ -116,6 +118,11 @@ export class ArchiveSession {
   abandon({ correlationId }: { readonly correlationId: number }): void {
     this.#pending.remove(correlationId);
     this.#followers.delete(correlationId);
+    for (const [replicationId, requestId] of this.#replications) {
+      if (requestId === correlationId) {
+        this.#replications.delete(replicationId);
+      }
+    }
   }
 
   /** Sends waiting requests and reads what the archive has sent. @returns how much there was to do; 0 means idle. */
@@ -148,7 +155,7 @@ export class ArchiveSession {
   }
 
   #onSignal(signal: RecordingSignalEvent): void {
-    this.#followers.get(signal.correlationId)?.onSignal?.(signal);
+    this.#followerOf(signal.correlationId)?.onSignal?.(signal);
     this.listener.onRecordingSignal?.(signal);
   }
 
@@ -158,13 +165,16 @@ export class ArchiveSession {
     if (pending === undefined) {
       if (code === ControlResponseCode.ERROR) {
         const error = errorOf(message, archiveErrorCode(message.relevantId), 'a request failed after it had succeeded');
-        (this.#followers.get(correlationId)?.onLaterError ?? this.listener.onError)?.(error);
+        (this.#followerOf(correlationId)?.onLaterError ?? this.listener.onError)?.(error);
       }
       return; // also a repeated response to the connect request
     }
     const { request, remainingCount } = pending;
     this.#pending.remove(correlationId);
     if (code === ControlResponseCode.OK) {
+      if (request.name.includes('ReplicateRequest') && this.#followers.has(correlationId)) {
+        this.#replications.set(message.relevantId, correlationId);
+      }
       request.succeed(message.relevantIdExact);
     } else if (code === ControlResponseCode.ERROR) {
       request.fail(errorOf(message, archiveErrorCode(message.relevantId), request.operation));
@@ -174,6 +184,10 @@ export class ArchiveSession {
       const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
       request.fail(errorOf(message, isRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation));
     }
+  }
+
+  #followerOf(id: number): RequestFollower | undefined {
+    return this.#followers.get(this.#replications.get(id) ?? id);
   }
 
   #onDescriptor(correlationId: number, descriptor: unknown): void {
