@@ -17,3 +17,4 @@ export { replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
 export { localTime } from './tools/local-time.ts';
 export { sbeText } from './tools/sbe-text.ts';
+export { syncNamesAbove } from './storage/catalog-file.ts';

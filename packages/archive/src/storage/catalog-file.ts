@@ -162,8 +162,8 @@ export class CatalogFile {
   }
 }
 
-/** Syncs the directories above the archive directory. They may be new, and a power failure could remove an unsynced directory with its content. */
-function syncNamesAbove(files: Files, directory: string): void {
+/** Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with its content. */
+export function syncNamesAbove(files: Files, directory: string): void {
   for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
     try {
       files.syncDirectory(directory.slice(0, end) || '/');

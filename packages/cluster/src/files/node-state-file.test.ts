@@ -8,7 +8,6 @@ function start() {
   const world = new SimulatedWorld(1);
   const { files } = world.platform('member');
   files.createDirectories(DIRECTORY);
-  files.syncDirectory('/');
   return { world, files };
 }
 

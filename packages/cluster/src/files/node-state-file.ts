@@ -7,6 +7,7 @@
  *
  * @source aeron-cluster/NodeStateFile
  */
+import { syncNamesAbove } from '@aeron/archive/internal';
 import {
   CANDIDATE_TERM_CANDIDATE_TERM_ID_OFFSET,
   CandidateTermFlyweight,
@@ -52,8 +53,10 @@ export class NodeStateFile {
       // The version is written last, so without it the first start was interrupted and nothing was promised.
       if (this.#content.getInt32(NODE_STATE_HEADER_VERSION_OFFSET) === 0) {
         this.#create(initialTermId);
-        files.syncDirectory(clusterDirectory);
       }
+      // At each start: an earlier one may have been killed before it got here.
+      files.syncDirectory(clusterDirectory);
+      syncNamesAbove(files, clusterDirectory);
       this.#termOffset = findCandidateTerm(this.#content, path) + NODE_STATE_FRAME_BLOCK_LENGTH;
     } catch (error) {
       this.#file.close();
