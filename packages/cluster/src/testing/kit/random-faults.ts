@@ -11,6 +11,7 @@ import type { SimulatedNode } from './simulated-node.ts';
 export type FaultName =
   | 'kill'
   | 'stop'
+  | 'move'
   | 'power'
   | 'blackout'
   | 'partition'
@@ -34,6 +35,7 @@ export interface FaultOptions {
 const FAULTS: Readonly<Record<FaultName, (cluster: SimulatedCluster, victim: SimulatedNode) => unknown>> = {
   kill: (_, victim) => victim.kill(),
   stop: (_, victim) => victim.stop(),
+  move: (_, victim) => victim.move(),
   power: (_, victim) => victim.losePower(),
   blackout: ({ nodes }) => nodes.map((node) => node.losePower()),
   partition: (cluster, victim) =>

@@ -146,6 +146,13 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.losePower('kept');
   }
 
+  /** Ends the process, and gives the machine another address under the same name, as happens to a container. */
+  move(): void {
+    this.#note('moves to another address');
+    this.host.losePower('kept');
+    this.#setup.timeline.world.moveHost(this.host.name);
+  }
+
   /** Leaves only this many bytes free on the disk, until `freeDisk`. */
   fillDisk(freeLength = 0): void {
     this.#note(`has a full disk: freeLength=${freeLength}`);

@@ -67,6 +67,12 @@ export class SimulatedNetwork {
     }
   }
 
+  removeHost(host: SimulatedHost): void {
+    for (const address of host.addresses) {
+      this.#hosts.delete(address);
+    }
+  }
+
   /** Sets the links between hosts. Those with a setting of their own keep it. */
   setDefaultLink(model: Partial<LinkModel>): void {
     this.#defaultModel = { ...this.#defaultModel, ...model };

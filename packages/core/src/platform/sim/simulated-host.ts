@@ -21,7 +21,7 @@ export interface SimulatedHostParts {
 export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
-  readonly interfaces: readonly NetworkInterface[];
+  interfaces: readonly NetworkInterface[];
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
   readonly #nowNs: () => number;

@@ -54,6 +54,7 @@ export class SimulatedWorld {
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #threadFunctions = new Map<string, SimulatedThreadFunction>();
   readonly #startEpochMs: number;
+  #addressCount = 0;
 
   constructor(seed: number, options: SimulatedWorldOptions = {}) {
     this.seed = seed;
@@ -98,6 +99,15 @@ export class SimulatedWorld {
     this.host(hostName).losePower(fate);
   }
 
+  /** Gives a host new addresses, as a container gets them when it is created again. Its name follows. End its processes first. */
+  moveHost(hostName: string): void {
+    const host = this.host(hostName);
+    this.network.removeHost(host);
+    host.interfaces = interfacesOf(this.#nextAddresses());
+    this.network.addHost(host);
+    this.names.set(hostName, host.addresses);
+  }
+
   /** Moves time forward. @returns number of events that ran. */
   step(durationNs: number): number {
     return this.#events.runUntil(this.#events.nowNs + durationNs);
@@ -117,9 +127,14 @@ export class SimulatedWorld {
     return true;
   }
 
+  #nextAddresses(): readonly string[] {
+    const number = ++this.#addressCount;
+    return [`10.0.${number >> 8}.${number & 0xff}`, `fd00::${number.toString(16)}`];
+  }
+
   #addHost(name: string, options: SimulatedHostOptions): SimulatedHost {
-    const number = this.#hosts.size + 1;
-    const addresses = options.addresses ?? [`10.0.${number >> 8}.${number & 0xff}`, `fd00::${number.toString(16)}`];
+    const assigned = this.#nextAddresses();
+    const addresses = options.addresses ?? assigned;
     const clock = { skewMs: options.clockSkewMs ?? 0 };
     const epochMs = (): number => this.#startEpochMs + clock.skewMs + Math.floor(this.#events.nowNs / NS_PER_MS);
     const host = new SimulatedHost({

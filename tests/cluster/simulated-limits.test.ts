@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries, answers and snapshots of all members. */
+import { simulate } from '@aeron/cluster/testing';
+import { expectService } from '../sim/cluster-nodes/expect-service.ts';
+import { createTally as service } from '../sim/cluster-nodes/tally-service.ts';
+
+const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
+const LEADER_KILLS = Number(process.env['AERON_SIM_KILLS'] ?? 12);
+
+it.each([3, 5, 7])(
+  '%i members serve without the largest minority, not without one more, and after a power failure of all',
+  (nodes) =>
+    simulate({ service, nodes, seed }, async (cluster) => {
+      const client = await cluster.connect();
+      await expectService(cluster, client);
+      const followers = cluster.random.shuffle(cluster.nodes.filter(({ role }) => role === 'FOLLOWER'));
+      for (const node of [await cluster.awaitLeader(), ...followers].slice(0, nodes >> 1)) {
+        node.losePower();
+      }
+      await expectService(cluster, client);
+      cluster.nodes.find(({ role }) => role === 'FOLLOWER')?.losePower();
+      await expect(expectService(cluster, client, 1000)).rejects.toThrow('does not answer');
+      for (const node of cluster.nodes) {
+        node.losePower();
+      }
+      await cluster.recover();
+      await expectService(cluster, client);
+      await cluster.snapshot();
+    }),
+);
+
+it('ten services restart from their snapshots', () =>
+  simulate({ service: Array.from({ length: 10 }, () => service), seed }, async (cluster) => {
+    await cluster.runFaults({ durationMs: 0, message: (_, index) => `${index}` });
+    await cluster.until(() => cluster.nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)));
+  }));
+
+it('messages of three services are applied once over many terms, and an absent member catches up on all of them', () =>
+  simulate({ service: [service, service, service], seed }, async (cluster) => {
+    const client = await cluster.connect();
+    cluster.nodes[2]?.kill();
+    for (let kills = 0; kills < LEADER_KILLS; kills++) {
+      await expectService(cluster, client);
+      for (let count = cluster.random.nextBetween(5, 15); count > 0; count--) {
+        client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
+        await cluster.advance(1);
+      }
+      const leader = await cluster.awaitLeader();
+      leader.kill();
+      leader.start();
+    }
+    await cluster.recover();
+    await cluster.until(() => cluster.nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)));
+    await cluster.snapshot();
+    expect(cluster.nodes[2]?.leadershipTermId).toBeGreaterThanOrEqual(LEADER_KILLS);
+  }));
+
+it.each([
+  ['LEADER', 'send'],
+  ['LEADER', 'receive'],
+  ['FOLLOWER', 'send'],
+  ['FOLLOWER', 'receive'],
+])("the others serve while a %s can't %s", (role, direction) =>
+  simulate({ service, seed }, async (cluster) => {
+    const client = await cluster.connect();
+    const victim = cluster.random.pick(cluster.nodes.filter((node) => node.role === role));
+    for (const other of cluster.nodes.filter((node) => node !== victim)) {
+      cluster.cut(direction === 'send' ? victim : other, direction === 'send' ? other : victim);
+    }
+    await expectService(cluster, client);
+    await cluster.advance(4000);
+    await expectService(cluster, client, 1000);
+    await cluster.recover();
+  }),
+);
+
+it('members whose disks are all full at once lose nothing, and serve again when there is space', () =>
+  simulate({ service, seed, allowsNodeFailures: true }, async (cluster) => {
+    const client = await cluster.connect();
+    for (const node of cluster.nodes) {
+      node.fillDisk(cluster.random.nextInt(100_000));
+    }
+    for (let count = 0; count < 200; count++) {
+      client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
+      await cluster.advance(5);
+    }
+    await expect(expectService(cluster, client, 3000)).rejects.toThrow('does not answer');
+    await cluster.recover();
+    await expectService(cluster, client);
+    await cluster.snapshot();
+    expect(cluster.nodes.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
+  }));

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Clocks, names, cut clients and equal snapshots, on whole nodes in virtual time. docs/cluster-faults.md explains each case. */
+import type { ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { expectService } from '../sim/cluster-nodes/expect-service.ts';
+import { createTally as service } from '../sim/cluster-nodes/tally-service.ts';
+
+const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
+
+it('steps of the wall clock close no session, start no election, and never turn cluster time back', () =>
+  simulate({ service, seed }, async (cluster) => {
+    const client = await cluster.connect();
+    const { session } = client;
+    const timestamps: number[] = [];
+    client.on('message', ({ timestamp }) => timestamps.push(timestamp));
+    const follower = cluster.nodes.filter(({ role }) => role === 'FOLLOWER').slice(1);
+    for (const group of [follower, [await cluster.awaitLeader()], cluster.nodes]) {
+      for (const offsetMs of [15_000, -30_000]) {
+        for (const node of group) {
+          node.stepClock(offsetMs);
+        }
+        await cluster.advance(1000);
+        await expectService(cluster, client, 1000);
+      }
+    }
+    await cluster.advance(12_000); // longer than any liveness timeout
+    await expectService(cluster, client, 1000);
+    expect(client.session).toEqual(session);
+    expect(timestamps).toEqual([...timestamps].sort((a, b) => a - b));
+    expect(cluster.nodes.flatMap(({ errors }) => errors)).toEqual([]);
+  }));
+
+it('a session has no gap in either direction, however long its client was cut off', () => {
+  const numbering = (): ClusteredService => {
+    const counts = new Map<number | undefined, number>();
+    return {
+      onSessionMessage(session, _time, buffer, offset) {
+        const count = (counts.get(session?.id) ?? 0) + 1;
+        counts.set(session?.id, count);
+        expect(buffer.getInt32(offset)).toBe(count);
+        session?.send(`${count}`);
+      },
+    };
+  };
+  return simulate({ service: numbering, nodes: 1, seed }, async (cluster) => {
+    const [leader, client] = [await cluster.awaitLeader(), await cluster.connect()];
+    let session = { sent: 0, answers: [] as number[] };
+    const sessions = [session];
+    client.on('message', (message) => session.answers.push(Number(message.text())));
+    client.on('sessionLost', () => {
+      session = { sent: 0, answers: [] };
+      sessions.push(session);
+    });
+    const sendFor = async (durationMs: number): Promise<void> => {
+      for (const endMs = cluster.nowMs + durationMs; cluster.nowMs < endMs; await cluster.advance(100)) {
+        session.sent += client.offer(new Uint8Array(Int32Array.of(session.sent + 1).buffer)) > 0 ? 1 : 0;
+      }
+    };
+    for (const cutMs of [500, 1500, 3000, 12_000]) {
+      for (const [from, to] of [
+        [leader, 'clients'],
+        ['clients', leader],
+      ] as const) {
+        cluster.cut(from, to);
+        await sendFor(cutMs);
+        cluster.heal();
+        await sendFor(1000);
+        await cluster.until(() => client.isConnected && session.answers.length >= session.sent);
+      }
+    }
+    expect(sessions.length).toBeGreaterThan(1);
+    for (const { answers } of sessions) {
+      expect(answers).toEqual(answers.map((_, index) => index + 1));
+    }
+  });
+});
+
+it.each(['unknown', 'stale'])('each member returns at a new address, though its name is %s for a while', (kind) =>
+  simulate({ service, seed }, async (cluster) => {
+    const client = await cluster.connect();
+    for (const node of cluster.nodes) {
+      const { name, addresses } = node.host;
+      node.move();
+      cluster.world.names.set(name, kind === 'stale' ? addresses : []);
+      await cluster.advance(3000);
+      await expectService(cluster, client);
+      cluster.world.names.set(name, node.host.addresses);
+      await cluster.recover();
+    }
+    await expectService(cluster, client);
+  }),
+);
+
+it('snapshots of the consensus modules are equal byte for byte, while clients connect and are refused', () =>
+  simulate({ service, seed, properties: { 'aeron.cluster.max.sessions': '6' } }, async (cluster) => {
+    const visit = async (): Promise<void> => {
+      await cluster.advance(cluster.random.nextInt(300));
+      const client = await cluster.connect().catch(() => undefined);
+      client?.offer('1');
+      await cluster.advance(cluster.random.nextInt(400));
+      await client?.close();
+    };
+    for (let round = 0; round < 3; round++) {
+      const visits = Array.from({ length: 12 }, visit);
+      await cluster.advance(200);
+      await cluster.snapshot();
+      const [first, ...others] = cluster.nodes.map((node) => latestModuleSnapshot(cluster, node));
+      expect(first?.length).toBeGreaterThan(2);
+      expect(others).toEqual([first, first]);
+      cluster.leader?.kill();
+      await Promise.all([cluster.recover(), ...visits]);
+    }
+  }));
+
+/** The payloads of its frames. The module writes after the services, so its recording is the latest one. */
+function latestModuleSnapshot(cluster: SimulatedCluster, node: SimulatedNode): string[] {
+  const FRAME_HEADER_LENGTH = 32;
+  const { files } = cluster.world.platform(node.host.name);
+  const directory = node.properties['aeron.archive.dir'] ?? '';
+  const recordingId = Math.max(...files.list(directory).map((name) => Number.parseInt(name, 10) || 0));
+  let rest = Buffer.from(files.read(`${directory}/${recordingId}-0.rec`));
+  const payloads: string[] = [];
+  for (let length = rest.readInt32LE(); length > 0; length = rest.readInt32LE()) {
+    payloads.push(rest.toString('hex', FRAME_HEADER_LENGTH, length));
+    rest = rest.subarray(Math.ceil(length / FRAME_HEADER_LENGTH) * FRAME_HEADER_LENGTH);
+  }
+  return payloads;
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ClusterClient } from '@aeron/cluster';
+import type { SimulatedCluster } from '@aeron/cluster/testing';
+
+const RETRY_MS = 200;
+
+/** Sends new messages to a tally service until one is answered. @returns the virtual time that this took. */
+export async function expectService(
+  cluster: SimulatedCluster,
+  client: ClusterClient,
+  limitMs = 20_000,
+): Promise<number> {
+  const startMs = cluster.nowMs;
+  while (cluster.nowMs - startMs < limitMs) {
+    const request = `${cluster.nowMs} `;
+    const answer = client.request(request, (message) => message.text().startsWith(request), { timeoutMs: RETRY_MS });
+    if (await answer.catch(() => undefined)) {
+      return cluster.nowMs - startMs;
+    }
+  }
+  throw new Error(`the cluster does not answer: limitMs=${limitMs}`);
+}

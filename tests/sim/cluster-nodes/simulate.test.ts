@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The test kit itself. tests/cluster/simulated-*.test.ts use it on the cluster. */
+import type { ClusteredService } from '@aeron/cluster';
+import { simulate } from '@aeron/cluster/testing';
+import { createTally } from './tally-service.ts';
+
+const CALM = { durationMs: 0, clients: 1, message: () => 'hello' };
+
+it('repeats a run exactly for the same seed', async () => {
+  const run = () =>
+    simulate({ service: createTally, seed: 3, durationMs: 1, faults: ['power'], message: (_, index) => `${index}` });
+  const report = await run();
+  expect(report.entryCount).toBeGreaterThan(10);
+  expect(await run()).toEqual(report);
+});
+
+it('names the first entry to which two members give different answers', async () => {
+  let shared = 0;
+  const service = (): ClusteredService => ({ onSessionMessage: (session) => session?.send(`ticket ${++shared}`) });
+  await expect(simulate({ ...CALM, service, seed: 5 })).rejects.toThrow(
+    /not deterministic in onSessionMessage: .*'hello'\n.*member \d: send id=\d+ 'ticket 1'\n.*'ticket 2'\n.*seed=5/,
+  );
+});
+
+it('finds state that differs without any effect on answers', async () => {
+  let shared = 0;
+  const service = (): ClusteredService => ({
+    onSessionMessage: () => undefined,
+    onTakeSnapshot: () => [Uint8Array.of(++shared)],
+  });
+  await expect(simulate({ service }, (cluster) => cluster.snapshot())).rejects.toThrow(
+    /snapshots differ.*\n.*0x01\n.*0x02/,
+  );
+});
+
+it('fails with the error of a service, also under fake timers', async () => {
+  const service = (): ClusteredService => ({ onSessionMessage: () => JSON.parse('{') });
+  jest.useFakeTimers();
+  try {
+    await expect(simulate({ ...CALM, service, nodes: 1 })).rejects.toThrow('service 0 has failed in onSessionMessage');
+  } finally {
+    jest.useRealTimers();
+  }
+});
+
+it('notices that a cluster has lost applied entries', async () => {
+  const run = simulate({ service: createTally, nodes: 1 }, async (cluster) => {
+    await cluster.until(() => cluster.entryCount > 0);
+    cluster.nodes[0]?.wipeDisk();
+    await cluster.recover();
+  });
+  await expect(run).rejects.toThrow('the cluster has lost a part of its log');
+});
+
+it('ends a script that waits for ever', async () => {
+  const run = simulate({ service: createTally, nodes: 1, timeLimitMs: 1000 }, () => new Promise(() => undefined));
+  await expect(run).rejects.toThrow('timeLimitMs=1000');
+});
+
+it.each([
+  [{ service: createTally() as never }, 'service must be a function'],
+  [{ service: createTally, nodes: 0 }, 'nodes=0'],
+  [{ service: createTally, seed: Number.NaN }, 'seed=NaN'],
+])('refuses wrong options: %#', (options, message) => expect(simulate(options)).rejects.toThrow(message));
