@@ -1,6 +1,7 @@
-# Images with a media driver, with a driver and an archive, and with the samples. Build them in the root of the clone:
+# Images with a media driver, with a driver and an archive, with a node of a cluster, and with the samples. Build them in the root of the clone:
 #   docker build -f container/Dockerfile --target driver -t aeronmd .
 #   docker build -f container/Dockerfile --target archive -t aeron-archive .
+#   docker build -f container/Dockerfile --target cluster -t aeron-cluster .
 #   docker build -f container/Dockerfile --target samples -t aeron-samples .
 ARG NODE_VERSION=24
 
@@ -50,6 +51,21 @@ ENV NODE_ENV=production \
 USER node
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["driver-tool", "alive"]
 ENTRYPOINT ["aeron-archive"]
+
+# Its arguments are the module of the service, and options. It includes the sample services.
+FROM node:${NODE_VERSION}-slim AS cluster
+COPY --from=samples-files /opt/aeron /opt/aeron
+COPY --from=build --chown=node:node /packed/recordings /var/lib/aeron-cluster
+ENV NODE_ENV=production \
+    PATH=/opt/aeron/node_modules/.bin:$PATH \
+    AERON_DIR=/dev/shm/aeron \
+    AERON_ARCHIVE_DIR=/var/lib/aeron-cluster/archive \
+    AERON_CLUSTER_DIR=/var/lib/aeron-cluster/cluster
+USER node
+WORKDIR /opt/aeron
+HEALTHCHECK --interval=5s --timeout=5s --start-period=120s \
+    CMD ["node", "-e", "fetch('http://127.0.0.1:9000/ready').then((answer) => process.exit(answer.ok ? 0 : 1))"]
+ENTRYPOINT ["aeron-cluster", "node", "--health=0.0.0.0:9000"]
 
 FROM node:${NODE_VERSION}-slim AS samples
 COPY --from=samples-files /opt/aeron /opt/aeron

@@ -37,7 +37,10 @@ function servicesOf(file: string): Services {
   return (parse(text, { merge: true, strict: true }) as { services: Services }).services;
 }
 
-const COMPOSE_FILES = readdirSync(folder).filter((name) => name.startsWith('compose.'));
+/** The cluster needs a network of its own: see tests/cluster/compose.test.ts. */
+const COMPOSE_FILES = readdirSync(folder).filter(
+  (name) => name.startsWith('compose.') && name !== 'compose.cluster.yaml',
+);
 /** Expected output of each compose file. */
 const EXPECTED_OUTPUT: Readonly<Record<string, string>> = {
   'compose.yaml': '<<Hello World! …>>\n',
@@ -73,7 +76,7 @@ describe('Dockerfile', () => {
     expect(ignored).toEqual(expect.arrayContaining(['**/node_modules', '**/dist', '.build', '.git']));
   });
 
-  it.each([...SERVERS, 'samples'])(
+  it.each([...SERVERS, 'cluster', 'samples'])(
     'creates an image %s that does not run as root, and whose program gets signals directly',
     (name) => {
       const image = stage(name);
@@ -189,6 +192,12 @@ describe('an installation by the commands of the Dockerfile', () => {
     expect(existsSync(join(modules, '.bin', 'aeron-stat'))).toBe(true);
     expect(existsSync(join(modules, '@aeron', 'client'))).toBe(false);
     expect(existsSync(join(modules, 'typescript'))).toBe(false);
+  });
+
+  it('contains the program and the service of the cluster', () => {
+    const modules = join(place, 'cluster', 'opt', 'aeron', 'node_modules');
+    expect(existsSync(join(modules, '.bin', 'aeron-cluster'))).toBe(true);
+    expect(existsSync(join(modules, 'aeron-samples', 'dist', 'echo-service.js'))).toBe(true);
   });
 
   it.each(COMPOSE_FILES)(

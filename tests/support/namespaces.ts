@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import type { Host } from './udp-scene.ts';
 
-const NAME = /^aeron-(\d+)-[ab]$/;
+const NAME = /^aeron-(\d+)-\w+$/;
 const SUBNET = '10.77.0';
 
 export type Side = 'near' | 'far';
@@ -111,7 +111,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-const ip = (...args: string[]): void => run('ip', ...args);
+export const ip = (...args: string[]): void => run('ip', ...args);
 
 function run(program: string, ...args: string[]): void {
   const { status, stderr, error } = spawnSync(program, args, { encoding: 'utf8' });

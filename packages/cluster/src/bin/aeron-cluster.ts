@@ -12,6 +12,7 @@ import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/c
 import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
+import { answerProbes, runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 
@@ -20,6 +21,7 @@ const settings = settingsTable({
     default: NODE_PARTS.join(),
     doc: 'Parts of the node that this process runs. The others run in other processes.',
   }),
+  health: text({ doc: 'Where a node answers GET /health and /ready over HTTP. Unset: nowhere.' }),
   nodes: integer({ default: 3, min: 1, max: 9, doc: 'Number of nodes of a development cluster.' }),
   basePort: integer({
     default: DEFAULT_BASE_PORT,
@@ -41,14 +43,15 @@ void runProgram({
   arguments: [
     {
       usage: '<command>',
-      choices: ['node', 'dev'],
-      doc: 'node: one node, set by properties; dev: a whole cluster on this machine',
+      choices: ['node', 'dev', 'config'],
+      doc: 'node: one node, set by properties; dev: a whole cluster on this machine; config doctor: checks the settings of a node',
     },
     { usage: '[services...]', doc: 'modules whose export `createService` returns a replicated service' },
   ],
   settings,
   options: {
     parts: '--parts <names>',
+    health: '--health <host:port>',
     nodes: '-n, --nodes <count>',
     basePort: '-p, --base-port <port>',
     directory: '-d, --directory <path>',
@@ -58,7 +61,17 @@ void runProgram({
     'aeron-cluster node ./service.js -D aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001 -D aeron.cluster.member.id=0',
   ],
   isServer: true,
-  run: (call) => (call.arguments[0] === 'dev' ? runDevCluster(call) : runNode(call)),
+  run: async (call) => {
+    switch (call.arguments[0]) {
+      case 'dev':
+        return runDevCluster(call);
+      case 'config':
+        return runDoctor(call);
+      default:
+        await answerProbes(call.resolve().health, call.sources);
+        return runNode(call);
+    }
+  },
 });
 
 async function runNode({

@@ -1,0 +1,56 @@
+# A cluster of three nodes with the echo service, and a client that greets it once a second:
+#   docker compose -f container/compose.cluster.yaml up --build
+# See docs/guides/cluster-containers.md.
+x-node: &node
+  build: { context: .., dockerfile: container/Dockerfile, target: cluster }
+  command: [node_modules/aeron-samples/dist/echo-service.js]
+  shm_size: 256m
+  restart: on-failure
+  stop_grace_period: 30s
+
+x-settings: &settings
+  # Each member: id, then its endpoints for clients, consensus, log, catch-up and archive.
+  AERON_CLUSTER_MEMBERS: "\
+    0,node0:9002,node0:9003,node0:9004,node0:9005,node0:9001|\
+    1,node1:9002,node1:9003,node1:9004,node1:9005,node1:9001|\
+    2,node2:9002,node2:9003,node2:9004,node2:9005,node2:9001"
+  # Short terms, so that 256 MiB of shared memory are enough.
+  AERON_CLUSTER_LOG_CHANNEL: aeron:udp?term-length=4m
+  AERON_TERM_BUFFER_LENGTH: 1m
+  AERON_IPC_TERM_BUFFER_LENGTH: 4m
+
+services:
+  node0:
+    <<: *node
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '0' }
+    volumes: ['node0:/var/lib/aeron-cluster']
+
+  node1:
+    <<: *node
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '1' }
+    volumes: ['node1:/var/lib/aeron-cluster']
+
+  node2:
+    <<: *node
+    environment: { <<: *settings, AERON_CLUSTER_MEMBER_ID: '2' }
+    volumes: ['node2:/var/lib/aeron-cluster']
+
+  client:
+    build: { context: .., dockerfile: container/Dockerfile, target: samples }
+    command: [echo-client.js, '--ingress-endpoints=0=node0:9002,1=node1:9002,2=node2:9002', --messages=3600]
+    shm_size: 256m
+    environment:
+      AERON_SAMPLE_EMBEDDEDMEDIADRIVER: 'true'
+      AERON_TERM_BUFFER_LENGTH: 1m
+      # Where the cluster sends its answers. With localhost it would send them to itself.
+      AERON_CLUSTER_EGRESS_CHANNEL: aeron:udp?endpoint=client:0
+      AERON_CLUSTER_MESSAGE_TIMEOUT: 30s
+    depends_on:
+      node0: { condition: service_healthy }
+      node1: { condition: service_healthy }
+      node2: { condition: service_healthy }
+
+volumes:
+  node0:
+  node1:
+  node2:

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Answers the probes of container engines over HTTP. */
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import { ConfigurationError } from '@aeron/core';
+import { toError } from '@aeron/core/internal';
+import type { NodeHealth } from './node-health.ts';
+
+const PROBES = new Map<string, (health: NodeHealth) => boolean>([
+  ['/health', ({ isHealthy }) => isHealthy],
+  ['/ready', ({ isReady }) => isReady],
+]);
+const ENDPOINT = /^\[?(.+?)\]?:(\d{1,5})$/;
+const STATUS = { ok: 200, notFound: 404, unavailable: 503 } as const;
+const MAX_CONNECTIONS = 64;
+const IDLE_TIMEOUT_MS = 5000;
+
+/**
+ * Listens until the process ends, and never keeps it alive.
+ *
+ * @throws ConfigurationError if the endpoint is invalid or can't be bound.
+ */
+export async function serveHealth(endpoint: string, read: () => NodeHealth): Promise<Server> {
+  const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
+  if (host === undefined) {
+    throw new ConfigurationError(`expected host:port: healthEndpoint=${endpoint}`);
+  }
+  const server = createServer(({ url = '' }, response) => {
+    const probe = PROBES.get(url.split('?', 1)[0] ?? '');
+    if (probe === undefined) {
+      response.writeHead(STATUS.notFound).end(`known paths: ${[...PROBES.keys()].join(', ')}\n`);
+      return;
+    }
+    const health = read();
+    response.writeHead(probe(health) ? STATUS.ok : STATUS.unavailable, { 'content-type': 'application/json' });
+    response.end(`${JSON.stringify(health)}\n`);
+  });
+  server.maxConnections = MAX_CONNECTIONS;
+  server.setTimeout(IDLE_TIMEOUT_MS).on('connection', (socket) => socket.unref());
+  try {
+    await once(server.listen(Number(port), host), 'listening');
+  } catch (error) {
+    throw new ConfigurationError(`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`);
+  }
+  return server.on('error', (error) => console.error(`health endpoint: ${error.message}`)).unref();
+}

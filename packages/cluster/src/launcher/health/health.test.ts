@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { AddressInfo } from 'node:net';
+import { simulate } from '../../testing/kit/simulate.ts';
+import { serveHealth } from './health-server.ts';
+import { readNodeHealth } from './node-health.ts';
+
+it('a member is ready only with a quorum, and healthy as long as it runs', () =>
+  simulate({ service: () => ({ onSessionMessage: () => undefined }), nodes: 2 }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const target = { aeronDirectoryName: leader.properties['aeron.dir'] ?? '', clusterId: 0 };
+    const read = () => readNodeHealth(cluster.world.platform(leader.host.name), target);
+    expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });
+    cluster.partition(leader);
+    await cluster.until(() => leader.role === undefined);
+    expect(read()).toMatchObject({ isHealthy: true, isReady: false });
+    leader.kill();
+    expect(read()).toEqual({ isHealthy: false, isReady: false, problem: 'the media driver does not run' });
+    leader.losePower();
+    expect(read().problem).toContain('no CnC file');
+  }));
+
+it('answers each probe with its status, and refuses a bad endpoint', async () => {
+  const read = () => ({ isHealthy: true, isReady: false });
+  const server = await serveHealth('127.0.0.1:0', read);
+  try {
+    const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const answers = await Promise.all(
+      ['health?a=1', 'ready', 'other'].map((path) => fetch(`http://${endpoint}/${path}`)),
+    );
+    expect(answers.map(({ status }) => status)).toEqual([200, 503, 404]);
+    expect(await answers[1]?.json()).toEqual(read());
+    await expect(serveHealth(endpoint, read)).rejects.toThrow('EADDRINUSE');
+    await expect(serveHealth('8080', read)).rejects.toThrow('expected host:port');
+  } finally {
+    server.close().closeAllConnections();
+  }
+});
