@@ -9,6 +9,7 @@ import * as archiveStorage from '../../packages/codecs/src/archive/storage.layou
 import * as clusterBackup from '../../packages/codecs/src/cluster/backup.layout.ts';
 import * as clusterCommon from '../../packages/codecs/src/cluster/common.layout.ts';
 import * as clusterConsensus from '../../packages/codecs/src/cluster/consensus.layout.ts';
+import * as clusterDigest from '../../packages/codecs/src/cluster/digest.layout.ts';
 import * as clusterFiles from '../../packages/codecs/src/cluster/files.layout.ts';
 import * as clusterLog from '../../packages/codecs/src/cluster/log.layout.ts';
 import * as clusterOwn from '../../packages/codecs/src/cluster/own.layout.ts';
@@ -38,6 +39,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'files.layout.ts', exports: clusterFiles },
   { folder: 'cluster', table: 'log.layout.ts', exports: clusterLog },
   { folder: 'cluster', table: 'own.layout.ts', exports: clusterOwn },
+  { folder: 'cluster', table: 'digest.layout.ts', exports: clusterDigest },
   { folder: 'cluster', table: 'retired.layout.ts', exports: clusterRetired },
   { folder: 'cluster', table: 'service.layout.ts', exports: clusterService },
   { folder: 'cluster', table: 'session.layout.ts', exports: clusterSession },

@@ -15,6 +15,6 @@ export { type OpenReplayStep, openReplay, type ReplayTarget, settled } from './c
 export { stopReplay } from './client/replay/replay.ts';
 export { replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
+export { syncNamesAbove } from './storage/catalog-file.ts';
 export { localTime } from './tools/local-time.ts';
 export { sbeText } from './tools/sbe-text.ts';
-export { syncNamesAbove } from './storage/catalog-file.ts';

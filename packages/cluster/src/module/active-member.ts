@@ -10,6 +10,7 @@ import { AgentTerminationError, isAeronError, NS_PER_MS, toError } from '@aeron/
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
+import type { DigestExchange } from '../divergence/digest-exchange.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { BackupRequests } from './backup/backup-requests.ts';
 import { consensusSettings } from './consensus-settings.ts';
@@ -48,6 +49,7 @@ export interface MemberParts {
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
   readonly consensusSubscription: Subscription;
+  readonly digests: DigestExchange;
   readonly progresses: MemberProgresses;
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
@@ -122,13 +124,10 @@ export class ActiveMember {
     const sessionContext = { ...services, view: this.view, state, publisher, authenticator, authorisationService };
     this.#clients = new ClientSide(sessionContext, () => this.#toggle.tryRequest('SNAPSHOT'));
     this.#backups = new BackupRequests(sessionContext);
-    this.#inbox = new MemberInbox(
-      parts.consensusSubscription,
-      config,
-      services.onError,
-      onMessage,
-      this.#backups.handlers,
-    );
+    this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, onMessage, {
+      ...this.#backups.handlers,
+      ServiceDigest: (digest) => parts.digests.onPeerDigest(digest.toObject(), this.#links),
+    });
     this.#leaderWork = new LeaderWork(sessionContext);
     this.#status = new StatusDisplay(services, this.view);
     this.#nodeControl = new NodeControl(services, archive);
@@ -187,6 +186,7 @@ export class ActiveMember {
       throw new AgentTerminationError('the archive of this member is gone');
     }
     this.#links.poll(nowNs);
+    this.#parts.digests.poll(nowNs, this.#links);
     this.#backups.poll(nowNs);
     this.#parts.state.onCommit(this.view.commitPosition);
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {

@@ -9,6 +9,7 @@ import { Aeron } from '@aeron/client';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
   candidateTermOfMarkFile,
   clusterMarkFileOptions,
@@ -132,6 +133,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     serviceLink,
     serviceAcks: new ServiceAcks(config.serviceCount),
     consensusSubscription,
+    digests: new DigestExchange(config, onError),
     progresses: new MemberProgresses(),
     authenticator,
     authorisationService,

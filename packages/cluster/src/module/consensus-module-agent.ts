@@ -45,6 +45,7 @@ export class ConsensusModuleAgent implements Agent {
       state,
       serviceLink,
       serviceAcks,
+      digests: parts.digests,
       progresses,
       view,
     });

@@ -9,6 +9,7 @@ import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { DigestBuilder } from '../divergence/digest-builder.ts';
 import { clusterMarkFileOptions, linkClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
 import { Cluster, type LogState } from './cluster.ts';
@@ -89,7 +90,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
   };
   const callbacks = new ServiceCallbacks(serviceId);
   const link = new ModuleLink(publication, serviceId);
-  const observed = plan.observer && new ObservedService(plan.service, state, [plan.observer]);
+  const observed = observe(plan, state, link);
   const service = observed ?? plan.service;
   const sessions = new ClientSessions(link, {
     aeron,
@@ -132,6 +133,19 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
       markFile.close(); // last: from then on another process may run the service
     },
   };
+}
+
+/** Undefined if nobody observes the service. */
+function observe(
+  { config, service, observer }: ContainerPlan,
+  state: LogState,
+  link: ModuleLink,
+): ObservedService | undefined {
+  const observers = observer === undefined ? [] : [observer];
+  if (config.checksDivergence) {
+    observers.push(new DigestBuilder(config.serviceId, (digest) => link.postDigest(digest)));
+  }
+  return observers.length === 0 ? undefined : new ObservedService(service, state, observers);
 }
 
 function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { onError }: ServerErrors) {

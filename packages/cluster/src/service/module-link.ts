@@ -9,6 +9,8 @@ import { errorString, isRetryable, type MessageBytes, type MessageParts, type Pu
 import { ServiceAckFlyweight } from '@aeron/codecs/cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import type { ServiceDigest } from '../divergence/service-digest.ts';
+import { MessageWriter } from '../module/message-writer.ts';
 import { newSessionHeader, offerBehind } from '../session-header.ts';
 import { copyOf } from './copy-of.ts';
 
@@ -66,6 +68,13 @@ export class ModuleLink {
   acknowledge(logPosition: number, timestamp: number, relevantId = -1): void {
     const fields = { logPosition, timestamp, ackId: this.#nextAckId++, relevantId, serviceId: this.#serviceId };
     this.post(new ServiceAckFlyweight(), fields);
+  }
+
+  /** Hands over the hashes of a snapshot, for comparison with the other members. */
+  postDigest(digest: ServiceDigest): void {
+    const writer = new MessageWriter();
+    const length = writer.encode('ServiceDigest', { ...digest, memberId: -1, isAnswer: false });
+    this.#waiting.push(() => this.#publication.offer(writer.buffer, 0, length));
   }
 
   /** Sends what waits, as far as the module takes it. @returns how many messages were sent. */

@@ -35,7 +35,7 @@ export class MemberInbox {
     config: PeerSettings,
     onError: ErrorHandler,
     onMessage: (message: MemberMessage) => void,
-    backupHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
+    otherHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
   ) {
     const gate = new PeerGate(config, onError);
     const handlers = Object.fromEntries(
@@ -50,7 +50,7 @@ export class MemberInbox {
       ]),
     ) as SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void>;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>(CLUSTER_SCHEMA, {
-      ...backupHandlers,
+      ...otherHandlers,
       ...handlers,
     });
     this.#subscription = subscription;

@@ -6,6 +6,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
+import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { MessageWriter } from '../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
@@ -32,7 +33,7 @@ export class MemberLinks {
   }
 
   /** Sends without waiting. What can't be sent is dropped. */
-  send(memberId: number, message: MemberMessage): void {
+  send(memberId: number, message: MemberMessage | DigestMessage): void {
     this.#writer.send(this.#links.get(memberId)?.publication, message.type, message as never);
   }
 

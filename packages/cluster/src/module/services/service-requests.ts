@@ -2,6 +2,7 @@
 /** What the services of this member ask for. All members hear the same from their services, because these apply the same log. */
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { DigestExchange } from '../../divergence/digest-exchange.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { MemberProgresses } from '../members/member-progress.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -13,6 +14,7 @@ export interface ServiceRequestTargets extends Pick<ModuleServices, 'config' | '
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
+  readonly digests: DigestExchange;
   readonly progresses: MemberProgresses;
   /** Undefined until the member takes part in elections. */
   readonly view: () => ConsensusView | undefined;
@@ -29,6 +31,7 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
       logEvent(targets, 'SERVICE_ACK', { serviceId, ackId, logPosition, relevantId, timestamp });
       serviceAcks.add({ serviceId, ackId, logPosition, relevantId });
     },
+    ServiceDigest: (digest) => targets.digests.onOwnDigest(digest.toObject()),
     ClusterMembersQuery: ({ correlationId, extended }) => answerQuery(targets, correlationId, extended),
     onServiceMessage: (serviceId, buffer, offset, length) =>
       state.serviceMessages[serviceId]?.enqueue(buffer.subarray(offset, length)),

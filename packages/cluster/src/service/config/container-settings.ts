@@ -101,6 +101,11 @@ const work = settingsTable(
       min: '1k',
       doc: 'Bytes that may wait for a client that reads slowly. With more, its session is closed.',
     }),
+    checksDivergence: boolean({
+      property: 'aeron.cluster.service.divergence.check',
+      default: false,
+      doc: 'Whether members compare hashes of entries, sent messages and state at each snapshot, and report the first difference.',
+    }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 50,

@@ -43,6 +43,7 @@ import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
 import { ServiceAckFlyweight } from './service-ack.ts';
+import { ServiceDigestFlyweight } from './service-digest.ts';
 import { ServiceTerminationPositionFlyweight } from './service-termination-position.ts';
 import { SessionCloseEventFlyweight } from './session-close-event.ts';
 import { SessionCloseRequestFlyweight } from './session-close-request.ts';
@@ -137,5 +138,6 @@ export const CLUSTER_SCHEMA = {
     StepDownRequest: { templateId: 1003, sinceVersion: 0, Flyweight: StepDownRequestFlyweight },
     PurgeRequest: { templateId: 1004, sinceVersion: 0, Flyweight: PurgeRequestFlyweight },
     OperatorResponse: { templateId: 1005, sinceVersion: 0, Flyweight: OperatorResponseFlyweight },
+    ServiceDigest: { templateId: 1020, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
   },
 } as const satisfies SbeSchema;

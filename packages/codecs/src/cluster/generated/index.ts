@@ -59,6 +59,7 @@ export * from './request-service-ack.ts';
 export * from './request-vote.ts';
 export * from './schedule-timer.ts';
 export * from './service-ack.ts';
+export * from './service-digest.ts';
 export * from './service-termination-position.ts';
 export * from './session-close-event.ts';
 export * from './session-close-request.ts';
