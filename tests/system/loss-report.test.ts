@@ -3,7 +3,7 @@
  * A full loss report. Losses of an image whose entry does not fit are never reported, as in the reference. The image itself is not
  * affected, and shorter entries are still added.
  */
-import type { StreamLoss } from '../../packages/driver/src/tools/loss-stat/read-loss-report.ts';
+import type { StreamLoss } from '@aeron/codecs/internal';
 import type { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
 import { dataFrame, RawPeer, setupFrame } from '../support/raw-peer.ts';

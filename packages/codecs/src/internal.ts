@@ -6,6 +6,7 @@ export * from './cnc/cnc-file.ts';
 export * from './cnc/cnc-metadata.ts';
 export * from './cnc/driver-activity.ts';
 export * from './cnc/generated/index.ts';
+export * from './cnc/read-loss-report.ts';
 export * from './command/commands.ts';
 export * from './command/control-protocol-version.ts';
 export * from './command/error-code.ts';

@@ -3,6 +3,7 @@
 /** The program aeron-stat: shows the counters of a driver, live if standard output is a terminal. */
 import type { SettingsConfig } from '@aeron/core/internal';
 import { aeronStat, type StatOptions } from '../tools/aeron-stat/aeron-stat.ts';
+import { explainStat } from '../tools/aeron-stat/explain-stat.ts';
 import { liveStat } from '../tools/aeron-stat/live-stat.ts';
 import { parseInterval, parseStatArguments, parseWatch } from '../tools/aeron-stat/stat-arguments.ts';
 import type { ToolCall } from '../tools/tool-call.ts';
@@ -19,6 +20,7 @@ void runToolProgram({
     "aeron-stat type='^[1-9]$' stream=1001   positions of one stream, live",
     'aeron-stat watch=false > counters.txt   one snapshot',
     'aeron-stat --json -u 5000               a JSON document every 5 seconds',
+    'aeron-stat --explain                    who is blocking whom, and what to do',
   ],
   arguments: [
     {
@@ -27,9 +29,12 @@ void runToolProgram({
     },
   ],
   settings: aeronStatSettings,
-  options: { updateMs: '-u, --update <ms>', watch: '-w, --watch <boolean>' },
+  options: { updateMs: '-u, --update <ms>', watch: '-w, --watch <boolean>', explain: '--explain' },
   run: (call, settings, args) => {
     const options = optionsOf(settings, args);
+    if (settings.explain) {
+      return explainStat(call);
+    }
     return isScreen(call) && options.watch && !call.json ? live(call, options) : aeronStat(call, options);
   },
 });

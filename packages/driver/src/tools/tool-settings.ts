@@ -26,6 +26,7 @@ export const errorStatSettings = settingsTable({
 export const aeronStatSettings = settingsTable({
   updateMs: text({ doc: 'Time between updates in ms (default: 1000).' }),
   watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
+  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and say in plain words what is wrong.' }),
 });
 
 export const backlogStatSettings = settingsTable({

@@ -7,7 +7,8 @@ import { BackgroundSyncs } from './background-syncs.ts';
 import { NodeOpenFile } from './open-file.ts';
 
 const OPEN_FLAGS = {
-  read: 'r',
+  // Without O_NONBLOCK, a FIFO in the place of a file would block the thread for ever. Regular files ignore the flag.
+  read: fs.constants.O_RDONLY | fs.constants.O_NONBLOCK,
   'read-write': 'r+',
   create: 'wx+',
   'open-or-create': fs.constants.O_RDWR | fs.constants.O_CREAT,

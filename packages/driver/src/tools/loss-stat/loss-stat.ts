@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** loss-stat: shows the losses of each stream as comma-separated values. @source aeron-samples/LossStat, loss_stat.c */
-import { cncFilePath, lossReportPath } from '@aeron/codecs/internal';
+import { cncFilePath, lossReportPath, readLossReport, type StreamLoss } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import { formatTimestamp } from '../text/dates.ts';
 import { jsonLine } from '../text/json.ts';
 import { printable } from '../text/printable.ts';
 import { type ToolCall, textOf } from '../tool-call.ts';
-import { readLossReport, type StreamLoss } from './read-loss-report.ts';
 
 const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';

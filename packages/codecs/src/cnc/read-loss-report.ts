@@ -4,13 +4,14 @@
  *
  * @source aeron-driver/LossReportReader
  */
+
+import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   LOSS_REPORT_ENTRY_ALIGNMENT,
   LOSS_REPORT_ENTRY_MIN_LENGTH,
   LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET,
   LossReportEntryFlyweight,
-} from '@aeron/codecs/internal';
-import type { AtomicBuffer } from '@aeron/core/internal';
+} from './generated/loss-report-entry.ts';
 
 /** The losses of one stream. Times are epoch ms. */
 export interface StreamLoss {

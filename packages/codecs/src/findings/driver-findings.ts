@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What is wrong with a driver, or with an archive or a cluster member that uses it. */
+import type { ArchiveState, DriverState, MemberState } from './driver-state.ts';
+import { type Diagnosis, LASTING_MS, RECENT_MS } from './finding.ts';
+import { bytesText, countText, driverText, durationText, memberText } from './wording.ts';
+
+/** The log of one IPC publication with the default term length. */
+const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
+const LOW_DISK_BYTES = 1024 ** 3;
+const DISK_FULL_SOON_MS = 600_000;
+const LONG_ELECTION_MS = 30_000;
+const HEADLINE_LENGTH = 300;
+const ERROR_CLASSES = /^([\w.]+(Error|Exception|Event)( \[\w+\])?: )+/;
+
+/** System counters that should not grow. The name of the counter is the code of the finding. */
+const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => string; readonly advice: string }>> = {
+  SHORT_SENDS: {
+    text: (count) => `Sockets have refused ${countText(count, 'datagram')}.`,
+    advice: 'The send buffer is full, or the address is unreachable. Raise so-sndbuf and net.core.wmem_max.',
+  },
+  CLIENT_TIMEOUTS: {
+    text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,
+    advice: 'If the program still runs, it blocks its event loop or the machine swaps. Split long work into pieces.',
+  },
+  LOSS_GAP_FILLS: {
+    text: (count) => `Unreliable streams have skipped ${countText(count, 'gap')}.`,
+    advice: 'Subscribers never get this data. Raise so-rcvbuf, or remove reliable=false.',
+  },
+  UNBLOCKED_PUBLICATIONS: {
+    text: (count) => `The driver has skipped ${countText(count, 'unfinished message')}.`,
+    advice: 'A publisher died while it wrote, or did not commit or abort a claim.',
+  },
+  INVALID_PACKETS: {
+    text: (count) => `The driver has received ${countText(count, 'invalid packet')}.`,
+    advice: 'Find the program that sends something other than Aeron frames to its ports.',
+  },
+};
+
+export function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
+  if (driver.status === 'unreadable') {
+    yield {
+      code: 'UNREADABLE',
+      severity: 'warning',
+      text: `Can't read ${driverText(driver)}: ${driver.problem}`,
+      advice: 'Check that it exists, and that this user may read it.',
+    };
+  } else if (driver.status === 'stopped') {
+    const losses = driver.members.map((member) => `${memberText(member)} of cluster ${member.clusterId} is down. `);
+    yield {
+      code: 'DRIVER_STOPPED',
+      severity: 'critical',
+      text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.`,
+      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log, and start it again.',
+    };
+  } else {
+    yield* driver.archives.flatMap(diagnoseArchive);
+    for (const member of driver.members) {
+      yield* diagnoseMember(member);
+    }
+    yield* diagnoseRunning(driver);
+  }
+}
+
+function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState): Generator<Diagnosis> {
+  for (const [code, { text, advice }] of Object.entries(SYMPTOMS)) {
+    const count = counters[code]?.recent ?? 0;
+    if (count > 0) {
+      yield { code, severity: 'warning', text: text(count), advice };
+    }
+  }
+  for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {
+    yield {
+      code: 'SLOW_CYCLE',
+      severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
+      text: `The ${name} had ${countText(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${durationText(maxCycleNs / 1e6)}.`,
+      advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
+    };
+  }
+  for (const { source, text, advice } of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
+    const headline = text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '');
+    yield { code: 'ERROR_LOGGED', severity: 'warning', text: `The ${source} has logged: ${headline}`, advice };
+  }
+  if (freeBytes !== null && freeBytes < LOW_MEMORY_BYTES) {
+    yield {
+      code: 'MEMORY_LOW',
+      severity: 'warning',
+      text: `The driver's directory has only ${bytesText(freeBytes)} free.`,
+      advice: 'Publishers crash if it fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
+    };
+  }
+}
+
+function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] {
+  if (freeBytes === null || freeBytes >= Math.max(LOW_DISK_BYTES, (written.rate * DISK_FULL_SOON_MS) / 1000)) {
+    return [];
+  }
+  const outlook =
+    written.rate > 0 ? ` At this rate it is full in ${durationText((1000 * freeBytes) / written.rate)}.` : '';
+  const text = `The disk of archive ${id} has ${bytesText(freeBytes)} free.${outlook}`;
+  return [{ code: 'DISK_LOW', severity: 'warning', text, advice: 'Purge old recordings, or add disk space.' }];
+}
+
+function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
+  const subject = `${memberText(member)} of cluster ${member.clusterId}`;
+  const advice = 'A majority of the members must run and reach each other.';
+  if (member.electionState !== 'CLOSED') {
+    const since =
+      member.electionMs === 0 ? 'is in an election' : `has been in an election for ${durationText(member.electionMs)}`;
+    const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
+    yield { code: 'ELECTION', severity, text: `${subject} ${since}, in state ${member.electionState}.`, advice };
+  } else if (member.uncommittedMs >= LASTING_MS) {
+    const text = `${subject} has new entries, but has committed none for ${durationText(member.uncommittedMs)}.`;
+    yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
+  }
+}

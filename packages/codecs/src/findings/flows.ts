@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Joins each publication with its images in all known drivers, and finds the subscriber that holds it back. */
+import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
+import { channelParameter } from './wording.ts';
+
+const USUAL_RECEIVER_WINDOW = 128 * 1024;
+
+export interface FlowReader {
+  readonly driver: DriverState;
+  readonly subscriber: SubscriberState;
+  /** Undefined if it reads the publication's own log: over IPC, or as a spy. */
+  readonly image?: ImageState;
+}
+
+/** One session of a stream, from its publisher to all its subscribers. */
+export interface Flow {
+  readonly key: string;
+  /** Of `source`. */
+  readonly driver: DriverState;
+  /** The publication, or the image if the publisher is on an unknown machine. */
+  readonly source: StreamState;
+  readonly publication: PublicationState | undefined;
+  readonly images: ImageState[];
+  readonly readers: FlowReader[];
+}
+
+/** Leaves out drivers that do not run: their positions say nothing about the present. */
+export function flowsOf(drivers: readonly DriverState[]): Flow[] {
+  const running = drivers.filter(({ status }) => status === 'running');
+  const flows: Flow[] = [];
+  const senders = new Map<string, Flow>();
+  const add = (driver: DriverState, source: StreamState, publication?: PublicationState): Flow => {
+    const readers = publication?.subscribers.map((subscriber) => ({ driver, subscriber })) ?? [];
+    const flow = { key: `${driver.id}/${source.id}`, driver, source, publication, images: [], readers };
+    flows.push(flow);
+    return flow;
+  };
+  for (const driver of running) {
+    for (const publication of driver.publications) {
+      const flow = add(driver, publication, publication);
+      for (const name of publication.sender === null ? [] : namesOf(publication)) {
+        senders.set(name, senders.get(name) ?? flow);
+      }
+    }
+  }
+  for (const driver of running) {
+    for (const image of driver.images) {
+      const [exact, loose] = namesOf(image);
+      const flow = senders.get(exact) ?? senders.get(loose) ?? add(driver, image);
+      flow.images.push(image);
+      for (const subscriber of image.subscribers) {
+        flow.readers.push({ driver, subscriber, image });
+      }
+    }
+  }
+  return flows;
+}
+
+/** Session ids are random unless users choose them. The endpoint tells chosen ones apart, but the two sides can spell it differently. */
+function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
+  const loose = `${streamId} ${sessionId}`;
+  return [`${loose} ${channelParameter(channel, 'endpoint')}`, loose];
+}
+
+/**
+ * Bytes that wait for the sender or for the slowest subscriber. It adds distances within each driver, and leaves out what is in the
+ * network. Two drivers are sampled at different moments, so comparing their positions would invent a backlog.
+ */
+export function backlogOf({ source, publication, readers }: Flow): number {
+  const unsent = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
+  return readers.reduce((most, { subscriber, image }) => {
+    const waiting =
+      image === undefined ? subscriber.backlogBytes : unsent + image.highWaterMark - subscriber.consumed.value;
+    return Math.max(most, waiting);
+  }, unsent);
+}
+
+/** The subscriber that a back-pressured publisher waits for. Undefined if it waits for the network or for an unknown machine. */
+export function bottleneckOf({ driver: sending, publication, readers }: Flow): FlowReader | undefined {
+  if (publication === undefined || publication.backPressuredMs === 0) {
+    return undefined;
+  }
+  const { sender } = publication;
+  const suspects = readers.filter(({ subscriber: { consumed, backlogBytes }, image, driver }) => {
+    if (sender === null || backlogBytes === 0) {
+      return backlogBytes > 0;
+    }
+    if (image === undefined) {
+      return consumed.value < sender.sent.value;
+    }
+    const isComparable = driver === sending || sender.sent.rate === 0;
+    return backlogBytes >= (isComparable ? sender.limit - consumed.value : USUAL_RECEIVER_WINDOW) / 2;
+  });
+  // An untethered subscriber that was left behind has the lowest position, but blocks nobody.
+  return suspects.sort(
+    ({ subscriber: a }, { subscriber: b }) =>
+      Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,
+  )[0];
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Quantities and names as people read them. */
+import type { ClientState, DriverState, MemberState } from './driver-state.ts';
+
+const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
+
+export function bytesText(bytes: number): string {
+  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), BYTE_UNITS.length - 1);
+  const value = bytes / 1024 ** power;
+  return `${Number(value.toFixed(power > 0 && value < 100 ? 1 : 0))} ${BYTE_UNITS[power]}`;
+}
+
+export function durationText(durationMs: number): string {
+  const seconds = Math.round(durationMs / 1000);
+  if (durationMs < 1000) {
+    return `${Number(durationMs.toPrecision(2))} ms`;
+  }
+  if (seconds < 120) {
+    return `${seconds} s`;
+  }
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+export function countText(count: number, noun: string): string {
+  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function processText({ id, pid }: ClientState): string {
+  return pid === null ? `client ${id}` : `process ${pid}`;
+}
+
+export function clientText(client: ClientState): string {
+  return client.name === '' ? processText(client) : `${processText(client)} (${client.name})`;
+}
+
+export function driverText({ machine, directory }: DriverState): string {
+  return machine === '' ? directory : `${machine}:${directory}`;
+}
+
+export function memberText({ memberId }: Pick<MemberState, 'memberId'>): string {
+  return `Member ${memberId ?? '?'}`;
+}
+
+/** Tolerates what a URI parser would refuse: labels cut channels off. */
+export function channelParameter(channel: string, name: string): string | undefined {
+  return channel
+    .split(/[?|]/)
+    .find((part) => part.startsWith(`${name}=`))
+    ?.slice(name.length + 1);
+}

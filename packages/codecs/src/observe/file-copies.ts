@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Copies parts of files that other processes write. They are never mapped: reading a mapped file that was truncated raises SIGBUS. */
+import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
+
+/** No table has this many zeros in a row before its end. */
+const PROBE_LENGTH = 1024;
+const FIRST_GUESS = 8 * PROBE_LENGTH;
+
+export function withFile<T>(files: Files, path: string, read: (file: OpenFile) => T): T {
+  if (files.kind(path) !== 'file') {
+    throw new AeronError('FILE_ACCESS', `no such file: path=${path}`);
+  }
+  const file = files.open(path, 'read');
+  try {
+    return read(file);
+  } finally {
+    file.close();
+  }
+}
+
+/** What lies beyond the end of the file reads as zeros. */
+export function copyRange(file: OpenFile, offset: number, length: number): AtomicBuffer {
+  const bytes = new Uint8Array(length);
+  file.read(offset, bytes, 0, length);
+  return new AtomicBuffer(bytes);
+}
+
+/** Copies the used part of a table that fills from its start. Most of such a table is empty. */
+export function copyUsed(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
+  let length = FIRST_GUESS;
+  while (length < maxLength && copyRange(file, offset + length - PROBE_LENGTH, PROBE_LENGTH).bytes.some(Boolean)) {
+    length *= 2;
+  }
+  return copyRange(file, offset, Math.min(length, maxLength));
+}
+
+/** For facts that only add detail. Their files can be missing, corrupt, or closed to this user. */
+export function ifReadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

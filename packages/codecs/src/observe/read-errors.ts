@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads an error log, and adds advice to each error. */
+import { type AtomicBuffer, readErrorLog } from '@aeron/core/internal';
+import type { LoggedError } from '../findings/driver-state.ts';
+
+export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
+const LATEST_ERRORS = 50;
+const ERROR_TEXT_LENGTH = 4000;
+
+/** The first match counts. The patterns cover our texts and those of the reference. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/EADDRINUSE|already in use/i, 'Another socket has this port. Choose another port, or end the other program.'],
+  [/EADDRNOTAVAIL|assign requested address/i, 'This machine does not have the address. Subscribe on one of its own.'],
+  [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and the name service.'],
+  [/ENOSPC|STORAGE_SPACE|usable storage|no space/i, 'Free space in the directory, or use smaller terms.'],
+  [/so.rcvbuf|so.sndbuf/i, 'Check the socket buffers of the channel, and net.core.rmem_max and net.core.wmem_max.'],
+  [/invalid.?channel|invalid.?uri|address:port/i, 'Correct the channel in the program that added it.'],
+  [/quorum|leader/i, 'Check that the other members run and reach this one.'],
+  [/time.?out|timed out/i, 'The other side has ended or was too slow. Check it, and the load of the machine.'],
+];
+
+/** @returns the latest error first. */
+export function readErrors(log: AtomicBuffer, source: string, nowMs: number): LoggedError[] {
+  const errors: Omit<LoggedError, 'advice'>[] = [];
+  readErrorLog(log, (count, _firstMs, lastMs, text) => {
+    errors.push({ source, count, ageMs: Math.max(0, nowMs - lastMs), text: text.slice(0, ERROR_TEXT_LENGTH) });
+  });
+  return errors
+    .sort((a, b) => a.ageMs - b.ageMs)
+    .slice(0, LATEST_ERRORS)
+    .map((error) => ({ ...error, advice: adviceFor(error.text) }));
+}
+
+function adviceFor(text: string): string {
+  const withoutStack = text
+    .split('\n')
+    .filter((line) => !line.trimStart().startsWith('at '))
+    .join('\n');
+  return (
+    ADVICE.find(([pattern]) => pattern.test(withoutStack))?.[1] ??
+    'Read the whole error, and look it up in the troubleshooting guide.'
+  );
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the readers of streams, archives and members work from. */
+import type { CounterTable } from './counter-table.ts';
+import type { Clients } from './read-clients.ts';
+import type { Mark } from './read-marks.ts';
+import type { Trends } from './trends.ts';
+
+/** Archives, and members, of one driver. Each costs a pass over other counters, so a corrupt file must not have thousands. */
+export const SERVERS_MAX = 32;
+
+export interface Sample {
+  readonly table: CounterTable;
+  readonly trends: Trends;
+  readonly clients: Clients;
+  /** Mark files that name this driver. */
+  readonly marks: readonly Mark[];
+}

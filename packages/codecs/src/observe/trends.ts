@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Remembers one sample until the next, to derive rates and durations. It forgets what a sample does not mention. */
+import type { Count, Reading } from '../findings/driver-state.ts';
+import { RECENT_MS } from '../findings/finding.ts';
+
+interface Trace {
+  readonly value: number;
+  readonly sinceMs: number;
+  readonly recent: number;
+}
+
+export class Trends {
+  #before = new Map<string, Trace>();
+  #current = new Map<string, Trace>();
+  #nowMs = 0;
+  #elapsedMs = 0;
+
+  /** @param nowMs of a monotonic clock. */
+  beginSample(nowMs: number): void {
+    this.#before = this.#current;
+    this.#current = new Map();
+    this.#elapsedMs = nowMs - this.#nowMs;
+    this.#nowMs = nowMs;
+  }
+
+  reading(key: string, value = 0): Reading {
+    return { value, rate: this.count(key, value).rate };
+  }
+
+  count(key: string, value = 0): Count {
+    const before = this.#before.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
+    const growth = Math.max(0, value - before.value);
+    const recent = growth + (this.#nowMs - before.sinceMs < RECENT_MS ? before.recent : 0);
+    this.#current.set(key, { value, sinceMs: growth > 0 ? this.#nowMs : before.sinceMs, recent });
+    return { value, rate: Math.round((growth * 100_000) / Math.max(this.#elapsedMs, 1)) / 100, recent };
+  }
+
+  /** For how long a condition has been true in every sample, with the same `value`. */
+  heldMs(key: string, isTrue: boolean, value = 0): number {
+    if (!isTrue) {
+      return 0;
+    }
+    const before = this.#before.get(key);
+    const trace = before?.value === value ? before : { value, sinceMs: this.#nowMs, recent: 0 };
+    this.#current.set(key, trace);
+    return Math.round(this.#nowMs - trace.sinceMs);
+  }
+}
