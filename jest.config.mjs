@@ -46,12 +46,14 @@ const projects = {
   system: { testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
   /** Whole clusters in processes. */
   cluster: { testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
+  /** aeron-view in Chromium, also beside the reference's driver. */
+  browser: { testMatch: ['<rootDir>/tests/browser/**/*.test.ts'] },
   packaging: { testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'] },
   interop: { testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
   readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'] },
 };
 // These take minutes, or need more than Node and npm.
-const onlyWhenChosen = ['cluster', 'packaging', 'interop', 'readme'];
+const onlyWhenChosen = ['cluster', 'browser', 'packaging', 'interop', 'readme'];
 const chosen = process.argv.some((argument) => argument.startsWith('--selectProjects'));
 
 // When CI stops a step it reports the running tests. At the end it lists the slowest files.

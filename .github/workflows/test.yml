@@ -36,4 +36,5 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      # The step `browser` uses the browser of the runner, or installs Chromium.
       - run: bash .ci/run

@@ -3,7 +3,9 @@
  * Shows that a cluster survives its leader: starts three nodes, counts through them, kills the leader half-way, and checks that every number was counted once.
  * `npm start -- cluster` runs it. The exit status is 1 if a number is missing or came twice.
  */
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { AeronView } from '@aeron/view';
 import { count } from './cluster-demo/count.ts';
 import { LocalCluster } from './cluster-demo/local-cluster.ts';
 import { parseOptions } from './options/parse-options.ts';
@@ -32,6 +34,8 @@ await runProgram('cluster-demo', async (interruption) => {
 
   console.log('Starting three nodes. Each is a process with a copy of the counting service.');
   await using cluster = await LocalCluster.start(SERVICE, properties);
+  await using view = await AeronView.launch({ directories: [cluster.folder] });
+  console.log(`Watch them live at ${view.url} (they run as long as you watch)`);
   const stopping = AbortSignal.any([interruption, cluster.failed]);
   await cluster.awaitLeader(stopping);
   console.log(`They have elected a leader after ${seconds(performance.now() - startMs)}.`);
@@ -60,6 +64,9 @@ await runProgram('cluster-demo', async (interruption) => {
       : `FAILED: ${counted} of ${total} numbers are counted, and ${duplicates} messages came twice.`,
   );
   process.exitCode = isIntact ? 0 : 1;
+  while (view.isWatched && !stopping.aborted) {
+    await setTimeout(200);
+  }
 });
 
 function seconds(durationMs: number): string {

@@ -10,6 +10,7 @@ import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Aeron, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
+import { AeronView } from '@aeron/view';
 import { listen } from './file-transfer/listen.ts';
 import {
   type FileOffer,
@@ -78,22 +79,32 @@ async function runDriverAndTransfer(path: string, handle: FileHandle, length: nu
     await using driver = await MediaDriver.launchEmbedded();
     console.log(`media driver in ${driver.aeronDirectoryName}`);
     const { aeronDirectoryName } = driver;
-    await using aeron = await Aeron.connect({ aeronDirectoryName });
+    await using view = await AeronView.launch({ directories: [aeronDirectoryName] });
+    console.log(`Watch it live at ${view.url} (it repeats while you watch)`);
+    await using aeron = await Aeron.connect({ aeronDirectoryName, clientName: 'file-sender' });
     const reports = await aeron.addSubscription(IPC_CHANNEL, STREAMS.report);
-    const receiver = startReceiver(aeronDirectoryName, stopping);
-    const { signal } = stopping;
-    try {
-      const job: Job = { aeron, aeronDirectoryName, reports, path, handle, length, signal };
-      return (await transferOverAllRoutes(job)) && (await replayToLateSubscriber(job)) ? 0 : FAILED;
-    } finally {
-      receiver.removeAllListeners('exit').kill();
-    }
+    const job: Job = { aeron, aeronDirectoryName, reports, path, handle, length, signal: stopping.signal };
+    let isIntact: boolean;
+    do {
+      isIntact = await runOnce(job, stopping);
+    } while (isIntact && view.isWatched);
+    return isIntact ? 0 : FAILED;
   } catch (error) {
     if (error instanceof Interruption) {
       return INTERRUPTED;
     }
     console.error(`file-transfer: ${describeFailure(error)}`);
     return FAILED;
+  }
+}
+
+/** @returns whether the file arrived intact each time. */
+async function runOnce(job: Job, stopping: AbortController): Promise<boolean> {
+  const receiver = startReceiver(job.aeronDirectoryName, stopping);
+  try {
+    return (await transferOverAllRoutes(job)) && (await replayToLateSubscriber(job));
+  } finally {
+    receiver.removeAllListeners('exit').kill();
   }
 }
 

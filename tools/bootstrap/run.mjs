@@ -64,6 +64,14 @@ function check() {
   const steps = [
     ['format and lint', () => node(bin('biome'), ['check', '--error-on-warnings', '.'])],
     ['types', () => node(join(root, 'node_modules', 'typescript-native', 'bin', 'tsc'), ['-p', root])],
+    [
+      'types of the page',
+      () =>
+        node(join(root, 'node_modules', 'typescript-native', 'bin', 'tsc'), [
+          '-p',
+          join(root, 'packages', 'view', 'page'),
+        ]),
+    ],
     ['tidy', () => node(bin('tsx'), [join(root, 'tools', 'tidy', 'main.ts')])],
     ['generated code', () => node(bin('tsx'), [join(root, 'tools', 'codegen', 'main.ts'), '--check'])],
   ];

@@ -22,6 +22,8 @@ const STEPS = [
   step('simulation', 'npm run sim -- --minutes 2', 5),
   step('fuzz', 'npm run sim -- --fuzz-minutes 1', 3),
   step('interop', 'npm run test:interop', 50),
+  step('chromium', 'node tools/ci/install-chromium.mjs', 10),
+  step('browser', 'npm test -- --selectProjects browser --maxWorkers=1', 10),
   step('bench', 'npm run bench -- --quick', 10),
 ];
 

@@ -7,7 +7,7 @@ import ts from 'typescript';
 
 /** Folders that hold no source of this repository. */
 const NOT_OURS = new Set(['node_modules', 'dist', 'coverage', 'target']);
-const ENDINGS = ['.ts', '.mjs', '.cjs'];
+const ENDINGS = ['.ts', '.tsx', '.mjs', '.cjs'];
 
 export interface SourceFile {
   /** Relative to the repository, with forward slashes. */
@@ -64,7 +64,13 @@ export function parseSource(path: string, text: string): SourceFile {
   return {
     path,
     text,
-    syntax: ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true, ts.ScriptKind.TS),
+    syntax: ts.createSourceFile(
+      path,
+      text,
+      ts.ScriptTarget.ES2022,
+      true,
+      path.endsWith('.tsx') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
+    ),
     isTest: /\.test\.ts$|^tests\/|\/conformance\//.test(path),
     isGenerated: /\/generated\//.test(path),
   };

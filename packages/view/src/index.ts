@@ -1,2 +1,3 @@
 // SPDX-License-Identifier: Apache-2.0
-export {};
+/** Shows the drivers, archives and clusters of a machine in the browser. */
+export * from './http/aeron-view.ts';

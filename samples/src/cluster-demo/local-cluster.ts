@@ -17,7 +17,7 @@ const LAST_LINES = 10;
 export class LocalCluster implements AsyncDisposable {
   /** Aborted if a node ends by itself. The reason is an error with the last output of the nodes. */
   readonly failed: AbortSignal;
-  readonly #folder: string;
+  readonly folder: string;
   readonly #launcher: ChildProcess;
   readonly #failure = new AbortController();
   readonly #output: string[] = [];
@@ -27,7 +27,7 @@ export class LocalCluster implements AsyncDisposable {
 
   private constructor(folder: string, launcher: ChildProcess) {
     this.failed = this.#failure.signal;
-    this.#folder = folder;
+    this.folder = folder;
     this.#launcher = launcher;
     launcher.once('exit', () => this.#fail('the nodes have ended'));
     for (const stream of [launcher.stdout, launcher.stderr]) {
@@ -87,7 +87,7 @@ export class LocalCluster implements AsyncDisposable {
       this.#launcher.kill('SIGTERM');
       await once(this.#launcher, 'exit');
     }
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.folder, { recursive: true, force: true });
   }
 
   #onLine(line: string): void {

@@ -26,7 +26,7 @@ process.stdin.resume().once('end', () => process.exit(1));
 (process.stdin as Socket).unref();
 process.on('SIGINT', () => undefined);
 
-await using aeron = await Aeron.connect({ aeronDirectoryName });
+await using aeron = await Aeron.connect({ aeronDirectoryName, clientName: 'file-receiver' });
 const reports = await aeron.addPublication(IPC_CHANNEL, STREAMS.report);
 
 for (const route of ROUTES) {

@@ -26,6 +26,8 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/[a-z]+\/src\/(bin|launcher)\//,
   /^packages\/client\/src\/streams\//,
   /^packages\/core\/src\/(program|testing)\//,
+  // Speaks HTTP, and validates what arrives by it.
+  /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   // Parses XML, where users build their programs.
   /^packages\/sbe\/src\/schema\/element\.ts$/,
 ];

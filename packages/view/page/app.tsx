@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The frame of the page: tabs, tools, findings, and the chosen tab. */
+import type { Finding } from '@aeron/codecs/findings';
+import { useMemo, useState } from 'preact/hooks';
+import { MINUTES_MS } from '../src/snapshot/snapshot.ts';
+import { Archives } from './archives.tsx';
+import { Clusters, clusterIdsOf } from './clusters.tsx';
+import { Drivers } from './drivers.tsx';
+import { Findings } from './findings.tsx';
+import { Empty } from './parts.tsx';
+import { type Range, type Scene, sceneOf, TimeAxis } from './scene.ts';
+import { Streams } from './streams/streams.tsx';
+import { RangeButtons, Tools } from './tools.tsx';
+import { useSource } from './use-source.ts';
+
+const TABS: Readonly<Record<string, (scene: Scene) => number>> = {
+  Streams: ({ flows }) => flows.length,
+  Drivers: ({ drivers }) => drivers.length,
+  Archives: ({ drivers }) => drivers.flatMap(({ archives }) => archives).length,
+  Clusters: (scene) => clusterIdsOf(scene).length,
+};
+const TAB_OF_FINDING: Readonly<Record<string, string>> = {
+  DISK_LOW: 'Archives',
+  ELECTION: 'Clusters',
+  COMMIT_STALLED: 'Clusters',
+};
+const SHORTEST_RANGE_MS = 10_000;
+
+export function App() {
+  const [tab, setTab] = useState('Streams');
+  const [flowKey, setFlowKey] = useState('');
+  const [lengthMs, setLengthMs] = useState(MINUTES_MS);
+  const [zoom, zoomTo] = useState<Range>();
+  const source = useSource(flowKey);
+  const scene = useMemo(() => source.snapshot && sceneOf(source.snapshot), [source.snapshot]);
+  if (scene === undefined) {
+    return <Empty title={source.isOffline ? 'aeron-view does not answer' : 'Loading'} />;
+  }
+  const { timeMs, plots } = scene;
+  const knownMs = Math.max(timeMs - (plots.timesMs[0] ?? timeMs), SHORTEST_RANGE_MS);
+  const range: Range = zoom ?? [timeMs - Math.min(lengthMs, knownMs), timeMs];
+  const show = (finding: Finding): void => {
+    setFlowKey(finding.flowKey ?? '');
+    setTab(finding.flowKey === undefined ? (TAB_OF_FINDING[finding.code] ?? 'Drivers') : 'Streams');
+  };
+  return (
+    <TimeAxis.Provider value={{ range, zoomTo }}>
+      <header class="top">
+        <h1>
+          <img src="icon.svg" alt="" /> Aeron View
+        </h1>
+        <nav aria-label="Sections">
+          {Object.entries(TABS).map(([name, countOf]) => (
+            <button type="button" key={name} aria-current={name === tab} onClick={() => setTab(name)}>
+              {name} <span class="count">{countOf(scene)}</span>
+            </button>
+          ))}
+        </nav>
+        <Tools source={source} timeMs={timeMs}>
+          <RangeButtons lengthMs={zoom === undefined ? lengthMs : undefined} onLength={setLengthMs} />
+        </Tools>
+      </header>
+      <main class={source.mode === 'live' && !source.isOffline ? 'is-live' : ''}>
+        {source.problem !== '' && (
+          <p role="alert" class="card banner critical">
+            {source.problem}
+          </p>
+        )}
+        {source.isOffline && (
+          <p role="alert" class="card banner warning">
+            aeron-view does not answer. This is the last state that it has sent.
+          </p>
+        )}
+        <Findings scene={scene} onShow={show} />
+        {scene.drivers.length === 0 && (
+          <Empty title="No driver is running">
+            Start one with <code>npx aeronmd</code>. It appears here by itself.
+          </Empty>
+        )}
+        {tab === 'Streams' && scene.drivers.length > 0 && (
+          <Streams scene={scene} selected={flowKey} onSelect={setFlowKey} />
+        )}
+        {tab === 'Drivers' && <Drivers scene={scene} />}
+        {tab === 'Archives' && <Archives scene={scene} />}
+        {tab === 'Clusters' && <Clusters scene={scene} />}
+      </main>
+    </TimeAxis.Provider>
+  );
+}

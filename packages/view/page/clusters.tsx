@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The tab of clusters: members, their timeline, and sessions. */
+import { type DriverState, driverText, type MemberState, memberText } from '@aeron/codecs/findings';
+import { useContext } from 'preact/hooks';
+import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
+import { Card, clockText, Empty, Facts, percent, rateText, Table, useFirst } from './parts.tsx';
+import { Plot } from './plot.tsx';
+import { type Scene, TimeAxis } from './scene.ts';
+
+const PHASE_TONES: Readonly<Record<Phase, string>> = {
+  leader: 'good',
+  follower: 'accent',
+  election: 'warning',
+  down: 'critical',
+};
+
+export function clusterIdsOf({ drivers, timeline }: Scene): number[] {
+  const all = [...drivers.flatMap(({ members }) => members), ...timeline];
+  return [...new Set(all.map(({ clusterId }) => clusterId))].sort((a, b) => a - b);
+}
+
+export function Clusters({ scene }: { scene: Scene }) {
+  const [ids, more] = useFirst(clusterIdsOf(scene), 8);
+  return (
+    <>
+      {ids.length === 0 && (
+        <Empty title="No cluster is running">
+          A cluster runs copies of a service, which survive the loss of a machine.
+        </Empty>
+      )}
+      {ids.map((id) => (
+        <Cluster key={id} scene={scene} id={id} />
+      ))}
+      {more}
+    </>
+  );
+}
+
+function Cluster({ scene, id }: { scene: Scene; id: number }) {
+  const nodes = scene.drivers
+    .flatMap((driver) =>
+      driver.members
+        .filter(({ clusterId }) => clusterId === id)
+        .map((member) => ({ driver, member, phase: phaseOf(driver, member) })),
+    )
+    .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
+  const leader = nodes
+    .filter(({ phase }) => phase === 'leader')
+    .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
+  const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
+  const lines = Object.fromEntries(
+    nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${id} commit`]),
+  );
+  return (
+    <Card
+      title={`Cluster ${id}`}
+      aside={
+        <span class={`badge ${leader ? 'good' : 'warning'}`}>
+          {leader ? `${memberText(leader)} leads term ${leader.termId}` : without}
+        </span>
+      }
+    >
+      <div class="columns">
+        {nodes.map((node) => (
+          <Member key={node.driver.id} {...node} />
+        ))}
+      </div>
+      <Timeline spans={scene.timeline.filter(({ clusterId }) => clusterId === id)} />
+      <div class="columns">
+        {nodes.length > 0 && <Plot scene={scene} title="Commit rate" lines={lines} format={rateText} />}
+        <Table
+          title="Sessions of the leader"
+          rows={leader?.sessions ?? []}
+          columns={{
+            Id: (session) => session.id,
+            Client: ({ description }) => <code>{description || 'unknown to this leader'}</code>,
+          }}
+        />
+      </div>
+    </Card>
+  );
+}
+
+function Member({ driver, member, phase }: { driver: DriverState; member: MemberState; phase: Phase }) {
+  const state = phase === 'election' ? member.electionState : member.moduleState;
+  return (
+    <article class={`member ${PHASE_TONES[phase]}`} aria-label={memberText(member)}>
+      <header>
+        <h3>{memberText(member)}</h3>
+        <span class="badge">{phase}</span>
+      </header>
+      <Facts
+        facts={{
+          Term: member.termId,
+          Appended: member.appendPosition ?? '–',
+          Committed: member.commit.value,
+          State: phase === 'down' ? '–' : state.toLowerCase().replaceAll('_', ' '),
+          Elections: member.elections.value,
+          Snapshots: member.snapshotCount,
+        }}
+      />
+      <small title={driverText(driver)}>
+        Driver in process {driver.pid} {driver.machine && `on ${driver.machine}`}
+      </small>
+    </article>
+  );
+}
+
+function Timeline({ spans }: { spans: readonly Span[] }) {
+  const [fromMs, toMs] = useContext(TimeAxis).range;
+  const visible = spans.filter((span) => span.toMs >= fromMs && span.fromMs <= toMs);
+  const shareOf = (durationMs: number): string => percent(durationMs / (toMs - fromMs));
+  return (
+    <div class="timeline">
+      <header>
+        <h3>Roles and elections</h3>
+        {PHASES.map((phase) => (
+          <small key={phase} class={`key ${PHASE_TONES[phase]}`}>
+            {phase}
+          </small>
+        ))}
+      </header>
+      {[...new Set(visible.map(memberText))].sort().map((name) => (
+        <div key={name} class="lane">
+          <span>{name}</span>
+          <ol aria-label={`Timeline of ${name}`}>
+            {visible
+              .filter((span) => memberText(span) === name)
+              .map((span) => {
+                const text =
+                  span.phase === 'leader' || span.phase === 'follower'
+                    ? `${span.phase}, term ${span.termId}`
+                    : span.phase;
+                return (
+                  <li
+                    key={span.fromMs}
+                    class={PHASE_TONES[span.phase]}
+                    style={{ left: shareOf(span.fromMs - fromMs), right: shareOf(toMs - span.toMs) }}
+                    title={`${text}, ${clockText(span.fromMs)} to ${clockText(span.toMs)}`}
+                  >
+                    {text}
+                  </li>
+                );
+              })}
+          </ol>
+        </div>
+      ))}
+      <footer>
+        {[0, 0.25, 0.5, 0.75, 1].map((share) => (
+          <small key={share}>{clockText(fromMs + share * (toMs - fromMs))}</small>
+        ))}
+      </footer>
+    </div>
+  );
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The findings, above everything else. Notices stay folded, so that a healthy system looks healthy. */
+import { countText, driverText, type Finding } from '@aeron/codecs/findings';
+import { useState } from 'preact/hooks';
+import { useFirst } from './parts.tsx';
+import type { Scene } from './scene.ts';
+
+export function Findings({
+  scene: { findings, drivers },
+  onShow,
+}: {
+  scene: Scene;
+  onShow: (finding: Finding) => void;
+}) {
+  const [hasNotices, setNotices] = useState(false);
+  const problems = findings.filter(({ severity }) => severity !== 'notice');
+  const noticeCount = findings.length - problems.length;
+  const [shown, more] = useFirst(hasNotices ? findings : problems, 3);
+  if (drivers.length === 0 && findings.length === 0) {
+    return null;
+  }
+  return (
+    <section class={`card banner ${problems[0]?.severity ?? 'good'}`} aria-label="Findings">
+      <header>
+        <h2 aria-live="polite">
+          {problems.length === 0 ? 'No problems found' : countText(problems.length, 'problem')}
+        </h2>
+        {noticeCount > 0 && (
+          <button type="button" class="link" aria-expanded={hasNotices} onClick={() => setNotices(!hasNotices)}>
+            {countText(noticeCount, 'notice')}
+          </button>
+        )}
+      </header>
+      {shown.map((finding, index) => {
+        const driver = drivers.length > 1 ? drivers.find(({ id }) => id === finding.driverId) : undefined;
+        return (
+          <div class="finding" key={index}>
+            <span class={`badge ${finding.severity}`}>{finding.severity}</span>
+            <p>
+              <b>{finding.text}</b>
+              <small>
+                {finding.advice} {driver && <code>{driverText(driver)}</code>}
+              </small>
+            </p>
+            {finding.driverId !== '' && (
+              <button type="button" aria-label={`Show: ${finding.text}`} onClick={() => onShow(finding)}>
+                Show
+              </button>
+            )}
+          </div>
+        );
+      })}
+      {more}
+    </section>
+  );
+}

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The page. Text from files reaches it only as text nodes and attribute values, never as markup. */
+import { render } from 'preact';
+import { App } from './app.tsx';
+
+render(<App />, document.body);

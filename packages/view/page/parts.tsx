@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Small pieces that all tabs use. */
+import { bytesText, channelParameter } from '@aeron/codecs/findings';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+
+export const rateText = (rate: number): string => `${bytesText(rate)}/s`;
+export const numberText = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 1 });
+export const frequencyText = (rate: number): string => `${numberText(rate)}/s`;
+export const sizeText = (bytes: number | null | undefined): string =>
+  typeof bytes === 'number' ? bytesText(bytes) : '–';
+export const clockText = (timeMs: number): string => new Date(timeMs).toTimeString().slice(0, 8);
+export const percent = (share: number): string => `${100 * Math.min(Math.max(share || 0, 0), 1)}%`;
+
+export function channelText(channel: string): string {
+  const address = channelParameter(channel, 'endpoint') ?? channelParameter(channel, 'control') ?? '';
+  return channel.startsWith('aeron:ipc') ? 'IPC' : `UDP ${address}`;
+}
+
+export function Card({
+  title,
+  aside,
+  children,
+}: {
+  title: string;
+  aside?: ComponentChildren;
+  children: ComponentChildren;
+}) {
+  return (
+    <section class="card" aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+        {aside}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+export function Empty({ title, children }: { title: string; children?: ComponentChildren }) {
+  return (
+    <div class="card empty">
+      <h2>{title}</h2>
+      <p>{children}</p>
+    </div>
+  );
+}
+
+export function Facts({ facts }: { facts: Readonly<Record<string, string | number | undefined>> }) {
+  return (
+    <dl>
+      {Object.entries(facts).map(
+        ([name, value]) =>
+          value !== undefined && (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{typeof value === 'number' ? numberText(value) : value}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+}
+
+/** Keeps long lists cheap. @returns the items to draw, and a button for more. */
+export function useFirst<T>(items: readonly T[], count: number): [readonly T[], ComponentChildren] {
+  const [limit, setLimit] = useState(count);
+  const more = items.length > limit && (
+    <button type="button" class="more" onClick={() => setLimit(4 * limit)}>
+      Show more ({numberText(items.length - limit)} hidden)
+    </button>
+  );
+  return [items.slice(0, limit), more];
+}
+
+interface TableProps<T> {
+  title: string;
+  rows: readonly T[];
+  /** By heading. */
+  columns: Readonly<Record<string, (row: T) => ComponentChildren>>;
+  keyOf?: (row: T) => string;
+}
+
+export function Table<T>({ title, rows, columns, keyOf }: TableProps<T>) {
+  const [shown, more] = useFirst(rows, 25);
+  return (
+    <div class="table">
+      <table>
+        <caption>
+          {title} {rows.length === 0 && <span class="muted">none</span>}
+        </caption>
+        <thead hidden={rows.length === 0}>
+          <tr>
+            {Object.keys(columns).map((name) => (
+              <th key={name} scope="col">
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {shown.map((row) => (
+            <tr key={keyOf?.(row)}>
+              {Object.entries(columns).map(([name, cell]) => (
+                <td key={name}>{cell(row)}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {more}
+    </div>
+  );
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The tab of streams: totals, the graph, and the positions. */
+import { backlogOf, bytesText, type Flow } from '@aeron/codecs/findings';
+import { useState } from 'preact/hooks';
+import { Card, channelText, Empty, frequencyText, numberText, percent, rateText, sizeText, Table } from '../parts.tsx';
+import { Plot } from '../plot.tsx';
+import type { Scene } from '../scene.ts';
+import { FlowDetail } from './flow-detail.tsx';
+import { isSkewed, rankedFlows, stagesOf, stateOf, titleOf } from './flow-facts.ts';
+import { Graph } from './graph.tsx';
+
+const GRAPH_FLOWS = 8;
+
+export function Streams({
+  scene,
+  selected,
+  onSelect,
+}: {
+  scene: Scene;
+  selected: string;
+  onSelect: (key: string) => void;
+}) {
+  const [filter, setFilter] = useState('');
+  const flows = rankedFlows(scene, filter);
+  const detail = scene.flows.find(({ key }) => key === selected);
+  const search = (
+    <>
+      {flows.length > GRAPH_FLOWS && (
+        <span class="muted">
+          {GRAPH_FLOWS} of {numberText(flows.length)} streams, problems first
+        </span>
+      )}
+      <input
+        type="search"
+        aria-label="Filter streams"
+        placeholder="Filter by stream, channel or program"
+        value={filter}
+        onInput={(event) => setFilter(event.currentTarget.value)}
+      />
+    </>
+  );
+  return (
+    <>
+      <div class="card columns">
+        <Plot scene={scene} title="Throughput" lines={{ all: 'all - rate' }} format={rateText} />
+        <Plot scene={scene} title="Backlog" lines={{ all: 'all - backlog' }} format={bytesText} />
+        <Plot
+          scene={scene}
+          title="Loss"
+          lines={{ NAKs: 'all - NAK_MESSAGES_SENT', resent: 'all - RETRANSMITS_SENT' }}
+          format={frequencyText}
+        />
+        <Plot scene={scene} title="Mapped memory" lines={{ all: 'all - mapped' }} format={bytesText} />
+      </div>
+      {scene.flows.length === 0 ? (
+        <Empty title="No streams yet">
+          A stream appears when a program adds a publication, or when a subscription receives one.
+        </Empty>
+      ) : (
+        <>
+          <Card title="Who sends to whom" aside={search}>
+            <Graph scene={scene} flows={flows.slice(0, GRAPH_FLOWS)} selected={selected} onSelect={onSelect} />
+          </Card>
+          {detail && <FlowDetail key={detail.key} scene={scene} flow={detail} onClose={() => onSelect('')} />}
+          <div class="card positions">
+            <Table
+              title="Positions"
+              rows={flows}
+              keyOf={({ key }) => key}
+              columns={{
+                Stream: (flow) => (
+                  <>
+                    <button type="button" class="link" onClick={() => onSelect(flow.key)}>
+                      {titleOf(flow)}
+                    </button>
+                    <small>{channelText(flow.source.channel)}</small>
+                  </>
+                ),
+                State: (flow) => <span class={`badge ${stateOf(scene, flow).tone}`}>{stateOf(scene, flow).word}</span>,
+                Rate: ({ source }) => rateText(source.position.rate),
+                Published: (flow) => sizeText(stagesOf(flow).published),
+                Sent: (flow) => <Stage flow={flow} stage="sent" />,
+                Received: (flow) => <Stage flow={flow} stage="received" />,
+                Consumed: (flow) => <Stage flow={flow} stage="consumed" />,
+                'Window in use': (flow) => <WindowBar flow={flow} tone={stateOf(scene, flow).tone} />,
+              }}
+            />
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+/** A position, and its distance from the stage before. */
+function Stage({ flow, stage }: { flow: Flow; stage: 'sent' | 'received' | 'consumed' }) {
+  const stages = stagesOf(flow);
+  const position = stages[stage];
+  const before = {
+    sent: stages.published,
+    received: isSkewed(flow) ? undefined : stages.sent,
+    consumed: stages.received ?? stages.published,
+  }[stage];
+  const behind = position === undefined || before === undefined ? 0 : before - position;
+  return (
+    <>
+      {sizeText(position)}
+      {behind > 0 && <small>{bytesText(behind)} behind</small>}
+    </>
+  );
+}
+
+function WindowBar({ flow, tone }: { flow: Flow; tone: string }) {
+  const { publication } = flow;
+  if (publication === undefined || publication.unconnectedMs > 0) {
+    return <>–</>;
+  }
+  const used = backlogOf(flow);
+  const whole = used + Math.max(0, publication.limit - publication.position.value);
+  return (
+    <>
+      <div class={`bar ${tone}`}>
+        <i style={{ width: percent(used / whole) }} />
+      </div>
+      <small>
+        {bytesText(used)} of {bytesText(whole)}
+      </small>
+    </>
+  );
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Where the snapshot on the page comes from: the server each second, a pause, or a file. */
+import { useEffect, useState } from 'preact/hooks';
+import { removeAddresses } from '../src/snapshot/remove-addresses.ts';
+import type { Snapshot } from '../src/snapshot/snapshot.ts';
+import { parseSnapshot } from '../src/snapshot/snapshot-schema.ts';
+
+const POLL_MS = 1000;
+const FILE_LENGTH_MAX = 128 * 1024 * 1024;
+
+export type Source = ReturnType<typeof useSource>;
+
+export function useSource(flowKey: string) {
+  const [served, setServed] = useState<Snapshot>();
+  // Kept apart, so that a late answer of the server can't replace it.
+  const [opened, setOpened] = useState<Snapshot>();
+  const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
+  const [isOffline, setOffline] = useState(false);
+  const [problem, setProblem] = useState('');
+  const snapshot = mode === 'file' ? opened : served;
+  // A pause fetches once more, with the plots of all streams.
+  const path = { live: `live?stream=${encodeURIComponent(flowKey)}`, paused: 'snapshot', file: undefined }[mode];
+
+  useEffect(() => {
+    let isCurrent = true;
+    const poll = async (): Promise<void> => {
+      if (!isCurrent || path === undefined) {
+        return;
+      }
+      if (!document.hidden) {
+        const fetched = await download(path);
+        if (isCurrent) {
+          setOffline(fetched === undefined);
+          setServed((last) => fetched ?? last);
+        }
+      }
+      if (mode === 'live') {
+        setTimeout(poll, POLL_MS);
+      }
+    };
+    void poll();
+    return () => {
+      isCurrent = false;
+    };
+  }, [path, mode]);
+
+  return {
+    snapshot,
+    mode,
+    isOffline: isOffline && mode === 'live',
+    problem,
+    togglePause(): void {
+      setProblem('');
+      setMode(mode === 'live' ? 'paused' : 'live');
+    },
+    async open(file: File): Promise<void> {
+      try {
+        if (file.size > FILE_LENGTH_MAX) {
+          throw new Error('it is too long');
+        }
+        setOpened(parseSnapshot(await file.text()));
+        setMode('file');
+        setProblem('');
+      } catch (error) {
+        setProblem(`Can't open ${file.name}: ${(error as Error).message}`);
+      }
+    },
+    async save(hasAddresses: boolean): Promise<void> {
+      const whole = (mode === 'live' ? await download('snapshot') : undefined) ?? snapshot;
+      if (whole !== undefined) {
+        saveFile(hasAddresses ? whole : removeAddresses(whole));
+      }
+    },
+  };
+}
+
+/** @returns undefined if the server is gone. */
+function download(path: string): Promise<Snapshot | undefined> {
+  return fetch(path)
+    .then((response) => (response.ok ? response.json() : undefined))
+    .catch(() => undefined);
+}
+
+function saveFile(snapshot: Snapshot): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([JSON.stringify(snapshot)], { type: 'application/json' }));
+  link.download = `aeron-view-${new Date(snapshot.timeMs).toISOString().slice(0, 19).replaceAll(':', '-')}.json`;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}

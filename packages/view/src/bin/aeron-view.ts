@@ -1,0 +1,31 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: Apache-2.0
+/** The program aeron-view: serves the page until it is stopped. */
+import { once } from 'node:events';
+import { runProgram } from '@aeron/core/program';
+import { AeronView } from '../http/aeron-view.ts';
+import { viewSettings } from '../view-settings.ts';
+
+void runProgram({
+  name: 'aeron-view',
+  description: 'Shows the drivers, archives and clusters of this machine live in the browser. It only reads.',
+  examples: [
+    'aeron-view                        everything that runs on this machine',
+    'aeron-view /dev/shm/aeron-prices  one driver',
+    'aeron-view --connect london=URL   also another machine, through an SSH tunnel to its view',
+  ],
+  arguments: [{ usage: '[directories...]', doc: 'show only the drivers, archives and clusters in or below these' }],
+  settings: viewSettings,
+  options: { port: '-p, --port <port>', connect: '-c, --connect <views>' },
+  listsProperties: true,
+  isServer: true,
+  async run({ resolve, arguments: directories, signal }) {
+    const view = await AeronView.launch({ ...resolve(), directories });
+    console.log(`Open ${view.url}`);
+    if (!signal.aborted) {
+      await once(signal, 'abort');
+    }
+    await view.close();
+    return undefined;
+  },
+});

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Starts and ends a view. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { MachineObserver } from '@aeron/codecs/observe';
+import { AeronError, nodePlatform, resolveSettings, toError } from '@aeron/core/internal';
+import { getRequestListener } from '@hono/node-server';
+import { Monitor } from '../monitor/monitor.ts';
+import { viewSettings } from '../view-settings.ts';
+import { RemoteView } from './remote-view.ts';
+import { createRoutes } from './routes.ts';
+
+/** Options of {@link AeronView.launch}. */
+export interface AeronViewOptions {
+  /** Show only the drivers, archives and clusters in or below these. Default: all that run on this machine. */
+  readonly directories?: readonly string[] | undefined;
+  /** TCP port on 127.0.0.1. Default: a free one. */
+  readonly port?: number | undefined;
+  /** The secret in the URL: 16 to 128 letters, digits, `-` or `_`. Default: a random one. */
+  readonly token?: string | undefined;
+  /** Views of other machines to show as well, each as `name=URL`. */
+  readonly connect?: readonly string[] | undefined;
+}
+
+/** A web server on the loopback interface that shows drivers, archives and clusters. It only reads their files. */
+export class AeronView implements AsyncDisposable {
+  /** The address of the page. It contains the token, so treat it like a password. */
+  readonly url: string;
+  readonly #server: Server;
+  readonly #monitor: Monitor;
+
+  private constructor(server: Server, monitor: Monitor, token: string) {
+    this.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/${token}/`;
+    this.#server = server;
+    this.#monitor = monitor;
+  }
+
+  /**
+   * Starts a view in this thread.
+   *
+   * @throws AeronError CONFIGURATION if an option is invalid or the port is taken.
+   */
+  static async launch({ directories = [], ...options }: AeronViewOptions = {}): Promise<AeronView> {
+    const { port, connect = [], token = randomBytes(16).toString('hex') } = resolveSettings(viewSettings, { options });
+    const platform = nodePlatform();
+    const remotes = connect.map((target, index) => new RemoteView(`r${index}`, target));
+    const monitor = new Monitor(platform, new MachineObserver(platform, directories), remotes);
+    // By default the library would replace Request and Response for the whole program.
+    const server = createServer(
+      getRequestListener(createRoutes(monitor, token).fetch, { overrideGlobalObjects: false }),
+    );
+    try {
+      await once(server.listen(port, '127.0.0.1'), 'listening');
+    } catch (cause) {
+      throw new AeronError(
+        'CONFIGURATION',
+        `can't use the port, choose another: port=${port}: ${toError(cause).message}`,
+        { cause },
+      );
+    }
+    monitor.refresh();
+    return new AeronView(server, monitor, token);
+  }
+
+  /** Whether a page has asked for data in the last five seconds. */
+  get isWatched(): boolean {
+    return this.#monitor.isWatched;
+  }
+
+  /** Stops sampling, and closes all connections. Idempotent. */
+  async close(): Promise<void> {
+    this.#monitor.close();
+    const closed = new Promise((resolve) => this.#server.close(resolve));
+    this.#server.closeAllConnections();
+    await closed;
+  }
+
+  /** Same as `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

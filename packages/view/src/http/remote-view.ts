@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Fetches the drivers of another machine from its view. That view is not trusted. */
+import type { DriverState } from '@aeron/codecs/findings';
+import { AeronError, toError } from '@aeron/core/internal';
+import { parseDrivers } from '../snapshot/snapshot-schema.ts';
+
+const ANSWER_TIMEOUT_MS = 10_000;
+const ANSWER_LENGTH_MAX = 16 * 1024 * 1024;
+
+export class RemoteView {
+  readonly machine: string;
+  /** From the last answer. */
+  drivers: readonly DriverState[] = [];
+  /** Why the last request failed. It never contains the token. */
+  problem: string | undefined;
+  readonly #id: string;
+  readonly #url: URL;
+  #request: AbortController | undefined;
+
+  /** @param target `name=URL`, or a URL. @throws AeronError CONFIGURATION. */
+  constructor(id: string, target: string) {
+    const [, name, address = ''] = /^(?:([\w.-]+)=)?(https?:\/\/[^@]+?)\/?$/.exec(target) ?? [];
+    if (!URL.canParse(address)) {
+      throw new AeronError('CONFIGURATION', 'connect expects name=URL, with the URL that the other view has printed');
+    }
+    this.#id = id;
+    this.#url = new URL(`${address}/drivers`);
+    this.machine = name ?? this.#url.host;
+  }
+
+  /** Never rejects. A no-op while a request is under way. */
+  async refresh(): Promise<void> {
+    if (this.#request !== undefined) {
+      return;
+    }
+    const request = new AbortController();
+    const timer = setTimeout(() => request.abort(new Error('no answer in time')), ANSWER_TIMEOUT_MS);
+    this.#request = request;
+    try {
+      const drivers = parseDrivers(await this.#download(request.signal));
+      // The prefix and our name for the machine keep it from posing as another one.
+      this.drivers = drivers.map((driver) => ({ ...driver, id: `${this.#id}.${driver.id}`, machine: this.machine }));
+      this.problem = undefined;
+    } catch (error) {
+      this.drivers = [];
+      this.problem = toError(toError(error).cause ?? error).message;
+    } finally {
+      clearTimeout(timer);
+      request.abort();
+      this.#request = undefined;
+    }
+  }
+
+  close(): void {
+    this.#request?.abort();
+  }
+
+  async #download(signal: AbortSignal): Promise<string> {
+    const { ok, status, body } = await fetch(this.#url, { signal, redirect: 'error' });
+    if (!ok || body === null) {
+      throw new Error(`the request was refused: status=${status}`);
+    }
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of body) {
+      length += chunk.length;
+      if (length > ANSWER_LENGTH_MAX) {
+        throw new Error(`the answer is too long: limit=${ANSWER_LENGTH_MAX}`);
+      }
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks).toString();
+  }
+}

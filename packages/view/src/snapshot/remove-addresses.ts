@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Makes a snapshot fit for a public bug report. A host name can hide in any text that users choose, and no pattern finds them all. So
+ * all such text is replaced. Equal texts get equal replacements, which keeps the picture intact.
+ */
+import type { ClientState, DriverState, StreamState } from '@aeron/codecs/findings';
+import type { Snapshot } from './snapshot.ts';
+
+const REMOVED = '(removed)';
+const NAMING_PARAMETER = /^(endpoint|control|interface|response-endpoint|alias)=(.*)$/;
+const HARMLESS_PARAMETER = /^[a-z-]+=(-?\d+[kmgnu]?s?|true|false|manual|dynamic|response|min|max|cubic|static)$/;
+
+type Rename = (kind: string, text: string) => string;
+
+export function removeAddresses(snapshot: Snapshot): Snapshot {
+  const numbers = new Map<string, number>();
+  const rename: Rename = (kind, text) => {
+    numbers.set(text, numbers.get(text) ?? numbers.size + 1);
+    return text === '' ? '' : `${kind}-${numbers.get(text)}`;
+  };
+  return {
+    ...snapshot,
+    drivers: snapshot.drivers.map((driver) => cleanDriver(driver, rename)),
+    unreachable: snapshot.unreachable.map(({ machine }) => ({ machine: rename('machine', machine), problem: REMOVED })),
+  };
+}
+
+function cleanDriver(driver: DriverState, rename: Rename): DriverState {
+  const cleanClient = (client: ClientState) => ({ ...client, name: rename('program', client.name) });
+  const cleanStream = <T extends StreamState>(stream: T): T => ({
+    ...stream,
+    channel: cleanChannel(stream.channel, rename),
+    subscribers: stream.subscribers.map((subscriber) => ({ ...subscriber, client: cleanClient(subscriber.client) })),
+  });
+  return {
+    ...driver,
+    machine: rename('machine', driver.machine),
+    directory: rename('directory', driver.directory),
+    problem: driver.problem && REMOVED,
+    publications: driver.publications.map((each) => ({ ...cleanStream(each), client: cleanClient(each.client) })),
+    images: driver.images.map(cleanStream),
+    errors: driver.errors.map((error) => ({ ...error, text: `${errorClassOf(error.text)} ${REMOVED}` })),
+    archives: driver.archives.map((archive) => ({
+      ...archive,
+      directory: archive.directory && rename('directory', archive.directory),
+      recordings: archive.recordings.map((each) => ({ ...each, channel: cleanChannel(each.channel, rename) })),
+    })),
+    members: driver.members.map((member) => ({
+      ...member,
+      sessions: member.sessions.map(({ id }) => ({ id, description: REMOVED })),
+    })),
+  };
+}
+
+function cleanChannel(channel: string, rename: Rename): string {
+  const [media = '', ...parameters] = channel.split(/[?|]/);
+  const kept = parameters.flatMap((parameter) => {
+    const [, name, value = ''] = NAMING_PARAMETER.exec(parameter) ?? [];
+    if (name !== undefined) {
+      return `${name}=${rename(name === 'alias' ? 'alias' : 'address', value)}`;
+    }
+    return HARMLESS_PARAMETER.test(parameter) ? parameter : [];
+  });
+  return `aeron:${media.endsWith('ipc') ? 'ipc' : 'udp'}${kept.length > 0 ? '?' : ''}${kept.join('|')}`;
+}
+
+function errorClassOf(text: string): string {
+  return /^(?:[a-z]+\.)*([A-Za-z]*(?:Error|Exception|Event)(?: \[[A-Z_]+\])?)/.exec(text)?.[1] ?? 'Error';
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The values that have plots. A series is named `<kind> <owner> <measure>`. */
+import { backlogOf, type DriverState, flowsOf } from '@aeron/codecs/findings';
+
+const PLOTTED_RATES = [
+  'BYTES_SENT',
+  'BYTES_RECEIVED',
+  'NAK_MESSAGES_SENT',
+  'RETRANSMITS_SENT',
+  'SENDER_FLOW_CONTROL_LIMITS',
+];
+
+/** @returns the series of streams last, because they can be too many. */
+export function measure(drivers: readonly DriverState[]): Map<string, number> {
+  const values = new Map([
+    ['all - rate', 0],
+    ['all - backlog', 0],
+  ]);
+  const add = (owner: string, name: string, value = 0): void => {
+    values.set(`${owner} ${name}`, value);
+    values.set(`all - ${name}`, (values.get(`all - ${name}`) ?? 0) + value);
+  };
+  for (const { id, counters, archives, members } of drivers.filter(({ status }) => status === 'running')) {
+    for (const name of PLOTTED_RATES) {
+      add(`driver ${id}`, name, counters[name]?.rate);
+    }
+    add(`driver ${id}`, 'mapped', counters['BYTES_CURRENTLY_MAPPED']?.value);
+    for (const archive of archives) {
+      values.set(`archive ${id}/${archive.id} written`, archive.written.rate);
+      values.set(`archive ${id}/${archive.id} read`, archive.read.rate);
+      values.set(`archive ${id}/${archive.id} free`, archive.freeBytes ?? Number.NaN);
+    }
+    for (const { clusterId, commit } of members) {
+      values.set(`member ${id}/${clusterId} commit`, commit.rate);
+    }
+  }
+  for (const flow of flowsOf(drivers)) {
+    add(`flow ${flow.key}`, 'rate', flow.source.position.rate);
+    add(`flow ${flow.key}`, 'backlog', backlogOf(flow));
+  }
+  return values;
+}
+
+/** The key of the stream that a series is about, if any. */
+export function flowOfSeries(name: string): string | undefined {
+  return name.startsWith('flow ') ? name.split(' ')[1] : undefined;
+}

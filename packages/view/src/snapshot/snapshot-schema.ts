@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Validates snapshot files and the answers of other views. Unknown properties are dropped. */
+import type { DriverState } from '@aeron/codecs/findings';
+import * as v from 'valibot';
+import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
+
+/** Room for the rate of any int64. Sums of such numbers stay finite. */
+const number = v.pipe(v.number(), v.minValue(-1e24), v.maxValue(1e24));
+const maybeNumber = v.nullable(number);
+/** Within the range of `Date`. */
+const timeMs = v.pipe(v.number(), v.minValue(0), v.maxValue(1e14));
+const text = v.pipe(
+  v.string(),
+  v.transform((value) => value.slice(0, 4096)),
+);
+const id = v.pipe(v.string(), v.regex(/^[\w.-]{1,64}$/));
+const list = <T extends v.GenericSchema>(item: T, maxLength = 65_536) => v.pipe(v.array(item), v.maxLength(maxLength));
+
+const reading = v.object({ value: number, rate: number });
+const count = v.object({ ...reading.entries, recent: number });
+const client = v.object({ id: number, name: text, pid: maybeNumber });
+const subscriber = v.object({
+  id: number,
+  client,
+  isTethered: v.boolean(),
+  consumed: reading,
+  backlogBytes: number,
+  stalledMs: number,
+});
+const stream = {
+  id: number,
+  streamId: number,
+  sessionId: number,
+  channel: text,
+  position: reading,
+  naks: count,
+  subscribers: list(subscriber),
+};
+const publication = v.object({
+  ...stream,
+  client,
+  limit: number,
+  sender: v.nullable(v.object({ sent: reading, limit: number, backPressure: count })),
+  backPressuredMs: number,
+  unconnectedMs: number,
+});
+const recording = v.object({
+  id: number,
+  streamId: number,
+  channel: text,
+  bytes: maybeNumber,
+  recorded: v.nullable(reading),
+});
+const archive = v.object({
+  id,
+  directory: v.nullable(text),
+  freeBytes: maybeNumber,
+  recordedBytes: maybeNumber,
+  written: reading,
+  read: reading,
+  sessionCount: number,
+  recordings: list(recording),
+  replayIds: list(number),
+});
+const member = v.object({
+  clusterId: number,
+  memberId: maybeNumber,
+  role: id,
+  moduleState: id,
+  electionState: id,
+  electionMs: number,
+  elections: count,
+  termId: number,
+  commit: reading,
+  appendPosition: maybeNumber,
+  uncommittedMs: number,
+  snapshotCount: number,
+  sessions: list(v.object({ id: number, description: text })),
+});
+const driver = v.object({
+  id,
+  machine: text,
+  directory: text,
+  status: v.picklist(['running', 'stopped', 'unreadable']),
+  problem: text,
+  pid: number,
+  version: text,
+  freeBytes: maybeNumber,
+  counters: v.record(id, count),
+  publications: list(publication),
+  images: list(v.object({ ...stream, highWaterMark: number, gapMs: number, lostBytes: count })),
+  agents: list(v.object({ name: text, maxCycleNs: number, slowCycles: count }), 128),
+  errors: list(v.object({ source: text, count: number, ageMs: number, text, advice: text })),
+  archives: list(archive, 32),
+  members: list(member, 32),
+});
+const drivers = list(driver, 1000);
+const snapshot = v.object({
+  format: v.literal(SNAPSHOT_FORMAT),
+  timeMs,
+  drivers,
+  unreachable: list(v.object({ machine: text, problem: text })),
+  plots: v.object({
+    timesMs: list(timeMs, 2000),
+    series: list(v.object({ name: text, values: list(maybeNumber, 2000) })),
+  }),
+  timeline: list(
+    v.object({
+      clusterId: number,
+      memberId: maybeNumber,
+      termId: number,
+      phase: v.picklist(PHASES),
+      fromMs: timeMs,
+      toMs: timeMs,
+    }),
+    5000,
+  ),
+});
+
+/** @throws Error that names the first invalid field. */
+export function parseSnapshot(json: string): Snapshot {
+  return parse(snapshot, json);
+}
+
+/** @throws Error that names the first invalid field. */
+export function parseDrivers(json: string): DriverState[] {
+  return parse(drivers, json);
+}
+
+function parse<T extends v.GenericSchema>(schema: T, json: string): v.InferOutput<T> {
+  const result = v.safeParse(schema, JSON.parse(json), { abortEarly: true });
+  if (!result.success) {
+    throw new Error(
+      `not in the format ${SNAPSHOT_FORMAT}: field=${v.getDotPath(result.issues[0])?.slice(0, 100) ?? 'all'}`,
+    );
+  }
+  return result.output;
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Everything that the page shows. The server sends it, and a snapshot file holds it. */
+import type { DriverState, MemberState } from '@aeron/codecs/findings';
+
+export const SNAPSHOT_FORMAT = 'aeron-view/1';
+
+/** The two ranges of the plots. */
+export const MINUTES_MS = 300_000;
+export const HOUR_MS = 3_600_000;
+
+export const PHASES = ['leader', 'follower', 'election', 'down'] as const;
+export type Phase = (typeof PHASES)[number];
+
+export interface Span {
+  readonly clusterId: number;
+  readonly memberId: number | null;
+  readonly termId: number;
+  readonly phase: Phase;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Plots {
+  readonly timesMs: readonly number[];
+  /** Each has a value for each time. */
+  readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[];
+}
+
+export interface Snapshot {
+  readonly format: typeof SNAPSHOT_FORMAT;
+  readonly timeMs: number;
+  readonly drivers: readonly DriverState[];
+  readonly unreachable: readonly { readonly machine: string; readonly problem: string }[];
+  readonly plots: Plots;
+  readonly timeline: readonly Span[];
+}
+
+export function phaseOf({ status }: DriverState, { moduleState, electionState, role }: MemberState): Phase {
+  if (status !== 'running' || moduleState === 'CLOSED') {
+    return 'down';
+  }
+  if (electionState !== 'CLOSED') {
+    return 'election';
+  }
+  return role === 'LEADER' ? 'leader' : 'follower';
+}
