@@ -11,7 +11,7 @@ describe('a ClusterClient of a cluster of the reference', () => {
   let cluster: ReferenceCluster;
 
   beforeAll(async () => {
-    cluster = await ReferenceCluster.start({ settings: { 'aeron.cluster.session.timeout': '2s' } });
+    cluster = await ReferenceCluster.start({ settings: { 'aeron.cluster.session.timeout': '5s' } });
   }, 60 * SECONDS);
   afterAll(() => cluster?.close(), 60 * SECONDS);
 
@@ -35,7 +35,7 @@ describe('a ClusterClient of a cluster of the reference', () => {
     expect(session).toMatchObject({ leaderMemberId: 0 });
     const first = Number.parseInt(await ask(client, 'one'), 10);
     expect(await ask(client, 'x'.repeat(20_000))).toBe(`${first + 1}:${'x'.repeat(18)}`.slice(0, 20));
-    await new Promise((resolve) => setTimeout(resolve, 5 * SECONDS)); // more than the session timeout
+    await new Promise((resolve) => setTimeout(resolve, 6 * SECONDS)); // more than the session timeout
     expect(await ask(client, 'three')).toBe(`${first + 2}:three`);
     expect(client.session).toEqual(session);
   });

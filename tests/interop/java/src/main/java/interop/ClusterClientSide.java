@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /** Clients of a cluster, of the reference's implementation. */
 final class ClusterClientSide implements AutoCloseable
@@ -40,6 +41,7 @@ final class ClusterClientSide implements AutoCloseable
         final Client client = new Client();
         client.cluster = AeronCluster.connect(new AeronCluster.Context()
             .aeronDirectoryName(a[1])
+            .messageTimeoutNs(LIMIT_MS * 1_000_000)
             .ingressChannel("aeron:udp")
             .ingressEndpoints(a[2])
             .egressChannel("aeron:udp?endpoint=localhost:0")
@@ -64,7 +66,7 @@ final class ClusterClientSide implements AutoCloseable
             {
                 throw new IllegalStateException("no answer: isSent=" + isSent);
             }
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
         return client.received.remove();
     }

@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 /** Answers each message with its number in the log and its text. The number survives in snapshots. */
 final class ClusterCountingService implements ClusteredService
 {
+    private static final long SEND_LIMIT_MS = 10_000;
+
     private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
     private Cluster cluster;
     private long count;
@@ -25,7 +27,7 @@ final class ClusterCountingService implements ClusteredService
         this.cluster = cluster;
         if (snapshotImage != null)
         {
-            while (snapshotImage.poll((buffer, offset, length, header) -> count = buffer.getLong(offset), 1) == 0)
+            while (snapshotImage.poll((buffer, offset, length, header) -> count = buffer.parseLongAscii(offset, length), 1) == 0)
             {
                 cluster.idleStrategy().idle();
             }
@@ -54,7 +56,9 @@ final class ClusterCountingService implements ClusteredService
         answer.putBytes(number.length, buffer, offset, length);
         if (session != null)
         {
-            while (session.offer(answer, 0, number.length + length) < 0)
+            // A client that has gone must not stop the service for ever.
+            final long deadlineMs = System.currentTimeMillis() + SEND_LIMIT_MS;
+            while (session.offer(answer, 0, number.length + length) < 0 && System.currentTimeMillis() < deadlineMs)
             {
                 cluster.idleStrategy().idle();
             }
@@ -67,8 +71,8 @@ final class ClusterCountingService implements ClusteredService
 
     public void onTakeSnapshot(final ExclusivePublication snapshotPublication)
     {
-        answer.putLong(0, count);
-        while (snapshotPublication.offer(answer, 0, Long.BYTES) < 0)
+        final int length = answer.putLongAscii(0, count); // as text, so that our service can load it
+        while (snapshotPublication.offer(answer, 0, length) < 0)
         {
             cluster.idleStrategy().idle();
         }
