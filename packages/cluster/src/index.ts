@@ -42,6 +42,10 @@ export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/prot
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export { ConsensusModule } from './module/consensus-module.ts';
 export type { ConsensusModuleOptions, ConsensusModuleWiring } from './module/consensus-module-options.ts';
+export type {
+  ConsensusModuleControl,
+  ConsensusModuleExtension,
+} from './module/extension/consensus-module-extension.ts';
 export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
 export type {
   ClusteredService,

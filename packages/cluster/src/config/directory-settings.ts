@@ -54,9 +54,13 @@ export const directorySettings = settingsTable(
     serviceCount: integer({
       property: 'aeron.cluster.service.count',
       default: 1,
-      min: 1,
+      min: 0,
       max: MAX_SERVICES,
-      doc: 'Number of services of each member. Their ids are 0 to serviceCount - 1.',
+      doc: 'Number of services of each member. Their ids are 0 to serviceCount - 1. With an extension it must be 0.',
+    }),
+    extensionModule: text({
+      property: 'aeron.cluster.consensus.module.extension',
+      doc: 'A module, as URL, path or package name, whose export `createExtension` returns a ConsensusModuleExtension. It takes the place of services.',
     }),
     appVersion: integer({
       property: 'aeron.cluster.app.version',

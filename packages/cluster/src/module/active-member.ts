@@ -17,6 +17,7 @@ import { consensusSettings } from './consensus-settings.ts';
 import { ControlToggle } from './control-toggle.ts';
 import { EffectActions } from './effect-actions.ts';
 import { RuleEvents } from './events/rule-events.ts';
+import { extensionControl } from './extension/extension-control.ts';
 import { LeaderWork } from './leader-work.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
 import type { LogContext } from './log/log-context.ts';
@@ -107,7 +108,7 @@ export class ActiveMember {
         subscription: undefined,
         destinations: new LogDestinations(platform.clock),
       },
-      reader: new LogReader(entries, config.logFragmentLimit),
+      reader: new LogReader(entries, config.logFragmentLimit, services.extension?.onLogFragment),
       catchupReplays: new CatchupReplays(services, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
@@ -139,6 +140,7 @@ export class ActiveMember {
       nodeControl: this.#nodeControl,
       status: this.#status,
     });
+    services.extension?.start(extensionControl(sessionContext, this.#clients));
   }
 
   /** Whether only heartbeats are to be expected until a datagram arrives. A leader with timers has to watch the clock. */
@@ -146,6 +148,7 @@ export class ActiveMember {
     const { electionState, moduleState, isAppending } = this.view;
     return (
       electionState === 'CLOSED' &&
+      this.#context.extension === undefined &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#nowNs - this.#progressAtNs > DORMANT_AFTER_NS &&
       !(isAppending && this.#parts.state.timers.size > 0)
@@ -173,6 +176,7 @@ export class ActiveMember {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
       this.submit(TICK);
     }
+    workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     if (this.#status.showCommitPosition()) {
       serviceLink.wake(this.view.role === 'LEADER');
     }
@@ -210,6 +214,7 @@ export class ActiveMember {
     if (this.view.isAppending) {
       this.#clients.pollSessions(nowNs);
     }
+    this.#context.extension?.slowWork(nowNs);
     this.#status.showStates();
   }
 
@@ -228,6 +233,7 @@ export class ActiveMember {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
+          this.#context.extension?.onEffect(effect);
           this.#actions.carryOut(effect);
         }
       }
@@ -250,6 +256,7 @@ export class ActiveMember {
     streams.subscription?.close();
     this.#links.close();
     archive.close();
+    this.#context.extension?.close();
   }
 
   #pollTasks(): number {

@@ -22,6 +22,7 @@ import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters
 import { ClusterClock } from './cluster-clock.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
+import { ExtensionHost } from './extension/extension-host.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import { MemberProgresses } from './members/member-progress.ts';
 import { ReplicatedState } from './replicated-state.ts';
@@ -105,6 +106,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
   errors.counter = counters.errors;
   const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
   const events = findEvents(clusterEvents, platform);
+  const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
   const services = {
     config,
     platform,
@@ -114,6 +116,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     nodeState,
     counters,
     events,
+    extension,
     onError,
     notice,
   };

@@ -8,13 +8,14 @@ import {
   DENY_ALL,
 } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import type { ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import {
   type ConsensusModuleConfig,
   type ConsensusModuleSettingsOptions,
   resolveConsensusModuleConfig,
 } from '../config/consensus-module-config.ts';
+import type { ConsensusModuleExtension } from './extension/consensus-module-extension.ts';
 
 /** The options that are code, not data. */
 export interface ConsensusModuleWiring {
@@ -33,6 +34,8 @@ export interface ConsensusModuleWiring {
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
   readonly authorisationService?: AuthorisationService;
+  /** Runs inside the module in place of services. Replaces the setting `extensionModule`. */
+  readonly extension?: ConsensusModuleExtension;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
@@ -56,6 +59,7 @@ export interface ConsensusModulePlan {
   readonly wakeServices: ConsensusModuleWiring['wakeServices'];
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
+  readonly extension: ConsensusModuleExtension | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -86,6 +90,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     wakeServices,
     authenticator,
     authorisationService,
+    extension,
     properties = {},
     signal,
     platform = nodePlatform(),
@@ -101,6 +106,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     callingThread,
     wakeServices,
     signal,
+    extension: await resolveExtension(config, extension),
     onError: errorHandler ?? ((error) => notice(`consensus module: ${error.message}`)),
     authenticator:
       authenticator ??
@@ -115,4 +121,19 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
         'createAuthorisationService',
       )),
   };
+}
+
+async function resolveExtension(
+  { extensionModule, serviceCount }: ConsensusModuleConfig,
+  given: ConsensusModuleExtension | undefined,
+): Promise<ConsensusModuleExtension | undefined> {
+  const hasExtension = given !== undefined || extensionModule !== undefined;
+  if (hasExtension !== (serviceCount === 0)) {
+    throw new ConfigurationError(
+      `a member has either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
+    );
+  }
+  return given !== undefined || extensionModule === undefined
+    ? given
+    : createConfigured('aeron.cluster.consensus.module.extension', extensionModule, 'createExtension');
 }

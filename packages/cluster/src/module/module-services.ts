@@ -9,6 +9,7 @@ import type { RecordingLog } from '../files/recording-log.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { ClusterEvents } from './events/member-events.ts';
+import type { ExtensionHost } from './extension/extension-host.ts';
 
 export interface ModuleServices {
   readonly config: ConsensusModuleConfig;
@@ -20,6 +21,8 @@ export interface ModuleServices {
   readonly nodeState: NodeStateFile;
   readonly counters: ModuleCounters;
   readonly events: ClusterEvents;
+  /** Set if and only if there are no services. */
+  readonly extension?: ExtensionHost | undefined;
   /** Takes errors that nobody waits for, and those that operators must hear of. */
   readonly onError: ErrorHandler;
   /** Takes texts for people. */

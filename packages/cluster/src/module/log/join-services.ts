@@ -21,7 +21,13 @@ export interface ServiceLog {
 }
 
 /** @throws AeronError if a service acknowledges another position. */
-export function* joinServices({ config, serviceLink, serviceAcks }: LogContext, log: ServiceLog): Task<void> {
+export function* joinServices(
+  { config, extension, serviceLink, serviceAcks }: LogContext,
+  log: ServiceLog,
+): Task<void> {
+  if (extension !== undefined) {
+    return yield* extension.join(log);
+  }
   const request = {
     logPosition: log.position,
     maxLogPosition: log.maxPosition,

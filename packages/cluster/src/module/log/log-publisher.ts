@@ -68,6 +68,11 @@ export class LogPublisher {
     return this.#offer(this.#writer.encode('SessionCloseEvent', fields));
   }
 
+  /** An entry of an extension. */
+  appendBytes(bytes: Uint8Array): number | undefined {
+    return this.#offer(bytes.length, bytes);
+  }
+
   appendTimer(fields: ClusterMessageFields<'TimerEvent'>): number | undefined {
     const position = this.#tryClaim(TimerEventFlyweight.computeLength());
     if (position !== undefined) {
@@ -112,10 +117,10 @@ export class LogPublisher {
     return positionOf(result);
   }
 
-  #offer(length: number): number | undefined {
+  #offer(length: number, bytes: AtomicBuffer | Uint8Array = this.#writer.buffer): number | undefined {
     let result = ADMIN_ACTION;
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
-      result = this.publication?.offer(this.#writer.buffer, 0, length) ?? 0;
+      result = this.publication?.offer(bytes, 0, length) ?? 0;
     }
     return positionOf(result);
   }

@@ -4,9 +4,16 @@
  *
  * @source aeron-cluster/LogAdapter
  */
-import { ControlledAction, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
+import {
+  ControlledAction,
+  type ControlledFragmentHandler,
+  type FragmentHandler,
+  type Image,
+  ImageControlledFragmentAssembler,
+} from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
+import { isForeignMessage } from '../extension/foreign-message.ts';
 
 /** Called for each entry, with the position at which it ends. The reader stops after a handler that returns BREAK. */
 export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
@@ -15,22 +22,32 @@ export class LogReader {
   /** What is read. Its position tells how far the log was applied. */
   image: Image | undefined;
   readonly #fragmentLimit: number;
-  /** One for all images: the commit position, where the next image begins, may lie between the fragments of an entry. */
-  readonly #assembler: ImageControlledFragmentAssembler;
+  readonly #onFragment: ControlledFragmentHandler;
 
-  constructor(handlers: LogEntryHandlers, fragmentLimit: number) {
+  /** @param toExtension gets each fragment, too. Entries of other schemas are left to it. */
+  constructor(handlers: LogEntryHandlers, fragmentLimit: number, toExtension?: FragmentHandler) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
-    this.#fragmentLimit = fragmentLimit;
-    this.#assembler = new ImageControlledFragmentAssembler(
-      (buffer, offset, length, header) =>
-        router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE,
+    // One for all images: the commit position, where the next image begins, may lie between the fragments of an entry.
+    const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
+      toExtension !== undefined && isForeignMessage(buffer, offset, length)
+        ? ControlledAction.CONTINUE
+        : (router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE),
     );
+    this.#fragmentLimit = fragmentLimit;
+    this.#onFragment =
+      toExtension === undefined
+        ? onFragment
+        : (buffer, offset, length, header) => {
+            const action = onFragment(buffer, offset, length, header);
+            toExtension(buffer, offset, length, header);
+            return action;
+          };
   }
 
   /** Reads no entry that begins at `limitPosition` or later. @returns how many fragments were read. */
   poll(limitPosition: number): number {
     return this.image === undefined || this.image.position >= limitPosition
       ? 0
-      : this.image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
+      : this.image.boundedControlledPoll(this.#onFragment, limitPosition, this.#fragmentLimit);
   }
 }

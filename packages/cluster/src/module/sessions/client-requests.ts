@@ -16,6 +16,7 @@ import {
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { isForeignMessage } from '../extension/foreign-message.ts';
 import { SESSION_HEADER_LENGTH } from '../log/log-publisher.ts';
 import { reportInvalid } from '../report-invalid.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
@@ -68,6 +69,12 @@ export class ClientRequests {
       length >= SESSION_HEADER_LENGTH && buffer.getUint16(offset + TEMPLATE_ID_OFFSET) === SESSION_MESSAGE;
     if (isSessionMessage && CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
       return this.#onSessionMessage(buffer, offset, length, header);
+    }
+    const { extension, view } = this.#context;
+    if (extension !== undefined && isForeignMessage(buffer, offset, length)) {
+      return view.role === 'LEADER'
+        ? extension.onIngressMessage(buffer, offset, length, header)
+        : ControlledAction.CONTINUE;
     }
     reportInvalid(this.#context.onError, () => this.#router.route(buffer, offset, length, header));
     return ControlledAction.CONTINUE;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The publication by which the leader answers a client. It is added without waiting, because clients may give names that do not resolve. */
 import { addPublication, type PendingResource } from '@aeron/archive/internal';
-import type { ExclusivePublication } from '@aeron/client';
+import { ADMIN_ACTION, type ExclusivePublication } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -61,6 +61,13 @@ export class ResponseStream {
   /** @returns whether the message was sent. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return writer.send(this.#publication, name, fields);
+  }
+
+  /** A message of an extension. @returns whether it was sent. */
+  sendBytes(bytes: Uint8Array): boolean {
+    const offer = (): number => this.#publication?.offer(bytes) ?? 0;
+    const result = offer();
+    return (result === ADMIN_ACTION ? offer() : result) > 0;
   }
 
   close(): void {

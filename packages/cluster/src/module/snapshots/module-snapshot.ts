@@ -2,12 +2,12 @@
 /**
  * The snapshot of the consensus module:
  *
- *     BEGIN, ConsensusModule, ClusterSession…, Timer…, (PendingMessageTracker, message…)… per service, END
+ *     BEGIN, ConsensusModule, ClusterSession…, Timer…, (PendingMessageTracker, message…)… per service, END, messages of an extension…
  *
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */
 import type { ArchiveSession } from '@aeron/archive';
-import { openReplay, type Task, until } from '@aeron/archive/internal';
+import { openReplay, settled, type Task, until } from '@aeron/archive/internal';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, CloseReason, ClusterTimeUnit, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
@@ -64,13 +64,17 @@ export function* writeModuleSnapshot(state: ReplicatedState, facts: SnapshotFact
   yield* write('SnapshotMarker', marker(facts, SnapshotMark.END));
 }
 
-/** Loads the snapshot into a new state. @throws AeronError if it is incomplete, or of another kind. */
+/** Loads the snapshot into a new state. @returns the messages of an extension. @throws AeronError if it is incomplete, or of another kind. */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
   recordingId: number,
   { replayChannel, replayStreamId }: { readonly replayChannel: string; readonly replayStreamId: number },
   target: { readonly state: ReplicatedState; readonly format: EntryFormat; readonly nowMs: number },
-): Task<void> {
+): Task<readonly Buffer[]> {
+  const { relevantId: stopPosition } = yield* settled(
+    'LOAD_SNAPSHOT',
+    archive.request('StopPositionRequest', { recordingId }),
+  );
   const loader = new SnapshotLoader(target.format);
   const replay = yield* openReplay(archive, {
     recordingId,
@@ -84,15 +88,17 @@ export function* loadModuleSnapshot(
     );
     yield* until('LOAD_SNAPSHOT', () => {
       const isAtEnd = replay.image.controlledPoll(assembler.onFragment, FRAGMENT_LIMIT) === 0 && replay.image.isClosed;
-      if (isAtEnd && !loader.isComplete) {
+      const isDone = loader.isComplete && replay.image.position >= stopPosition;
+      if (isAtEnd && !isDone) {
         throw new AeronError('AERON', `the snapshot of the consensus module is incomplete: recordingId=${recordingId}`);
       }
-      return loader.isComplete || undefined;
+      return isDone || undefined;
     });
   } finally {
     replay.close();
   }
   loader.moveInto(target.state, target.nowMs);
+  return loader.trailing;
 }
 
 interface ServiceMessages {
@@ -104,6 +110,7 @@ interface ServiceMessages {
 
 class SnapshotLoader {
   isComplete = false;
+  readonly trailing: Buffer[] = [];
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
   readonly #sessions: ClientSession[] = [];
   readonly #timers: { readonly correlationId: bigint; readonly deadline: bigint }[] = [];
@@ -151,6 +158,10 @@ class SnapshotLoader {
   }
 
   onMessage(buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
+    if (this.isComplete) {
+      this.trailing.push(Buffer.from(buffer.subarray(offset, length)));
+      return ControlledAction.CONTINUE;
+    }
     return this.#router.route(buffer, offset, length, offset + length) ?? ControlledAction.CONTINUE;
   }
 

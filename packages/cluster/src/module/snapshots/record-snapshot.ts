@@ -25,12 +25,14 @@ export type WriteMessage = <Name extends ClusterMessageName>(
  * Ends when everything is recorded.
  *
  * @param write writes the messages.
+ * @param trailing messages of an extension, which follow as they are.
  * @returns the recording.
  */
 export function* recordSnapshot(
   archive: ArchiveSession,
   { channel, streamId }: SnapshotTarget,
   write: (message: WriteMessage) => Task<void>,
+  trailing: Iterable<Uint8Array> = [],
 ): Task<number> {
   const { aeron, config } = archive;
   const pending = addPublication(aeron, channel, streamId);
@@ -39,6 +41,9 @@ export function* recordSnapshot(
     const counter = yield* startRecording(archive, publication);
     const recordingId = RecordingPos.getRecordingId(aeron.countersReader, counter.counterId);
     yield* write((name, fields, payload) => offerMessage(publication, name, fields, payload));
+    for (const bytes of trailing) {
+      yield* offered(() => publication.offer(bytes));
+    }
     const { position } = publication;
     yield* until('AWAIT_SNAPSHOT', () => {
       if (!RecordingPos.isActive(aeron.countersReader, counter.counterId, recordingId)) {
@@ -73,11 +78,16 @@ function* offerMessage<Name extends ClusterMessageName>(
 ): Task<void> {
   const writer = new MessageWriter();
   const length = writer.encode(name, fields);
+  yield* offered(() =>
+    payload === undefined
+      ? publication.offer(writer.buffer, 0, length)
+      : publication.offer(writer.buffer, 0, length, payload, 0, payload.length),
+  );
+}
+
+function* offered(offer: () => number): Task<void> {
   yield* until('WRITE_SNAPSHOT', () => {
-    const result =
-      payload === undefined
-        ? publication.offer(writer.buffer, 0, length)
-        : publication.offer(writer.buffer, 0, length, payload, 0, payload.length);
+    const result = offer();
     if (result < 0 && !isRetryable(result)) {
       throw new AeronError('AERON', `the snapshot can't be written: result=${result}`);
     }

@@ -11,7 +11,7 @@ import { recordSnapshot } from './record-snapshot.ts';
 
 /** Writes the snapshot of the module, and makes it and those of the services known. They only count together. */
 export function* takeSnapshot(
-  { clusterClock, config, counters, onError, recordingLog }: ModuleServices,
+  { clusterClock, config, counters, extension, onError, recordingLog }: ModuleServices,
   archive: ArchiveSession,
   state: ReplicatedState,
   { leadershipTermId, logPosition, snapshotRecordingIds }: TakeSnapshot,
@@ -24,7 +24,12 @@ export function* takeSnapshot(
   reportMissingMessages(state, onError);
   const target = { channel: config.snapshotChannel, streamId: config.snapshotStreamId };
   const facts = { leadershipTermId, logPosition, appVersion: config.appVersion, timeUnit: config.timeUnit };
-  const moduleRecordingId = yield* recordSnapshot(archive, target, (write) => writeModuleSnapshot(state, facts, write));
+  const moduleRecordingId = yield* recordSnapshot(
+    archive,
+    target,
+    (write) => writeModuleSnapshot(state, facts, write),
+    extension?.takeSnapshot(),
+  );
   const { termBaseLogPosition } = term;
   const common = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
   for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {

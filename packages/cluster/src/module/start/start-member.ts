@@ -45,7 +45,13 @@ export function* startMember(
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
     const target = { state, format: config, nowMs: platform.clock.nanoTime() / NS_PER_MS };
-    yield* polling(archive, loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target));
+    const trailing = yield* polling(archive, loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target));
+    if (services.extension !== undefined) {
+      services.extension.loadedSnapshot = trailing;
+    }
+  }
+  if (services.extension !== undefined) {
+    return { archive, recording, recovered, serviceWatch: new ServiceWatch(aeron.countersReader, []) };
   }
   const counter = yield* addRecoveryCounter(services, plan);
   try {

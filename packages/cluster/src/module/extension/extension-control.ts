@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AeronError } from '@aeron/core';
+import type { ClientSide } from '../sessions/client-side.ts';
+import type { SessionContext } from '../sessions/session-context.ts';
+import type { ConsensusModuleControl } from './consensus-module-extension.ts';
+
+const SCHEMA_ID_OFFSET = 4;
+
+/** What an extension may do with its module. */
+export function extensionControl(context: SessionContext, clients: ClientSide): ConsensusModuleControl {
+  const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = context;
+  const { sessions } = state;
+  return {
+    aeron,
+    authorisationService,
+    config,
+    commitPositionCounterId: counters.commitPosition.id,
+    time: () => clusterClock.time(),
+    append: (message) => {
+      checkSchema(message);
+      return view.isAppending && publisher.appendBytes(message) !== undefined;
+    },
+    send: (clusterSessionId, message) => {
+      checkSchema(message);
+      return clients.sendBytes(clusterSessionId, message);
+    },
+    principalOf: (id) => (sessions.isOpen(id) ? (sessions.get(id)?.encodedPrincipal ?? new Uint8Array(0)) : undefined),
+    closeSession: (id) => void sessions.close(id, 'SERVICE_ACTION'),
+  };
+}
+
+/** Members and clients would take any other message for one of the cluster. */
+function checkSchema(message: Uint8Array): void {
+  const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);
+  if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
+    );
+  }
+}

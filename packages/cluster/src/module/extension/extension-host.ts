@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs an extension, and stands in for the services towards the consensus rules.
+ *
+ * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so there the host subscribes to it.
+ */
+import { addSubscription, type PendingResource, type Task, until } from '@aeron/archive/internal';
+import {
+  ControlledAction,
+  type FragmentHandler,
+  type Header,
+  type Image,
+  ImageFragmentAssembler,
+  type Subscription,
+} from '@aeron/client';
+import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AgentTerminationError, type AtomicBuffer, assert, toError } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Effect } from '../../consensus/effects.ts';
+import type { Input } from '../../consensus/inputs.ts';
+import { enumNames } from '../../enum-names.ts';
+import type { ServiceLog } from '../log/join-services.ts';
+import type { ModuleServices } from '../module-services.ts';
+import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
+import { isForeignMessage } from './foreign-message.ts';
+
+const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const closeReasonName = enumNames(CloseReason);
+
+type HostServices = Pick<ModuleServices, 'aeron' | 'config' | 'onError' | 'platform'>;
+
+export class ExtensionHost {
+  /** Takes each fragment of the committed log once. */
+  readonly onLogFragment: FragmentHandler;
+  /** What the member has loaded for `start`. */
+  loadedSnapshot: readonly Buffer[] | undefined;
+  readonly #extension: ConsensusModuleExtension;
+  readonly #services: HostServices;
+  #subscription: PendingResource<Subscription> | undefined;
+  #ownLog: Image | undefined;
+  /** Where a snapshot or the termination waits for the services. */
+  #ackPosition: number | undefined;
+
+  constructor(extension: ConsensusModuleExtension, services: HostServices) {
+    this.#extension = extension;
+    this.#services = services;
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
+      SessionOpenEvent: ({ clusterSessionId }) => extension.onSessionOpened?.(clusterSessionId),
+      SessionCloseEvent: ({ clusterSessionId, closeReason }) =>
+        extension.onSessionClosed?.(clusterSessionId, closeReasonName(closeReason) ?? 'SERVICE_ACTION'),
+      NewLeadershipTermEvent: ({ leadershipTermId }) => extension.onNewLeadershipTerm?.(leadershipTermId),
+      ClusterActionRequest: ({ action, flags }, position) => {
+        if (action === ClusterAction.SNAPSHOT && flags === 0) {
+          this.#ackPosition = position;
+        }
+      },
+    });
+    this.onLogFragment = new ImageFragmentAssembler((buffer, offset, length, header) => {
+      try {
+        if (isForeignMessage(buffer, offset, length)) {
+          extension.onLogMessage(buffer, offset, length, header);
+        } else {
+          router.route(buffer, offset, length, header.position);
+        }
+      } catch (error) {
+        throw failure(error);
+      }
+    }).onFragment;
+  }
+
+  start(control: ConsensusModuleControl): void {
+    this.#extension.onStart?.(control, this.loadedSnapshot);
+    this.loadedSnapshot = undefined;
+  }
+
+  *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
+    if (role === 'LEADER') {
+      const { aeron, platform } = this.#services;
+      const pending = addSubscription(aeron, channel, streamId, NO_HANDLERS);
+      this.#subscription = pending;
+      const image = yield* until('JOIN_EXTENSION', () =>
+        pending.poll(platform.clock.nanoTime())?.imageBySessionId(sessionId),
+      );
+      assert(
+        image.joinPosition === position,
+        `the log has moved on: joinPosition=${image.joinPosition} expected=${position}`,
+      );
+      this.#ownLog = image;
+    }
+  }
+
+  /** Call it before the effect is carried out. */
+  onEffect(effect: Effect): void {
+    if (effect.type === 'electionCompleted') {
+      this.#extension.onElectionComplete?.(effect.role);
+    } else if (effect.type === 'terminateServices') {
+      this.#ackPosition = effect.logPosition;
+    } else if (effect.type === 'closeLog') {
+      while (this.#readOwnLog(effect.commitPosition) > 0) {
+        // The next log begins at the commit position.
+      }
+      const position = this.#ownLog?.position ?? effect.commitPosition;
+      assert(
+        position === effect.commitPosition,
+        `the extension has lost the log: position=${position} commitPosition=${effect.commitPosition}`,
+      );
+      this.#subscription?.cancel();
+      this.#subscription = undefined;
+      this.#ownLog = undefined;
+      this.#extension.onPrepareForNewLeadership?.();
+    }
+  }
+
+  /** An error concerns only this message: a client must not be able to end the leader. */
+  onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    try {
+      return this.#extension.onIngressMessage(buffer, offset, length, header) === false
+        ? ControlledAction.ABORT
+        : ControlledAction.CONTINUE;
+    } catch (error) {
+      this.#services.onError(toError(error));
+      return ControlledAction.CONTINUE;
+    }
+  }
+
+  /** One duty cycle. @returns how much was done. */
+  work(nowNs: number, view: ConsensusView, submit: (input: Input) => void): number {
+    const fragments = this.#readOwnLog(view.commitPosition);
+    const logPosition = this.#ackPosition;
+    if (logPosition !== undefined && (this.#ownLog?.position ?? view.commitPosition) >= logPosition) {
+      this.#ackPosition = undefined;
+      submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds: [] });
+    }
+    try {
+      const consensusCount = view.electionState === 'CLOSED' ? this.#extension.consensusWork?.(nowNs) : 0;
+      return fragments + (consensusCount ?? 0) + (this.#extension.doWork?.(nowNs) ?? 0);
+    } catch (error) {
+      throw failure(error);
+    }
+  }
+
+  slowWork(nowNs: number): void {
+    try {
+      this.#extension.slowTickWork?.(nowNs);
+    } catch (error) {
+      throw failure(error);
+    }
+  }
+
+  takeSnapshot(): Iterable<Uint8Array> {
+    return this.#extension.onTakeSnapshot?.() ?? [];
+  }
+
+  close(): void {
+    this.#extension.close?.();
+  }
+
+  #readOwnLog(commitPosition: number): number {
+    return this.#ownLog?.boundedPoll(this.onLogFragment, commitPosition, this.#services.config.logFragmentLimit) ?? 0;
+  }
+}
+
+/** The state of the extension may differ from that on other members now. */
+function failure(cause: unknown): AgentTerminationError {
+  return new AgentTerminationError(`the extension has failed: ${toError(cause).message}`, { cause });
+}
