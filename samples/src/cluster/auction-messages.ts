@@ -7,7 +7,7 @@ export interface Bid {
 }
 
 export interface AuctionNews {
-  readonly event: 'welcome' | 'bid' | 'too low' | 'sold';
+  readonly event: 'welcome' | 'bid' | 'too low' | 'not a bid' | 'sold';
   /** Undefined if nobody has bid yet. */
   readonly highest: Bid | undefined;
 }

@@ -11,6 +11,7 @@ import type { AtomicBuffer } from '@aeron/core';
 import type { AuctionNews, Bid } from './auction-messages.ts';
 
 const HAMMER_TIMER = 1;
+const MAX_NAME_LENGTH = 100;
 const TIME_TO_OUTBID_MS = 5000;
 
 class AuctionService implements ClusteredService {
@@ -36,7 +37,11 @@ class AuctionService implements ClusteredService {
     offset: number,
     length: number,
   ): void {
-    const bid: Bid = JSON.parse(buffer.getAscii(offset, length));
+    const bid = parseBid(Buffer.from(buffer.subarray(offset, length)).toString());
+    if (bid === undefined) {
+      session?.send(encode({ event: 'not a bid', highest: this.#highest }));
+      return;
+    }
     if (bid.price <= (this.#highest?.price ?? 0)) {
       session?.send(encode({ event: 'too low', highest: this.#highest }));
       return;
@@ -61,6 +66,18 @@ class AuctionService implements ClusteredService {
     for (const session of this.#cluster?.sessions ?? []) {
       session.send(encode(news));
     }
+  }
+}
+
+/** Never throws. An error would end all members, and again after each restart, because the message stays in the log. */
+function parseBid(text: string): Bid | undefined {
+  try {
+    const { bidder, price } = JSON.parse(text);
+    return typeof bidder === 'string' && bidder.length <= MAX_NAME_LENGTH && Number.isSafeInteger(price)
+      ? { bidder, price }
+      : undefined;
+  } catch {
+    return undefined;
   }
 }
 

@@ -7,7 +7,7 @@ import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
-import { planConsensusModule } from '../../module/consensus-module-options.ts';
+import { type ConsensusModuleWiring, planConsensusModule } from '../../module/consensus-module-options.ts';
 import { assembleContainer } from '../../service/assemble-container.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
@@ -20,6 +20,7 @@ export interface NodeProcessPlan {
   readonly hostName: string;
   readonly properties: Readonly<Record<string, string>>;
   readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver }[];
+  readonly module: ConsensusModuleWiring | undefined;
   readonly onError: (error: Error) => void;
   /** The process ends by itself. */
   readonly onEnd: (failure: Error | undefined) => void;
@@ -65,7 +66,7 @@ export class NodeProcess {
     const platform = this.#platform;
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform, properties, errorHandler, notice };
-    const modulePlan = await planConsensusModule(common);
+    const modulePlan = await planConsensusModule({ ...common, ...this.#plan.module });
     const { member, aeronDirectoryName } = modulePlan.config;
     this.#add('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' }));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });

@@ -85,9 +85,9 @@ export async function simulate(
   }
 }
 
-function validate({ service, nodes = 1, seed = 1 }: SimulationOptions): void {
+function validate({ service, module, nodes = 1, seed = 1 }: SimulationOptions): void {
   const factories = [service].flat();
-  if (factories.length === 0 || factories.some((create) => typeof create !== 'function')) {
+  if ((factories.length === 0 && module === undefined) || factories.some((create) => typeof create !== 'function')) {
     throw new ConfigurationError(
       'service must be a function that creates the service, because each node needs its own',
     );

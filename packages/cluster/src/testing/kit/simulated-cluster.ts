@@ -49,7 +49,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world = timeline.world;
     this.random = timeline.world.random;
     this.#timeline = timeline;
-    this.#setup = { timeline, properties, services, allowsNodeFailures };
+    this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures };
     this.#ingressEndpoints = formatIngressEndpoints(members);
     this.nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
   }

@@ -9,7 +9,7 @@ import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
 import { NodeProcess } from './node-process.ts';
 import type { ServiceHistory } from './service-history.ts';
-import type { ServiceFactory } from './simulation-options.ts';
+import type { ServiceFactory, SimulationOptions } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
 
 const DATA_DIRECTORY = '/data';
@@ -19,6 +19,7 @@ export interface NodeSetup<Service extends ClusteredService> {
   readonly timeline: Timeline;
   readonly properties: Readonly<Record<string, string>>;
   readonly services: readonly { readonly create: ServiceFactory<Service>; readonly history: ServiceHistory }[];
+  readonly module: SimulationOptions['module'];
   readonly allowsNodeFailures: boolean;
 }
 
@@ -112,6 +113,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       hostName: this.host.name,
       properties: { ...this.properties },
       services,
+      module: this.#setup.module?.(this.id),
       onError: (error) => {
         this.errors.push(error);
         this.#note(`reports: ${error.message}`);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a simulated cluster consists of. */
+
+import type { ConsensusModuleWiring } from '../../module/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 
 /** Creates a service with its initial state. It is called for each start of each node. */
@@ -9,6 +11,10 @@ export type ServiceFactory<Service extends ClusteredService = ClusteredService> 
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
   /** The service, or up to 10 of them in the order of their ids. */
   readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
+  /** Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty list. */
+  readonly module?:
+    | ((memberId: number) => Pick<ConsensusModuleWiring, 'authenticator' | 'authorisationService' | 'extension'>)
+    | undefined;
   /** Number of members, from 1 to 9; default 3. */
   readonly nodes?: number;
   /** Decides everything that is random; default 1. */

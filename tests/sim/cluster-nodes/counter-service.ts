@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A service that counts messages, and what tests of single features do with it. */
+import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
+import type { SimulatedNode } from '@aeron/cluster/testing';
+
+/** Values of the control toggle. */
+export const TOGGLE = { NEUTRAL: 1, SUSPEND: 2, RESUME: 3, SHUTDOWN: 5, ABORT: 6 } as const;
+
+interface CounterService extends ClusteredService {
+  count: number;
+  cluster?: Cluster;
+}
+
+export function createCounter(): CounterService {
+  return {
+    count: 0,
+    async onStart(cluster, snapshot) {
+      this.cluster = cluster;
+      for await (const message of snapshot ?? []) {
+        this.count = Number(message.text());
+      }
+    },
+    onSessionMessage(session) {
+      this.count++;
+      session?.send(String(this.count));
+    },
+    onTakeSnapshot() {
+      return [String(this.count)];
+    },
+  };
+}
+
+/** @returns the count after one more message. */
+export async function count(client: ClusterClient): Promise<number> {
+  return Number((await client.request('one more', () => true, { isRepeatable: true, timeoutMs: 30_000 })).text());
+}
+
+export function hasReported({ errors }: SimulatedNode, text: string): boolean {
+  return errors.some(({ message }) => message.includes(text));
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sessions between the real client and real members. */
+import { once } from 'node:events';
+import type { Authenticator } from '@aeron/client';
+import { AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
+import { simulate } from '@aeron/cluster/testing';
+import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
+
+const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+
+const as = (name: string, password = 'secret'): ClusterClientOptions => ({
+  credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => Buffer.from(password) },
+});
+
+function secured() {
+  const names = new Map<number, string>();
+  const passwords = new Map<number, string>();
+  const authenticator: Authenticator = {
+    onConnectRequest: (id, credentials) => void names.set(id, text(credentials)),
+    onConnectedSession: (session) => void session.challenge(Buffer.from('password?')),
+    onChallengeResponse: (id, credentials) => void passwords.set(id, text(credentials)),
+    onChallengedSession: (session) =>
+      passwords.get(session.sessionId) === 'secret'
+        ? void session.authenticate(Buffer.from(names.get(session.sessionId) ?? ''))
+        : session.reject(),
+  };
+  const isAuthorised = (_schema: number, _action: number, _type: unknown, principal: Uint8Array) =>
+    text(principal) === 'admin';
+  return { authenticator, authorisationService: { isAuthorised } };
+}
+
+it('clients are authenticated, and the next leader knows what each may do', () =>
+  simulate({ service, module: secured }, async (cluster) => {
+    await expect(cluster.connect(as('admin', 'guess'))).rejects.toMatchObject({ code: 'AUTHENTICATION_REJECTED' });
+    const admin = await cluster.connect(as('admin'));
+    const guest = await cluster.connect(as('guest'));
+    await Promise.all([once(admin, 'leaderChanged'), once(guest, 'leaderChanged'), cluster.leader?.stop()]);
+    await expect(guest.requestSnapshot()).rejects.toThrow('UNAUTHORISED_ACCESS');
+    await admin.requestSnapshot();
+    await cluster.until(() => cluster.leader?.counter('SNAPSHOT_COUNT')?.get() === 1);
+  }));
+
+it('at the limit of sessions, a client may replace only its own', () =>
+  simulate(
+    { service, nodes: 1, module: secured, properties: { 'aeron.cluster.max.sessions': '2' } },
+    async (cluster) => {
+      const { aeron, config } = await cluster.connect(as('first'));
+      const open = async (name: string, replaced?: OpenedSession): Promise<OpenedSession> => {
+        const connecting = new AsyncConnect(aeron, { ...config, ...as(name) } as typeof config, replaced);
+        while (connecting.poll() === undefined) {
+          await cluster.advance(1);
+        }
+        return connecting.poll() as OpenedSession;
+      };
+      const old = await open('alice');
+      await expect(open('alice')).rejects.toThrow('concurrent session limit');
+      await expect(open('mallory', old)).rejects.toThrow('concurrent session limit');
+      await open('alice', old);
+      await cluster.until(() => cluster.leader?.service.cluster?.session(old.clusterSessionId) === undefined, 1000);
+    },
+  ));
+
+it('a client learns whether the network has failed or the cluster was restarted', () =>
+  simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '1500ms' } }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    cluster.cut('clients', node);
+    cluster.cut(node, 'clients');
+    await cluster.until(() => node.counter('CLIENT_TIMEOUTS')?.get() === 1);
+    cluster.heal();
+    expect((await once(client, 'sessionRestored'))[1]).toBe('CONNECTION_LOST');
+    node.kill();
+    node.start();
+    expect((await once(client, 'sessionRestored'))[1]).toBe('CLUSTER_RESTARTED');
+    expect(await count(client)).toBe(1);
+  }));
+
+it('a suspension holds messages back, and costs no session', () =>
+  simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '1500ms' } }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    node.counter('CONTROL_TOGGLE')?.set(TOGGLE.SUSPEND);
+    await cluster.advance(50);
+    const answer = count(client);
+    await cluster.advance(2000);
+    expect(node.service.count).toBe(0);
+    node.counter('CONTROL_TOGGLE')?.set(TOGGLE.RESUME);
+    expect(await answer).toBe(1);
+    expect(node.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
+  }));
+
+it('a session has a counter, and the service answers with the parameters of the egress channel', () =>
+  simulate(
+    { service, nodes: 1, properties: { 'aeron.cluster.egress.channel': 'aeron:udp?mtu=1024' } },
+    async (cluster) => {
+      const node = await cluster.awaitLeader();
+      await count(await cluster.connect());
+      expect(node.service.cluster?.session(1)?.responseChannel).toContain('mtu=1024');
+      await cluster.until(() => node.counter('CLUSTER_SESSION')?.get() === 1, 1000);
+    },
+  ));
+
+it('a leader whose ingress port is taken serves clients as soon as it is free', () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    node.kill();
+    node.start();
+    await cluster.until(() => node.aeron !== undefined);
+    const squatter = await node.aeron?.addSubscription('aeron:udp?endpoint=0.0.0.0:9002', 1);
+    await cluster.until(() => hasReported(node, '9002'));
+    squatter?.close();
+    expect(await count(await cluster.connect())).toBe(1);
+  }));

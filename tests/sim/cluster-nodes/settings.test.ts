@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Members with settings that are unusual, or wrong. */
+import { type ClusteredService, ConsensusModule } from '@aeron/cluster';
+import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, hasReported, createCounter as service } from './counter-service.ts';
+
+const MEMBERS = 'aeron.cluster.members';
+
+it('a member of another cluster is refused, and causes no election', () =>
+  simulate({ service }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const { leadershipTermId } = leader;
+    const stranger = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
+    await stranger.stop();
+    stranger.properties['aeron.cluster.id'] = '7';
+    stranger.start();
+    await cluster.until(() => [leader, stranger].every((node) => hasReported(node, 'another cluster id')));
+    expect(await count(await cluster.connect())).toBe(1);
+    expect(stranger.role).toBeUndefined();
+    await stranger.stop();
+    stranger.properties['aeron.cluster.id'] = '0';
+    await cluster.recover();
+    expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
+  }));
+
+it('a second module with the same cluster id does not start beside the first', () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const { host, properties } = await cluster.awaitLeader();
+    const options = { platform: cluster.world.platform(host.name), properties, clusterDirectoryName: '/data/other' };
+    await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
+  }));
+
+it('timers count in the unit of the clock, and a log of another unit is refused', () => {
+  const delays: number[] = [];
+  const timing = (): ClusteredService => {
+    const base = service();
+    let start = 0;
+    base.onNewLeadershipTerm = ({ timestamp }) => {
+      start = timestamp;
+      base.cluster?.scheduleTimer(1, start + 200e6);
+    };
+    base.onTimerEvent = (_, timestamp) => void delays.push(timestamp - start);
+    return base;
+  };
+  const properties = { 'aeron.cluster.clock': 'NANOS' };
+  return simulate({ service: timing, nodes: 1, properties, allowsNodeFailures: true }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    await cluster.until(() => delays.length === 1, 400);
+    expect(delays[0]).toBeGreaterThanOrEqual(200e6);
+    await node.stop();
+    node.properties['aeron.cluster.clock'] = 'MILLIS';
+    node.start();
+    await cluster.until(() => hasReported(node, 'another time unit') && !node.isRunning);
+  });
+});
+
+it('a member copies a missed term over the response channel of the archive', () =>
+  simulate({ service }, async (cluster) => {
+    const client = await cluster.connect();
+    const late = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
+    late.kill();
+    await count(client);
+    for (const node of cluster.nodes) {
+      node.kill();
+      node.properties[MEMBERS] = (node.properties[MEMBERS] ?? '').replace(/,(\w+:\d+)1(?=\||$)/g, '$&,$17');
+    }
+    await cluster.recover();
+    expect(cluster.nodes.map((node) => node.service.count)).toEqual([1, 1, 1]);
+  }));
+
+it('a member whose name was unknown at the election gets the log when the name appears', () =>
+  simulate({ service }, async (cluster) => {
+    const [{ host }, ...others] = cluster.nodes as unknown as [SimulatedNode, ...SimulatedNode[]];
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    cluster.world.names.remove(host.name);
+    for (const node of others) {
+      node.start();
+    }
+    await cluster.settle();
+    const client = await cluster.connect();
+    cluster.world.names.set(host.name, host.addresses);
+    await cluster.recover();
+    await count(client);
+    await cluster.until(() => cluster.nodes.every((node) => node.service.count === 1), 5000);
+  }));
+
+it('a service that offers only on the leader is reported at the next snapshot', () => {
+  const careless = (): ClusteredService => {
+    const base = service();
+    base.onSessionOpen = () => void (base.cluster?.role === 'LEADER' && base.cluster.offer('only here'));
+    return base;
+  };
+  return simulate({ service: careless, checksDeterminism: false }, async (cluster) => {
+    await count(await cluster.connect());
+    await cluster.snapshot();
+    expect(cluster.nodes.filter((node) => hasReported(node, 'serviceId=0 missingCount=1'))).toHaveLength(2);
+  });
+});
