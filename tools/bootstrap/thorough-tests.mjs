@@ -23,7 +23,13 @@ const QUICK_SYSTEM_TESTS = [
 ].map((name) => `tests/system/${name}.test.ts`);
 
 /** Simulations that need many seeds to see each kind of fault. `npm test` runs all others. */
-const LONG_SIMULATIONS = ['ipc', 'udp/udp-life', 'archive/archive'].map((name) => `tests/sim/${name}.test.ts`);
+const LONG_SIMULATIONS = [
+  'ipc',
+  'udp/udp-life',
+  'archive/archive',
+  'cluster-nodes/event-log',
+  'cluster-nodes/settings',
+].map((name) => `tests/sim/${name}.test.ts`);
 
 /** @returns the files that `npm test` leaves out, relative to `root`. */
 export function slowTests(root) {

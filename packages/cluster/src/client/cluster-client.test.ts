@@ -152,6 +152,18 @@ describe('a ClusterClient', () => {
     await expect(stage.settle(client)).rejects.toThrow(/10.0.0.1:9002.*egressChannel is a loopback address/);
   });
 
+  it('sends requests in order, also under back pressure', async () => {
+    const opening = connecting({ ingressChannel: 'aeron:udp?term-length=64k' });
+    await first().answer((await first().awaitConnectRequest()).correlationId, 'OK');
+    const client = await stage.settle(opening);
+    const indexes = Array.from({ length: 30 }, (_, i) => i);
+    for (const i of indexes) {
+      client.request(String(i).padEnd(7000), () => false).catch(() => undefined);
+    }
+    await stage.until(() => first().texts.length === indexes.length);
+    expect(first().texts.map(Number)).toEqual(indexes);
+  });
+
   it('shows that it is alive while it sends nothing', async () => {
     await connected();
     await stage.advance(5000, 5);

@@ -25,7 +25,7 @@ import {
   resolveClusterClientOptions,
 } from './config/cluster-client-options.ts';
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
-import { type ClusterSessionFacts, Exchange } from './exchange.ts';
+import { type ClusterSessionFacts, Exchange, OrderedSender } from './exchange.ts';
 import { MessageQueue } from './message-queue.ts';
 import type { SessionLossCause } from './session-loss.ts';
 import { Waiters } from './waiters.ts';
@@ -70,6 +70,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #queues = new Set<MessageQueue>();
   readonly #waiters: Waiters;
   readonly #exchanges = new Set<Exchange>();
+  readonly #requests = new OrderedSender(this);
   /** By correlation id. */
   readonly #adminRequests = new Map<number, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
@@ -198,7 +199,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message and waits for its answer.
+   * Sends a message and waits for its answer. Requests are sent in the order of the calls.
    *
    *     const answer = await client.request(order, (message) => orderIdOf(message.data) === orderId);
    *
@@ -210,7 +211,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     isAnswer: (message: ClusterMessage) => boolean,
     options: ClusterRequestOptions = {},
   ): Promise<ClusterMessage> {
-    const exchange = new Exchange(this, message, isAnswer, options.isRepeatable ?? false);
+    const exchange = new Exchange(this.#requests, message, isAnswer, options.isRepeatable ?? false);
     this.#exchanges.add(exchange);
     try {
       return await this.#until('the answer of the cluster', () => exchange.poll(), options);
@@ -306,7 +307,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** @internal Called by the event loop. */
   poll(): number {
+    this.#requests.isBlocked = true; // a listener's request must not overtake those that a new leader gets again
     const workCount = this.#link.poll();
+    this.#requests.isBlocked = false;
     this.#waiters.check();
     return workCount;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A request to the cluster and its answer. */
-import type { MessageBytes, MessageParts } from '@aeron/client';
+import { BACK_PRESSURED, type MessageBytes, type MessageParts } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import type { ClusterMessage } from './cluster-message.ts';
 
@@ -14,6 +14,26 @@ export interface ClusterSessionFacts {
 interface Sender {
   readonly session: ClusterSessionFacts | undefined;
   offer(message: MessageBytes | MessageParts): number;
+}
+
+/** Keeps requests in order: once one is refused, those behind it wait for the next round. */
+export class OrderedSender implements Sender {
+  isBlocked = false;
+  readonly #sender: Sender;
+
+  constructor(sender: Sender) {
+    this.#sender = sender;
+  }
+
+  get session(): ClusterSessionFacts | undefined {
+    return this.#sender.session;
+  }
+
+  offer(message: MessageBytes | MessageParts): number {
+    const result = this.isBlocked ? BACK_PRESSURED : this.#sender.offer(message);
+    this.isBlocked = result < 0;
+    return result;
+  }
 }
 
 export class Exchange {

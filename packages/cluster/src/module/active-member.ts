@@ -198,7 +198,7 @@ export class ActiveMember {
     }
     const { publication } = this.#context.streams;
     if (this.view.isAppending && publication !== undefined) {
-      this.#started.serviceProgress.check(nowNs, publication, this.view.commitPosition);
+      this.#started.serviceProgress?.check(nowNs, publication, this.view.commitPosition);
     }
     const failure = this.#watch.failure;
     if (failure !== undefined) {

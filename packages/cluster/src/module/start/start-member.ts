@@ -25,7 +25,8 @@ export interface StartedMember {
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
   readonly serviceWatch: ServiceWatch;
-  readonly serviceProgress: ServiceProgress;
+  /** An extension has none. */
+  readonly serviceProgress?: ServiceProgress;
 }
 
 /** @param connect polls the connection to the archive of this member. */

@@ -86,7 +86,8 @@ export class NodeProcess {
     this.#parts.push(part);
     this.#schedule(name, part.invoker);
     part.closed.then(
-      () => this.#end(undefined),
+      // When the cluster shuts down, the services end first. The module still has to tell the followers.
+      () => name === 'service' || this.#end(undefined),
       (error) => this.#end(toError(error)),
     );
   }
