@@ -40,12 +40,13 @@ export {
 } from './config/consensus-module-config.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
-export { ConsensusModule } from './module/consensus-module.ts';
+export { ConsensusModule, type StepDownOptions } from './module/consensus-module.ts';
 export type { ConsensusModuleOptions, ConsensusModuleWiring } from './module/consensus-module-options.ts';
 export type {
   ConsensusModuleControl,
   ConsensusModuleExtension,
 } from './module/extension/consensus-module-extension.ts';
+export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
 export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
 export type {
   ClusteredService,

@@ -74,7 +74,8 @@ export class ClusterChecks {
   #onFirstApplied(memberId: number, entry: LogEntry): void {
     const { content, startPosition } = entry;
     const copies = this.#disks.filter(
-      (disk) => disk.log.at(startPosition) === entry && disk.syncedPosition > startPosition,
+      (disk) =>
+        (disk.log.at(startPosition) === entry && disk.syncedPosition > startPosition) || disk.lostEntries.has(entry),
     );
     expectThat(
       copies.length >= quorumSize(this.#disks.length),

@@ -15,6 +15,9 @@ const RESTART_MAX_MS = 1500;
 /** With the timeouts of the simulation; see SETTINGS. */
 const RECOVERY_MAX_MS = 15_000;
 const LOST_DISK_RATE = 0.3;
+/** Chances per step. */
+const STEP_DOWN_RATE = 0.004;
+const NEW_DISK_RATE = 0.002;
 const CONTROLS: readonly ControlAction[] = ['SUSPEND', 'SNAPSHOT', 'SNAPSHOT', 'STANDBY_SNAPSHOT', 'SHUTDOWN', 'ABORT'];
 
 /** Chances per step. */
@@ -85,6 +88,7 @@ export class ClusterSimulation implements SimulatedRun {
     }
     for (let step = 0; step < STEPS_PER_PHASE; step++) {
       this.#act(weather);
+      this.#maintain();
       this.#restart();
       this.#request();
       this.stage.step();
@@ -113,6 +117,25 @@ export class ClusterSimulation implements SimulatedRun {
     }
     if (random.chance(healRate)) {
       network.heal();
+    }
+  }
+
+  /** Hand-overs and new disks in the middle of other faults. A cluster can lose one disk at a time, once all members have joined it. */
+  #maintain(): void {
+    const { disks, memberIds, random, referenceMemberIds } = this.stage;
+    if (referenceMemberIds.length > 0) {
+      return;
+    }
+    for (const leader of random.chance(STEP_DOWN_RATE) ? this.stage.leaders : []) {
+      this.stage.count('step down');
+      leader.stepDown(random.pick([-1, ...memberIds]));
+    }
+    if (
+      random.chance(NEW_DISK_RATE) &&
+      disks.every(({ isRejoining, syncedPosition }) => !isRejoining && syncedPosition > 0)
+    ) {
+      this.stage.count('disk replaced');
+      this.stage.replaceDisk(random.pick(memberIds));
     }
   }
 

@@ -5,6 +5,7 @@
  */
 import type { ConsensusSettings } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect } from '@aeron/cluster/consensus/effects';
+import { planRejoin } from '@aeron/cluster/consensus/plan-rejoin';
 import { SeededRandom } from '@aeron/core/testing';
 import { ClusterChecks } from './cluster-checks.ts';
 import type { LogEntry, Operation } from './log-entry.ts';
@@ -76,6 +77,8 @@ export class ClusterStage {
   readonly #byMemberId: (MemberProcess | undefined)[];
   #processes: readonly MemberProcess[] = [];
   #sessionCount = 0;
+  /** Members with new disks that wait for the answers of the others, and since when. */
+  readonly #surveyStartsMs = new Map<number, number>();
 
   constructor(seed: number, { memberCount, referenceMemberIds = [], settings = {}, syncsVotes = true }: StageOptions) {
     this.random = new SeededRandom(seed);
@@ -117,6 +120,9 @@ export class ClusterStage {
   }
 
   start(memberId: number): void {
+    if (this.#surveyStartsMs.has(memberId)) {
+      return;
+    }
     this.note(memberId, 'starts');
     const settings = { ...SETTINGS, ...this.#settings, memberId, memberIds: this.memberIds };
     const random = this.random.fork();
@@ -136,7 +142,20 @@ export class ClusterStage {
     }
   }
 
+  /** The member starts by itself, as soon as it knows enough of the others. */
+  replaceDisk(memberId: number): void {
+    const disk = this.disks[memberId] as MemberDisk;
+    this.crash(memberId, 'power');
+    this.note(memberId, 'gets a new disk');
+    disk.loseEverything();
+    disk.isRejoining = true;
+    this.#surveyStartsMs.set(memberId, this.nowMs);
+  }
+
   step(): void {
+    for (const [memberId, startMs] of this.#surveyStartsMs) {
+      this.#survey(memberId, this.nowMs - startMs);
+    }
     this.nowMs += STEP_MS;
     for (const memberId of this.memberIds) {
       this.#clocksMs[memberId] = this.clockOf(memberId) + STEP_MS * (this.clockRates[memberId] ?? 1);
@@ -227,6 +246,28 @@ export class ClusterStage {
     this.trace.push(line);
     if (this.trace.length > TRACE_LENGTH) {
       this.trace.shift();
+    }
+  }
+
+  #survey(memberId: number, waitedMs: number): void {
+    const disks = this.disks
+      .filter((_, id) => this.reachableProcess(id, memberId) !== undefined)
+      .map(({ isRejoining, latestTermId, log }) => ({
+        isRejoining,
+        candidateTermId: latestTermId,
+        logStartPosition: 0,
+        logPosition: log.endPosition,
+        snapshots: [],
+      }));
+    const settings = { ...SETTINGS, ...this.#settings, memberIds: this.memberIds };
+    const plan = planRejoin(settings, { disks, waitedMs, leadershipTermId: -1, hasReferenceMember: false });
+    if (plan !== undefined) {
+      const disk = this.disks[memberId] as MemberDisk;
+      disk.isRejoining = plan.isRejoining;
+      disk.storeCandidateTerm(plan.candidateTermId, true);
+      this.network.drain(memberId); // real streams are ordered, so the answers come after all older messages
+      this.#surveyStartsMs.delete(memberId);
+      this.start(memberId);
     }
   }
 

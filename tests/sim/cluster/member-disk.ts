@@ -17,6 +17,9 @@ const MODULE_ID = -1;
 
 export class MemberDisk {
   readonly log = new EntryLog(0);
+  isRejoining = false;
+  /** What earlier disks of this member had. */
+  readonly lostEntries = new Set<LogEntry>();
   #syncedPosition = 0;
   #candidateTermId = -1;
   #syncedCandidateTermId = -1;
@@ -29,6 +32,10 @@ export class MemberDisk {
 
   get candidateTermId(): number {
     return this.#candidateTermId;
+  }
+
+  get latestTermId(): number {
+    return Math.max(this.#candidateTermId, this.#terms.at(-1)?.leadershipTermId ?? -1);
   }
 
   syncLog(): void {
@@ -74,7 +81,9 @@ export class MemberDisk {
 
   /** The disk is replaced by an empty one. */
   loseEverything(): void {
-    this.truncate(0, -1);
+    for (const entry of this.truncate(0, -1)) {
+      this.lostEntries.add(entry);
+    }
     this.#candidateTermId = -1;
     this.#syncedCandidateTermId = -1;
     this.#snapshots.length = 0;

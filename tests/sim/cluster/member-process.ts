@@ -70,7 +70,7 @@ export class MemberProcess {
     this.service = new SimulatedService(disk, recovered.commitPosition, state, stage.random.fork());
     this.rules = stage.referenceMemberIds.includes(this.memberId)
       ? new ReferenceRules(settings, recovered)
-      : createConsensusRules(settings, recovered);
+      : createConsensusRules(settings, { ...recovered, isRejoining: disk.isRejoining });
   }
 
   work(): void {
@@ -103,6 +103,10 @@ export class MemberProcess {
       }
     }
     this.#isStepping = false;
+  }
+
+  stepDown(successorId = -1): void {
+    this.handle({ type: 'stepDown', successorId, logPosition: this.publication?.log.endPosition ?? 0 });
   }
 
   /** A client's request. @returns whether it was appended. */
@@ -172,6 +176,7 @@ export class MemberProcess {
         this.replayedTo.delete(effect.memberId);
         break;
       case 'electionCompleted':
+        disk.isRejoining = false;
         if (effect.role === 'LEADER') {
           this.control = undefined;
         }
@@ -186,6 +191,9 @@ export class MemberProcess {
         break;
       case 'moduleStateChanged':
         stage.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
+        break;
+      case 'stepDownFailed':
+        stage.note(memberId, `does not step down: ${effect.reason}`);
         break;
       case 'electionStarted':
         break;

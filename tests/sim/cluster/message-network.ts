@@ -30,6 +30,11 @@ export class MessageNetwork {
     this.#cutLinks.add(link(from, to));
   }
 
+  /** Drops what is on its way from or to a member. */
+  drain(memberId: number): void {
+    this.#inFlight = this.#inFlight.filter(({ from, to }) => from !== memberId && to !== memberId);
+  }
+
   heal(): void {
     this.#cutLinks.clear();
   }

@@ -21,6 +21,7 @@ import { channelSettings } from './channel-settings.ts';
 import { type ClusterMember, formatClusterMembers, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
 import { electionSettings } from './election-settings.ts';
+import { operatingSettings } from './operating-settings.ts';
 import { sessionSettings } from './session-settings.ts';
 import { standbySettings } from './standby-settings.ts';
 
@@ -30,6 +31,7 @@ export const consensusModuleSettings = joinSettings(
   channelSettings,
   electionSettings,
   sessionSettings,
+  operatingSettings,
   standbySettings,
 );
 

@@ -34,6 +34,9 @@ export function compareWithLeader(terms: LogTerms, appendPosition: number, leade
   }
   const later = terms.next(logLeadershipTermId);
   const commonEnd = later?.termBaseLogPosition ?? appendPosition;
+  if (beginApart(terms, leader)) {
+    return UNKNOWN;
+  }
   if (!terms.has(logLeadershipTermId)) {
     // The leader has no term between the one it named and its next, so later ones of this log are not in its log.
     return later === undefined || later.leadershipTermId === nextLeadershipTermId
@@ -54,6 +57,19 @@ export function compareWithLeader(terms: LogTerms, appendPosition: number, leade
     return surplus(position, lastTermBefore(terms, logLeadershipTermId, position));
   }
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
+}
+
+/** A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs differ. */
+function beginApart(terms: LogTerms, { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm): boolean {
+  const first = terms.next(NULL_VALUE);
+  if (logLeadershipTermId === NULL_VALUE) {
+    return nextTermBaseLogPosition !== (first?.termBaseLogPosition ?? 0);
+  }
+  return (
+    first !== undefined &&
+    logLeadershipTermId < first.leadershipTermId &&
+    nextTermBaseLogPosition < first.termBaseLogPosition
+  );
 }
 
 function surplus(position: number, leadershipTermId: number): LogDifference {

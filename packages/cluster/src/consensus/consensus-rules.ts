@@ -17,6 +17,7 @@ import {
   FOLLOWER_REPLAY,
 } from './election/follower-states.ts';
 import { FOLLOWING } from './election/following.ts';
+import { handOverRules } from './election/hand-over.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './election/leader-states.ts';
 import { LEADING } from './election/leading.ts';
 import type { Input } from './inputs.ts';
@@ -57,6 +58,10 @@ export interface RecoveredState {
   readonly appendPosition: number;
   /** Position of the snapshot that the services have loaded, or 0. Only up to there the log is known to be committed. */
   readonly commitPosition: number;
+  /** The member has lost its disk, and has not completed an election since. Its log may lack entries that it once confirmed. */
+  readonly isRejoining?: boolean;
+  /** The member has already waited for the members that are silent. */
+  readonly hasAwaitedMembers?: boolean;
 }
 
 export interface ConsensusView {
@@ -140,7 +145,12 @@ class ConsensusRules implements ConsensusView {
 
   get isAppending(): boolean {
     const { electionState, module, role } = this.#member;
-    return electionState === 'CLOSED' && role === 'LEADER' && module.state === 'ACTIVE';
+    return (
+      electionState === 'CLOSED' &&
+      role === 'LEADER' &&
+      module.state === 'ACTIVE' &&
+      this.#member.resignation === undefined
+    );
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {
@@ -157,6 +167,7 @@ class ConsensusRules implements ConsensusView {
     member.nowMs = nowMs;
     hear(member, input);
     handle(rulesOf(member), member, input);
+    handle(handOverRules, member, input);
     while (member.hasEntered) {
       member.hasEntered = false;
       const rules = rulesOf(member);

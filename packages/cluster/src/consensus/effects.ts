@@ -147,6 +147,8 @@ export interface ElectionStateChanged {
 /** For the error log and the event log: the member gives up its leader, or its own leadership. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
+  /** It is part of a hand-over, and so no cause for a warning. */
+  readonly isPlanned?: boolean;
   readonly reason: string;
 }
 
@@ -192,7 +194,14 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
+/** The member does not hand over. If it leads, it appends again. */
+export interface StepDownFailed {
+  readonly type: 'stepDownFailed';
+  readonly reason: string;
+}
+
 export type Effect =
+  | StepDownFailed
   | Send
   | StoreCandidateTerm
   | StoreTerm

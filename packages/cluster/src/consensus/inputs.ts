@@ -128,7 +128,17 @@ export interface Control {
   readonly action: ControlAction;
 }
 
+/** An operator asks the leader to hand over. Either an election or `stepDownFailed` follows. */
+export interface StepDown {
+  readonly type: 'stepDown';
+  /** -1: the leader chooses. */
+  readonly successorId: number;
+  /** End of what the leader has appended. Its archive may not have all of it yet. */
+  readonly logPosition: number;
+}
+
 export type LocalInput =
+  | StepDown
   | Tick
   | LogProgress
   | LogClosed

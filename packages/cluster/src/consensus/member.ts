@@ -8,9 +8,9 @@ import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import type { ConsensusSettings, RecoveredState } from './consensus-rules.ts';
 import type { Effect } from './effects.ts';
 import { electionStates } from './election/transitions.ts';
-import type { LogProgress } from './inputs.ts';
+import type { LogProgress, StepDown } from './inputs.ts';
 import { type LogTerm, LogTerms } from './log-terms.ts';
-import { type MemberMessage, type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
+import { type HandOver, type MemberMessage, type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';
 import { type LogEnd, quorumSize } from './quorum.ts';
@@ -66,13 +66,19 @@ export class Member {
   lastLeaderMs = Number.NEGATIVE_INFINITY;
   /** Leader that ended its log in order, or -1. Nobody waits for its opinion. */
   departedLeaderId = NULL_VALUE;
+  /** This leader appends nothing, and waits for a successor to catch up. */
+  resignation: (StepDown & { readonly deadlineMs: number }) | undefined;
+  /** The last leader has named a successor. */
+  succession: { readonly handOver: HandOver; readonly deadlineMs: number } | undefined;
+  /** See `RecoveredState`. */
+  isRejoining: boolean;
 
   /** Until the member has led or followed for the first time. */
   isStartup = true;
   /** Whether the term that this member leads is its first after a start. */
   isStartupTerm = false;
   /** The first canvass after a start waits longer for silent members. */
-  isFirstCanvass = true;
+  isFirstCanvass: boolean;
   stateEnteredMs = 0;
   /** The member tries nothing until then, because its last attempts have failed. It still votes. */
   pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -111,6 +117,8 @@ export class Member {
     this.commitPosition = recovered.commitPosition;
     this.votedTermId = Math.max(recovered.candidateTermId, this.terms.lastTermId);
     this.latestTermId = this.votedTermId;
+    this.isRejoining = recovered.isRejoining ?? false;
+    this.isFirstCanvass = recovered.hasAwaitedMembers !== true;
     this.leadershipTermId = this.terms.lastTermId;
     this.module = new ModuleStatus(this.effects);
     this.#electionState = electionStates();

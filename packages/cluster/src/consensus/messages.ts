@@ -120,7 +120,52 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
+/** "My term ends here, and this member stands next." The reference ignores it. */
+export interface HandOver {
+  readonly type: 'HandOver';
+  readonly leadershipTermId: number;
+  readonly logPosition: number;
+  readonly leaderMemberId: number;
+  readonly successorMemberId: number;
+}
+
+/** "What do you have on your disk?" The reference does not answer. */
+export interface DiskQuery {
+  readonly type: 'DiskQuery';
+  readonly correlationId: number;
+  readonly memberId: number;
+}
+
+export interface DiskReport {
+  readonly type: 'DiskReport';
+  readonly correlationId: number;
+  readonly memberId: number;
+  /** Latest term in which the sender has voted or taken part. */
+  readonly candidateTermId: number;
+  readonly logStartPosition: number;
+  readonly logPosition: number;
+  readonly initialTermId: number;
+  readonly termBufferLength: number;
+  readonly mtuLength: number;
+  readonly isRejoining: boolean;
+  readonly hasReferencePeer: boolean;
+  /** Complete sets, from old to new. */
+  readonly snapshots: readonly ReportedSnapshot[];
+}
+
+export interface ReportedSnapshot {
+  readonly recordingId: number;
+  readonly leadershipTermId: number;
+  readonly termBaseLogPosition: number;
+  readonly logPosition: number;
+  readonly timestamp: number;
+  readonly serviceId: number;
+}
+
 export type MemberMessage =
+  | HandOver
+  | DiskQuery
+  | DiskReport
   | CanvassPosition
   | RequestVote
   | Vote

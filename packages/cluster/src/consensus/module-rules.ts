@@ -53,7 +53,7 @@ function isLeading(member: Member): boolean {
 
 function control(member: Member, { action }: Control): void {
   const { module } = member;
-  if (!isLeading(member)) {
+  if (!isLeading(member) || member.resignation !== undefined) {
     return;
   }
   if (action === 'ABORT') {

@@ -7,6 +7,8 @@ export interface Peer {
   readonly memberId: number;
   /** End of its log as it said in this election, or undefined. */
   log: LogEnd | undefined;
+  /** End of its log as it said last, in any election since this member started. */
+  lastLog: LogEnd | undefined;
   /** Whether it stores a term before it reports positions in it. Members of the reference implementation don't. */
   storesTerms: boolean;
   /** Its answer to this member's candidacy. */
@@ -32,6 +34,7 @@ export class Peers {
     this.all = memberIds.map((memberId) => ({
       memberId,
       log: undefined,
+      lastLog: undefined,
       storesTerms: true,
       vote: undefined,
       confirmedPosition: NULL_VALUE,

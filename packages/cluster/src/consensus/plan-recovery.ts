@@ -81,7 +81,7 @@ export function planRecovery(
 }
 
 /** From old to new. */
-function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
+export function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const sets: SnapshotSet[] = [];
   for (const module of snapshots.filter(({ serviceId }) => serviceId === NULL_VALUE)) {

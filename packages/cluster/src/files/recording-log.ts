@@ -139,6 +139,15 @@ export class RecordingLog {
     this.#writeType(stored.offset, entryTypeValue(stored.entry));
   }
 
+  /** Removes the snapshots that are in a recording. */
+  removeSnapshot(recordingId: number): void {
+    const isIn = ({ entry }: StoredEntry): boolean => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId;
+    for (const stored of this.#stored.filter(isIn)) {
+      this.#remove(stored);
+    }
+    this.#stored = this.#stored.filter((stored) => !isIn(stored));
+  }
+
   /** Marks the snapshots at the newest position as unusable, so that the next start uses older ones. @returns false if there are none. */
   invalidateLatestSnapshots(): boolean {
     const snapshots = this.entries.filter(({ type, isValid }) => type !== 'TERM' && isValid);

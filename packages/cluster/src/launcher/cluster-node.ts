@@ -44,9 +44,10 @@ export interface ClusterNodeOptions {
   readonly onError: ErrorHandler;
 }
 
-/** Launches the parts one after the other. When one of them ends, the others are closed. @throws what the parts throw. */
+/** Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands over. @throws what the parts throw. */
 export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
-  const parts = await startParts(new NodeParts(options).starts());
+  const node = new NodeParts(options);
+  const parts = await startParts(node.starts());
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     closing ??= closeInReverse(parts);
@@ -54,7 +55,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   };
   const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
   closed.catch(() => undefined);
-  return { closed, close };
+  return { closed, close: () => closing ?? node.handOver().then(close) };
 }
 
 /** When the cluster shuts down, the services end first. The module still has work to do then. */
@@ -71,6 +72,7 @@ class NodeParts {
   readonly #invokesArchive: boolean;
   readonly #agent = new NodeAgent();
   readonly #doorbell = new Doorbell();
+  #module: ConsensusModule | undefined;
 
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
@@ -98,6 +100,14 @@ class NodeParts {
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
       ...(this.#has('module') ? [() => this.#startModule()] : []),
     ];
+  }
+
+  /** If that fails, the others elect a leader as after a crash. */
+  async handOver(): Promise<void> {
+    const module = this.#module;
+    if (module?.isLeader === true && module.config.stepDownOnSignal && module.config.members.length > 1) {
+      await module.stepDown().catch(this.#options.onError);
+    }
   }
 
   #has(part: NodePart): boolean {
@@ -149,6 +159,7 @@ class NodeParts {
       ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),
     });
     this.#agent.addModule(module.invoker);
+    this.#module = module;
     return module;
   }
 

@@ -25,6 +25,7 @@ const DEFAULTS = {
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.dir.delete.on.start': 'true',
   'aeron.dir.delete.on.shutdown': 'true',
+  'aeron.cluster.step.down.on.signal': 'false', // all nodes end together
 } as const;
 
 const KILL_AFTER_MS = 15_000;

@@ -27,10 +27,11 @@ import { LogPublisher } from './log/log-publisher.ts';
 import { LogReader } from './log/log-reader.ts';
 import { LogWatch } from './log/log-watch.ts';
 import { MemberInbox } from './members/member-inbox.ts';
-import { MemberLinks } from './members/member-links.ts';
+import type { MemberLinks } from './members/member-links.ts';
 import type { MemberProgresses } from './members/member-progress.ts';
 import type { ModuleServices } from './module-services.ts';
 import { NodeControl } from './node-control.ts';
+import { Maintenance } from './operating/maintenance.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
@@ -58,6 +59,7 @@ export interface MemberParts {
 
 export class ActiveMember {
   readonly view: ConsensusView;
+  readonly maintenance: Maintenance;
   readonly #parts: MemberParts;
   readonly #started: StartedMember;
   readonly #context: LogContext;
@@ -114,10 +116,12 @@ export class ActiveMember {
     };
     this.#events = new RuleEvents(this.#context, this.view);
     this.#watch = new LogWatch(this.#context, recovered.commitPosition);
-    this.#links = new MemberLinks(services);
+    this.#links = started.links;
+    this.maintenance = new Maintenance(this.#context, this.view, started);
     const onMessage = (message: MemberMessage): void => {
       this.#events.onMessage(message);
       progresses.onMessage(message, this.#nowNs);
+      this.maintenance.onMessage(message, this.#inbox.hasReferencePeer);
       submit(message);
     };
     this.#toggle = new ControlToggle(counters.controlToggle);
@@ -139,6 +143,7 @@ export class ActiveMember {
       toggle: this.#toggle,
       nodeControl: this.#nodeControl,
       status: this.#status,
+      maintenance: this.maintenance,
     });
     services.extension?.start(extensionControl(sessionContext, this.#clients));
   }
@@ -149,6 +154,7 @@ export class ActiveMember {
     return (
       electionState === 'CLOSED' &&
       this.#context.extension === undefined &&
+      this.maintenance.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#nowNs - this.#progressAtNs > DORMANT_AFTER_NS &&
       !(isAppending && this.#parts.state.timers.size > 0)
@@ -191,6 +197,7 @@ export class ActiveMember {
     }
     this.#links.poll(nowNs);
     this.#parts.digests.poll(nowNs, this.#links);
+    this.maintenance.poll(nowNs);
     this.#backups.poll(nowNs);
     this.#parts.state.onCommit(this.view.commitPosition);
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
@@ -250,6 +257,7 @@ export class ActiveMember {
     const logPosition = this.view.commitPosition;
     serviceLink.send('ServiceTerminationPosition', { logPosition, ackRequired: false });
     this.#actions.close();
+    this.maintenance.close();
     catchupReplays.stopAll();
     this.#clients.close();
     streams.publication?.close();

@@ -35,6 +35,8 @@ const FILE_PAGE_SIZE = 4096;
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 
+export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent };
+
 /** What a running module holds, besides its agent. */
 interface Holdings {
   readonly markFile: MarkFile;
@@ -43,7 +45,7 @@ interface Holdings {
   readonly nodeState: NodeStateFile;
 }
 
-export async function assembleModule(plan: ConsensusModulePlan): Promise<Server> {
+export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
   const { config, platform, notice, signal } = plan;
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
@@ -70,7 +72,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<Server>
   });
 }
 
-async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<Server> {
+async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<ModuleServer> {
   const { config, platform, signal } = plan;
   const { onError } = holdings.errors;
   const aeron = await Aeron.connect({
@@ -94,7 +96,7 @@ async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<S
   }
 }
 
-async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Aeron): Promise<Server> {
+async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Aeron): Promise<ModuleServer> {
   const { config, platform, authenticator, authorisationService, notice } = plan;
   const { markFile, errors, recordingLog, nodeState } = holdings;
   const { onError } = errors;

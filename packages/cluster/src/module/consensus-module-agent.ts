@@ -11,6 +11,7 @@ import type { Task } from '@aeron/archive/internal';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile } from '@aeron/core/internal';
 import { ActiveMember, type MemberParts } from './active-member.ts';
+import { Operator } from './operating/operator.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';
 import { type StartedMember, startMember } from './start/start-member.ts';
 
@@ -19,6 +20,7 @@ const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 
 export class ConsensusModuleAgent implements Agent {
   readonly roleName: string;
+  readonly operator = new Operator(() => this.#member?.maintenance);
   readonly #parts: MemberParts;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
@@ -38,7 +40,7 @@ export class ConsensusModuleAgent implements Agent {
     const { services, state, serviceLink, serviceAcks, progresses } = parts;
     const { config, platform } = services;
     const view = () => this.#member?.view;
-    serviceLink.handlers = serviceRequestHandlers({
+    const handlers = serviceRequestHandlers({
       config,
       platform,
       events: services.events,
@@ -49,6 +51,7 @@ export class ConsensusModuleAgent implements Agent {
       progresses,
       view,
     });
+    serviceLink.handlers = { ...handlers, ...this.operator.toolHandlers(serviceLink) };
   }
 
   get isDormant(): boolean {

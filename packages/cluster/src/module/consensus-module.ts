@@ -19,6 +19,14 @@ import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
 import { type ConsensusModuleOptions, planConsensusModule } from './consensus-module-options.ts';
+import type { Operator } from './operating/operator.ts';
+import type { PurgeOptions, PurgeResult } from './operating/purge.ts';
+
+/** The options of {@link ConsensusModule.stepDown}. */
+export interface StepDownOptions {
+  /** Id of the member that should lead next. Default: the first follower that has the whole log. */
+  readonly to?: number;
+}
 
 /** A consensus module that this process has launched. */
 export class ConsensusModule implements AsyncDisposable {
@@ -27,8 +35,10 @@ export class ConsensusModule implements AsyncDisposable {
   /** Settles when the module has ended: resolves after `close` and a shutdown of the cluster, rejects after a failure. Needs no handler. */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
+  readonly #operator: Operator;
 
-  private constructor(config: ConsensusModuleConfig, running: RunningServer) {
+  private constructor(config: ConsensusModuleConfig, running: RunningServer, operator: Operator) {
+    this.#operator = operator;
     this.config = config;
     this.closed = running.closed;
     this.#running = running;
@@ -52,7 +62,31 @@ export class ConsensusModule implements AsyncDisposable {
       const { members, member: _, ...settings } = config;
       notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
     }
-    return new ConsensusModule(config, running);
+    return new ConsensusModule(config, running, server.agent.operator);
+  }
+
+  /** Whether this member leads. */
+  get isLeader(): boolean {
+    return this.#operator.isLeader;
+  }
+
+  /**
+   * Hands the leadership to another member, and waits until this member follows it.
+   *
+   * @returns the id of the new leader. It differs from `to` if another member wins the election.
+   * @throws AeronError CLUSTER if the member does not lead or finds no successor; TIMEOUT after `stepDownTimeoutNs`; CLOSED.
+   */
+  stepDown({ to = -1 }: StepDownOptions = {}): Promise<number> {
+    return this.#operator.stepDown(to);
+  }
+
+  /**
+   * Deletes old snapshots of this member, and the part of its log that no member needs.
+   *
+   * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed; CLUSTER during the start; CLOSED.
+   */
+  purge(options: PurgeOptions = {}): Promise<PurgeResult> {
+    return this.#operator.purge(options);
   }
 
   /** Runs the duty cycles when the application calls `invoke()`. @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`. */

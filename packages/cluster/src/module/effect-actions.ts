@@ -12,6 +12,7 @@ import type { LogContext } from './log/log-context.ts';
 import { LogOperations } from './log/log-operations.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { NodeControl } from './node-control.ts';
+import type { Maintenance } from './operating/maintenance.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshot } from './snapshots/take-snapshot.ts';
@@ -24,6 +25,7 @@ export interface EffectTargets {
   readonly toggle: ControlToggle;
   readonly nodeControl: NodeControl;
   readonly status: StatusDisplay;
+  readonly maintenance: Maintenance;
 }
 
 export class EffectActions {
@@ -106,6 +108,9 @@ export class EffectActions {
       case 'takeSnapshot':
         this.#tasks.set('takeSnapshot', this.#takeSnapshot(effect));
         break;
+      case 'stepDownFailed':
+        this.#targets.maintenance.onStepDownFailed(effect.reason);
+        break;
       case 'resetControl':
         toggle.reset();
         break;
@@ -141,6 +146,7 @@ export class EffectActions {
     const isLeader = role === 'LEADER';
     clients.open({ isLeader, isStartup, nowNs: platform.clock.nanoTime() });
     nodeControl.activate();
+    this.#targets.maintenance.onElectionCompleted();
     if (isLeader) {
       toggle.reset();
     }

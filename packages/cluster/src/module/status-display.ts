@@ -40,7 +40,11 @@ export class StatusDisplay {
     this.showStates();
     if (effect.type === 'electionStarted') {
       counters.electionCount.increment();
-      onError(new AeronError('AERON', `the member looks for a leader: ${effect.reason}`, { category: 'WARN' }));
+      if (effect.isPlanned === true) {
+        notice(`member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
+      } else {
+        onError(new AeronError('AERON', `the member looks for a leader: ${effect.reason}`, { category: 'WARN' }));
+      }
       return;
     }
     if (effect.type === 'electionStateChanged') {

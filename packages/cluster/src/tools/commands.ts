@@ -10,6 +10,7 @@ import { describeSnapshot } from './describe-snapshot.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, NO_MARK_FILE, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
+import { purge, stepDown } from './operator-commands.ts';
 import {
   invalidateLatestSnapshot,
   printRecordingLog,
@@ -55,6 +56,16 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   abort: {
     doc: 'On the leader: all members stop without a snapshot.',
     run: toggle({ action: 'ABORT', isAwaited: false }),
+  },
+  'step-down': {
+    usage: '[member-id]',
+    doc: 'On the leader: hands the leadership to another member.',
+    run: withMark(stepDown),
+  },
+  purge: {
+    usage: '[sets-to-keep]',
+    doc: 'Deletes old snapshots, and the log that no member needs.',
+    run: withMark(purge),
   },
   'standby-snapshot': {
     doc: 'On the leader: only standby nodes take a snapshot.',

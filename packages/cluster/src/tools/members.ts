@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `list-members` and `is-leader`. */
-import { FragmentAssembler } from '@aeron/client';
-import { CLUSTER_SCHEMA, type ClusterMembersExtendedResponseFields } from '@aeron/codecs/cluster';
-import { SbeRouter } from '@aeron/codecs/sbe';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
-import { MessageWriter } from '../module/message-writer.ts';
+import { askModule } from './ask-module.ts';
 import { fieldsText } from './fields-text.ts';
 import { type LiveNode, nodeCounter, withNode } from './live-node.ts';
-import { type ClusterToolCall, fail, limitMs, SUCCESS, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
-const FRAGMENT_LIMIT = 10;
 
 /** The cluster as one member sees it. */
 export interface ClusterMembership {
@@ -19,7 +15,7 @@ export interface ClusterMembership {
   /** -1 if there is no leader. */
   readonly leaderMemberId: number;
   /** The time of the answer, on the same clock as `timeOfLastAppendNs`. */
-  readonly currentTimeNs: number;
+  readonly currentTimeNs: number | bigint;
   /** All members. Only the leader knows the positions of the others. */
   readonly activeMembers: readonly ClusterMemberStatus[];
 }
@@ -31,7 +27,7 @@ export interface ClusterMemberStatus {
   /** How far the member has the log. */
   readonly logPosition: number;
   /** When the member last reported its position. */
-  readonly timeOfLastAppendNs: number;
+  readonly timeOfLastAppendNs: number | bigint;
   readonly ingressEndpoint: string;
   readonly consensusEndpoint: string;
   readonly logEndpoint: string;
@@ -40,44 +36,17 @@ export interface ClusterMemberStatus {
 }
 
 /** @returns undefined if the consensus module does not answer in time. */
-export async function queryMembers(
-  call: ClusterToolCall,
-  { aeron, header }: LiveNode,
-): Promise<ClusterMembership | undefined> {
-  const subscription = await aeron.addSubscription(header.controlChannel, header.serviceStreamId);
-  const publication = await aeron.addPublication(header.controlChannel, header.consensusModuleStreamId);
-  const correlationId = aeron.nextCorrelationId();
-  let membership: ClusterMembership | undefined;
-  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
-    ClusterMembersExtendedResponse: (response) => {
-      membership = response.correlationId === correlationId ? membershipOf(response.toObject()) : membership;
+export function queryMembers(call: ClusterToolCall, node: LiveNode): Promise<ClusterMembership | undefined> {
+  const correlationId = node.aeron.nextCorrelationId();
+  return askModule<'ClusterMembersQuery', ClusterMembership>(call, node, {
+    name: 'ClusterMembersQuery',
+    fields: { correlationId, extended: true },
+    timeoutMs: QUERY_TIMEOUT_MS,
+    handlers: {
+      ClusterMembersExtendedResponse: (response) =>
+        response.correlationId === correlationId ? response.toObject() : undefined,
     },
   });
-  const assembler = new FragmentAssembler((buffer, offset, length) => router.route(buffer, offset, length, undefined));
-  const writer = new MessageWriter();
-  let isSent = false;
-  try {
-    return await waitFor(call, limitMs(call, QUERY_TIMEOUT_MS), () => {
-      if (!isSent && subscription.isConnected) {
-        isSent = writer.send(publication, 'ClusterMembersQuery', { correlationId, extended: true });
-      }
-      subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
-      return membership;
-    });
-  } finally {
-    // The services share this stream. A subscription that nobody polls would hold up their messages.
-    subscription.close();
-    publication.close();
-  }
-}
-
-function membershipOf(response: ClusterMembersExtendedResponseFields): ClusterMembership {
-  const { memberId, leaderMemberId } = response;
-  const activeMembers = response.activeMembers.map((member) => ({
-    ...member,
-    timeOfLastAppendNs: Number(member.timeOfLastAppendNs),
-  }));
-  return { memberId, leaderMemberId, currentTimeNs: Number(response.currentTimeNs), activeMembers };
 }
 
 export function isLeader(node: LiveNode): boolean {

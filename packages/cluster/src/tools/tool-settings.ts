@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of cluster-tool, and their command-line options. */
-import { duration, integer, settingsTable, text } from '@aeron/core/internal';
+import { boolean, duration, integer, settingsTable, text } from '@aeron/core/internal';
 
 /** Every setting of cluster-tool. */
 export const clusterToolSettings = settingsTable({
@@ -9,6 +9,7 @@ export const clusterToolSettings = settingsTable({
     default: '0',
     doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node.',
   }),
+  isDryRun: boolean({ default: false, doc: 'purge only prints what it would delete.' }),
   replayChannel: text({
     property: 'aeron.cluster.tool.replay.channel',
     default: 'aeron:ipc',
@@ -22,5 +23,6 @@ export const clusterToolSettings = settingsTable({
 });
 
 export const TOOL_OPTIONS = {
+  isDryRun: '--dry-run',
   timeoutNs: '--timeout <time>',
 } as const;

@@ -15,6 +15,8 @@ export function completeElection(member: Member, leaderMemberId: number, logPosi
   });
   member.isStartup = false;
   member.expiredBallotCount = 0;
+  member.isRejoining = false;
+  member.succession = undefined;
   member.departedLeaderId = NULL_VALUE;
   member.enter('CLOSED', role === 'LEADER' ? 'leads' : `follows member ${leaderMemberId}`);
 }

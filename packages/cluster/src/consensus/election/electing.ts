@@ -6,11 +6,12 @@
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { Member } from '../member.ts';
 import { type CanvassPosition, NULL_VALUE, type RequestVote, type Vote } from '../messages.ts';
-import { compareLogs } from '../quorum.ts';
+import { compareLogs, type LogEnd } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
+import { announceHandOver, holdsBack, statusIntervalMs, successorId } from './hand-over.ts';
 import { meetLeader } from './meet-leader.ts';
 
-const MOST_BALLOT_DOUBLINGS = 3;
+export const MOST_BALLOT_DOUBLINGS = 3;
 
 const comparing: StateRules = {
   CanvassPosition: onCanvassPosition,
@@ -52,7 +53,10 @@ export const NOMINATE: StateRules = {
     member.nominationDelayMs = (member.settings.random() * ballotTimeoutMs(member)) / 2;
   },
   tick: (member) => {
-    if (member.hasBeenInStateFor(member.nominationDelayMs)) {
+    if (
+      (member.hasBeenInStateFor(member.nominationDelayMs) && !holdsBack(member)) ||
+      successorId(member) === member.memberId
+    ) {
       member.enter('CANDIDATE_BALLOT', 'nobody else stood');
     } else {
       canvass(member);
@@ -110,7 +114,8 @@ function begin(member: Member): void {
 }
 
 function canvass(member: Member): void {
-  if (member.isSendDue(member.settings.electionStatusIntervalMs)) {
+  if (member.isSendDue(statusIntervalMs(member))) {
+    announceHandOver(member);
     member.sendCanvassPosition();
   }
 }
@@ -120,6 +125,7 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
   if (peer !== undefined) {
     const { logLeadershipTermId, logPosition } = message;
     peer.log = { logLeadershipTermId, logPosition };
+    peer.lastLog = peer.log;
     peer.storesTerms = message.protocolVersion >= MEMBER_PROTOCOL_VERSION;
   }
 }
@@ -136,7 +142,7 @@ function mayStand(member: Member): boolean {
   const { all } = member.peers;
   const own = member.logEnd;
   const supporters = all.filter(({ log }) => log !== undefined && compareLogs(log, own) <= 0);
-  if (supporters.length + 1 < member.quorum) {
+  if (supporters.length + 1 < member.quorum || holdsBack(member) || !mayVoteFor(member, own)) {
     return false;
   }
   const awaited = all.filter((peer) => peer.memberId !== member.departedLeaderId || peer.log !== undefined);
@@ -144,11 +150,17 @@ function mayStand(member: Member): boolean {
   const hasWaited = member.isFirstCanvass
     ? member.hasBeenInStateFor(startupCanvassTimeoutMs)
     : member.nowMs - member.lastLeaderMs >= leaderHeartbeatTimeoutMs;
-  return isUnanimous || hasWaited;
+  return isUnanimous || hasWaited || successorId(member) === memberId;
+}
+
+/** A member that has lost its disk can't judge by its own log. It votes only for a log that is as new as those of all other members. */
+function mayVoteFor({ isRejoining, logEnd, peers }: Member, log: LogEnd): boolean {
+  const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, log) <= 0;
+  return isCovered(logEnd) && (!isRejoining || peers.all.every(({ lastLog }) => isCovered(lastLog)));
 }
 
 function requestVotes(member: Member): void {
-  if (!member.isSendDue(member.settings.electionStatusIntervalMs)) {
+  if (!member.isSendDue(statusIntervalMs(member))) {
     return;
   }
   for (const { memberId, vote } of member.peers.all) {
@@ -174,7 +186,8 @@ function onVote(member: Member, message: Vote): void {
   peer.vote = peer.vote === true || message.vote;
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
-  const votes = member.peers.all.filter(({ vote }) => vote === true).length + 1;
+  const votes =
+    member.peers.all.filter(({ vote }) => vote === true).length + (mayVoteFor(member, member.logEnd) ? 1 : 0);
   if (votes >= member.quorum) {
     member.enter('LEADER_LOG_REPLICATION', `${votes} votes`);
   }
@@ -185,7 +198,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
   const isRepeated = candidateTermId === member.votedTermId && candidateMemberId === member.votedMemberId;
   const isFree = candidateTermId > member.votedTermId && candidateTermId > member.terms.lastTermId;
-  const vote = isRepeated || (isFree && compareLogs(member.logEnd, request) <= 0);
+  const vote = isRepeated || (isFree && mayVoteFor(member, request));
   member.latestTermId = Math.max(member.latestTermId, candidateTermId);
   if (vote && !isRepeated) {
     member.storeVote(candidateTermId, candidateMemberId);

@@ -32,8 +32,13 @@ export function startElection(member: Member, reason: string, surplus = NO_SURPL
   member.progress = undefined;
   member.role = 'FOLLOWER';
   member.leader = undefined;
+  member.resignation = undefined;
   member.logSessionId = undefined;
-  effects.push({ type: 'electionStarted', reason });
+  effects.push({
+    type: 'electionStarted',
+    reason,
+    isPlanned: member.succession?.handOver.leadershipTermId === member.leadershipTermId,
+  });
   effects.push({
     type: 'closeLog',
     commitPosition,

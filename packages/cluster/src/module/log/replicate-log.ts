@@ -89,7 +89,7 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
 }
 
 /** An archive with a response endpoint answers the way the request came, which also passes a NAT. */
-function responseChannelOf(replicationChannel: string, responseEndpoint: string): string | undefined {
+export function responseChannelOf(replicationChannel: string, responseEndpoint: string): string | undefined {
   if (responseEndpoint === '') {
     return undefined;
   }

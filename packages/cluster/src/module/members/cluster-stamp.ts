@@ -50,11 +50,7 @@ export class ClusterStamp {
   /** @returns in what the sender of a message differs from this member. Undefined if in nothing, or if the message has no stamp. */
   difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
     const start = offset + length - STAMP_LENGTH;
-    if (
-      start < offset ||
-      buffer.getInt32(start + OFFSETS.marker) !== MARKER ||
-      buffer.getInt32(start + OFFSETS.markerEnd) !== MARKER
-    ) {
+    if (!hasStamp(buffer, offset, length)) {
       return undefined;
     }
     for (let at = 0; at < OFFSETS.marker; at += Int32Array.BYTES_PER_ELEMENT) {
@@ -79,6 +75,15 @@ export class ClusterStamp {
     }
     return formatDifference(this.#config, { appVersion: found('appVersion'), timeUnit: found('timeUnit') });
   }
+}
+
+export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const start = offset + length - STAMP_LENGTH;
+  return (
+    start >= offset &&
+    buffer.getInt32(start + OFFSETS.marker) === MARKER &&
+    buffer.getInt32(start + OFFSETS.markerEnd) === MARKER
+  );
 }
 
 /** FNV-1a. It finds mistakes, and is no defence against an attacker. */

@@ -8,6 +8,7 @@ import type { ErrorHandler } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { reportInvalid } from '../report-invalid.ts';
+import { hasStamp } from './cluster-stamp.ts';
 import { PeerGate, type PeerSettings } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
@@ -21,12 +22,17 @@ const SENDERS = {
   AppendPosition: 'followerMemberId',
   CommitPosition: 'leaderMemberId',
   CatchupPosition: 'followerMemberId',
+  HandOver: 'leaderMemberId',
+  DiskQuery: 'memberId',
+  DiskReport: 'memberId',
   StopCatchup: undefined,
   TerminationPosition: undefined,
   TerminationAck: 'memberId',
 } as const satisfies Record<MemberMessage['type'], string | undefined>;
 
 export class MemberInbox {
+  /** Whether a member of the reference implementation was heard. */
+  hasReferencePeer = false;
   readonly #subscription: Subscription;
   readonly #assembler: FragmentAssembler;
 
@@ -37,6 +43,7 @@ export class MemberInbox {
     onMessage: (message: MemberMessage) => void,
     otherHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
   ) {
+    let isStamped = false;
     const gate = new PeerGate(config, onError);
     const handlers = Object.fromEntries(
       Object.entries(SENDERS).map(([type, sender]) => [
@@ -44,6 +51,7 @@ export class MemberInbox {
         (received: { toObject(): object }, header: Header) => {
           const message = Object.assign(received.toObject(), { type }) as MemberMessage;
           if (gate.admitsMessage(message, sender && (message as unknown as Record<string, number>)[sender], header)) {
+            this.hasReferencePeer ||= !isStamped;
             onMessage(message);
           }
         },
@@ -56,6 +64,7 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
       if (gate.admitsSender(buffer, offset, length, header)) {
+        isStamped = hasStamp(buffer, offset, length);
         reportInvalid(onError, () => router.route(buffer, offset, length, header));
       }
     });

@@ -69,6 +69,9 @@ export class PeerGate {
 
 /** A term beyond 2^53 could not be raised any more, and it would be stored. */
 function hasValidNumbers(message: MemberMessage): boolean {
+  if (message.type === 'DiskQuery') {
+    return true;
+  }
   const termId = 'candidateTermId' in message ? message.candidateTermId : message.leadershipTermId;
   return (
     Number.isSafeInteger(termId + 1) &&

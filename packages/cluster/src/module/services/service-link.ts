@@ -28,6 +28,12 @@ export type ServiceRequestHandlers = Pick<
   readonly onServiceMessage: (serviceId: number, buffer: AtomicBuffer, offset: number, length: number) => void;
 };
 
+/** Tools use the streams of the services. */
+export type ToolRequestHandlers = Pick<
+  SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
+  'StepDownRequest' | 'PurgeRequest'
+>;
+
 export class ServiceLink {
   /** Tells services in this process that there is something new for them. */
   readonly wake: (expectsAnswer: boolean) => void;
@@ -58,7 +64,7 @@ export class ServiceLink {
   }
 
   /** Whoever handles the requests. Set once, before the first `poll`. */
-  set handlers({ onServiceMessage, ...handlers }: ServiceRequestHandlers) {
+  set handlers({ onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers) {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
       CLUSTER_SCHEMA,
       {

@@ -4,7 +4,7 @@ import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
 import { addPublication, settled, type Task, until } from '@aeron/archive/internal';
 import { SourceLocation } from '@aeron/codecs/archive';
 import { AeronError } from '@aeron/core/internal';
-import { localLogChannel, publicationChannel } from '../log/log-channels.ts';
+import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { LogRecording, stoppedPosition } from '../log/log-recording.ts';
 import type { ModuleServices } from '../module-services.ts';
 
@@ -28,9 +28,14 @@ export function* findLog(services: ModuleServices, archive: ArchiveSession): Tas
 }
 
 /** Records a publication of the same kind as that of a leader, on which nothing is published. */
-function* createLog({ aeron, config, platform }: ModuleServices, archive: ArchiveSession): Task<number> {
+export function* createLog(
+  { aeron, config, platform }: ModuleServices,
+  archive: ArchiveSession,
+  position = 0,
+  format?: LogFormat,
+): Task<number> {
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
-  const pending = addPublication(aeron, publicationChannel(config, tags, 0, undefined), config.logStreamId);
+  const pending = addPublication(aeron, publicationChannel(config, tags, position, format), config.logStreamId);
   let recordingId: number | undefined;
   try {
     const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));

@@ -2,21 +2,25 @@
 /** From what is on the disk to a member that can take part in elections: log, snapshots, services. */
 import type { ArchiveSession } from '@aeron/archive';
 import { type Task, until } from '@aeron/archive/internal';
-import type { Counter } from '@aeron/client';
+import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/consensus-rules.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
+import { RejoinFile } from '../../files/rejoin-file.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogRecording } from '../log/log-recording.ts';
+import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
 import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
+import { EmptyStart, needsEmptyStart } from './empty-start.ts';
 import { findLog } from './find-log.ts';
+import { polling } from './polling.ts';
 
 const NONE = -1;
 
@@ -27,22 +31,40 @@ export interface StartedMember {
   readonly serviceWatch: ServiceWatch;
   /** An extension has none. */
   readonly serviceProgress?: ServiceProgress;
+  readonly links: MemberLinks;
+  readonly rejoinFile: RejoinFile;
 }
 
 /** @param connect polls the connection to the archive of this member. */
 export function* startMember(
   services: ModuleServices,
-  { state, serviceAcks }: { readonly state: ReplicatedState; readonly serviceAcks: ServiceAcks },
+  {
+    consensusSubscription,
+    state,
+    serviceAcks,
+  }: {
+    readonly consensusSubscription: Subscription;
+    readonly state: ReplicatedState;
+    readonly serviceAcks: ServiceAcks;
+  },
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
   const { aeron, config, counters, nodeState, platform, recordingLog } = services;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
+  const links = new MemberLinks(services);
+  const rejoinFile = new RejoinFile(platform.files, config.clusterDirectoryName);
+  let hasAwaitedMembers = false;
+  if (needsEmptyStart(services, rejoinFile)) {
+    const emptyStart = new EmptyStart(services, archive, links, consensusSubscription);
+    hasAwaitedMembers = yield* polling(emptyStart, emptyStart.run(rejoinFile));
+  }
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
   yield* polling(archive, fetchStandbySnapshots(services, archive));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, nodeState.candidateTermId);
   removeLostTerms(services, plan.recovered);
-  const { snapshots, recovered } = plan;
+  const { snapshots } = plan;
+  const recovered = { ...plan.recovered, hasAwaitedMembers, isRejoining: config.rejoinEnabled && rejoinFile.exists };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
     const target = { state, format: config, nowMs: platform.clock.nanoTime() / NS_PER_MS };
@@ -52,7 +74,14 @@ export function* startMember(
     }
   }
   if (services.extension !== undefined) {
-    return { archive, recording, recovered, serviceWatch: new ServiceWatch(aeron.countersReader, []) };
+    return {
+      archive,
+      recording,
+      recovered,
+      links,
+      rejoinFile,
+      serviceWatch: new ServiceWatch(aeron.countersReader, []),
+    };
   }
   const counter = yield* addRecoveryCounter(services, plan);
   try {
@@ -65,24 +94,9 @@ export function* startMember(
     // A single member has no successor.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
-    return { archive, recording, recovered, serviceWatch, serviceProgress };
+    return { archive, recording, recovered, serviceWatch, serviceProgress, links, rejoinFile };
   } finally {
     counter.close();
-  }
-}
-
-/** Runs a task that waits for the archive. */
-function* polling<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
-  try {
-    for (let step = task.next(); ; step = task.next()) {
-      if (step.done === true) {
-        return step.value;
-      }
-      yield step.value;
-      archive.poll();
-    }
-  } finally {
-    task.return(undefined as never);
   }
 }
 

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A planned change of leader:
+ *
+ *     the leader stops appending ─▶ its log is committed, and a follower has all of it ─▶ HandOver ─▶ that follower stands at once
+ *
+ * These rules only decide who stands when. Votes are given as always, so a lost or late HandOver costs time but never an entry.
+ */
+import type { StepDown } from '../inputs.ts';
+import type { Member } from '../member.ts';
+import { type HandOver, NULL_VALUE } from '../messages.ts';
+import type { Peer } from '../peers.ts';
+import type { Handlers } from '../state-rules.ts';
+import { startElection } from './start-election.ts';
+
+/** Members ignore each other while they close their logs, so the first messages of an election are often lost. */
+const STATUS_INTERVAL_MS = 5;
+/** In an idle cluster a dead follower has the whole log too. */
+const MISSED_HEARTBEATS_MAX = 3;
+
+/** Apply in every election state. */
+export const handOverRules: Handlers = {
+  stepDown,
+  HandOver: onHandOver,
+  tick: (member) => {
+    awaitSuccessor(member);
+    leaveEndedTerm(member);
+  },
+};
+
+/** The member that may stand without delay while all others hold back, or -1. */
+export function successorId({ nowMs, succession }: Member): number {
+  return succession !== undefined && nowMs < succession.deadlineMs ? succession.handOver.successorMemberId : NULL_VALUE;
+}
+
+/** The former leader holds back longer than the others: they may have to wait for a silent member before they stand. */
+export function holdsBack(member: Member): boolean {
+  const { memberId, nowMs, settings, succession } = member;
+  if (succession?.handOver.leaderMemberId === memberId) {
+    return nowMs < succession.deadlineMs + settings.leaderHeartbeatTimeoutMs;
+  }
+  const id = successorId(member);
+  return id !== NULL_VALUE && id !== memberId;
+}
+
+/** How often a member repeats its messages in an election. */
+export function statusIntervalMs(member: Member): number {
+  const { electionStatusIntervalMs } = member.settings;
+  return successorId(member) === NULL_VALUE
+    ? electionStatusIntervalMs
+    : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
+}
+
+/** No-op unless this member has just handed over. */
+export function announceHandOver(member: Member): void {
+  const handOver = member.succession?.handOver;
+  if (handOver?.leaderMemberId === member.memberId && successorId(member) !== NULL_VALUE) {
+    member.sendToAll(handOver);
+  }
+}
+
+function stepDown(member: Member, request: StepDown): void {
+  const reason = refusal(member, request);
+  if (reason === undefined) {
+    member.resignation ??= { ...request, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
+  } else {
+    member.effects.push({ type: 'stepDownFailed', reason });
+  }
+}
+
+function refusal(member: Member, request: StepDown): string | undefined {
+  if (member.role !== 'LEADER' || member.electionState !== 'CLOSED') {
+    return 'this member does not lead';
+  }
+  if (member.settings.appointedLeaderId !== NULL_VALUE) {
+    return 'this member is the appointed leader';
+  }
+  if (!member.module.isReading) {
+    return `the member is busy: state=${member.module.state}`;
+  }
+  if (candidates(member, request).length > 0) {
+    return undefined;
+  }
+  return request.successorId === NULL_VALUE
+    ? 'there is no active follower'
+    : `the successor is not an active follower: memberId=${request.successorId}`;
+}
+
+/** Members of the reference ignore a HandOver, and stand after their usual delay. They are the second choice. */
+function candidates({ nowMs, peers, settings }: Member, request: StepDown): Peer[] {
+  const active = peers.all.filter(
+    ({ hasJoined, lastHeardMs, memberId }) =>
+      hasJoined &&
+      nowMs - lastHeardMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs &&
+      (request.successorId === NULL_VALUE || request.successorId === memberId),
+  );
+  const own = active.filter(({ storesTerms }) => storesTerms);
+  return own.length > 0 ? own : active;
+}
+
+function awaitSuccessor(member: Member): void {
+  const { leadershipTermId, memberId: leaderMemberId, resignation } = member;
+  if (resignation === undefined) {
+    return;
+  }
+  const { logPosition } = resignation;
+  const [successor] = candidates(member, resignation)
+    .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
+    .sort((left, right) => right.lastHeardMs - left.lastHeardMs);
+  if (successor !== undefined && member.commitPosition >= logPosition) {
+    onHandOver(member, {
+      type: 'HandOver',
+      leadershipTermId,
+      logPosition,
+      leaderMemberId,
+      successorMemberId: successor.memberId,
+    });
+    announceHandOver(member);
+    startElection(member, `hands over to member ${successor.memberId}`);
+  } else if (member.nowMs >= resignation.deadlineMs) {
+    member.resignation = undefined;
+    member.effects.push({
+      type: 'stepDownFailed',
+      reason: `no successor has caught up in time: logPosition=${logPosition}`,
+    });
+  }
+}
+
+function onHandOver(member: Member, handOver: HandOver): void {
+  const { leaderMemberId, leadershipTermId, logPosition } = handOver;
+  if (
+    leadershipTermId === member.leadershipTermId &&
+    leadershipTermId !== member.succession?.handOver.leadershipTermId
+  ) {
+    member.heardFromLeader(leadershipTermId, leaderMemberId, logPosition, logPosition);
+    member.failureCount = 0; // the end of the log that comes with it is no failure
+    member.pausedUntilMs = Number.NEGATIVE_INFINITY;
+    member.succession = { handOver: { ...handOver }, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
+  }
+}
+
+/** A follower first reads the term to its end. That saves a replay from the archive. */
+function leaveEndedTerm(member: Member): void {
+  const handOver = member.succession?.handOver;
+  if (
+    handOver !== undefined &&
+    handOver.leadershipTermId === member.leader?.leadershipTermId &&
+    member.commitPosition >= handOver.logPosition
+  ) {
+    startElection(member, `member ${handOver.leaderMemberId} hands over to member ${handOver.successorMemberId}`);
+  }
+}

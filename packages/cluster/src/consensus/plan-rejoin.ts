@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * How a member with an empty disk begins. It can't tell a new cluster from a lost disk. In the second case it has forgotten its votes and the entries
+ * that it confirmed, so it learns from the others what it may have promised. See ADR 63.
+ */
+import type { ConsensusSettings } from './consensus-rules.ts';
+import { MOST_BALLOT_DOUBLINGS } from './election/electing.ts';
+import { type DiskReport, NULL_VALUE } from './messages.ts';
+import { coveredPosition } from './plan-retention.ts';
+import { quorumSize } from './quorum.ts';
+
+export type PeerDisk = Pick<
+  DiskReport,
+  'candidateTermId' | 'isRejoining' | 'logPosition' | 'logStartPosition' | 'snapshots'
+>;
+
+export interface Survey {
+  /** One for each other member that has answered within the last election timeout. */
+  readonly disks: readonly PeerDisk[];
+  readonly waitedMs: number;
+  /** Latest term whose leader was heard, or -1. */
+  readonly leadershipTermId: number;
+  /** Followers of the reference implementation never answer. */
+  readonly hasReferenceMember: boolean;
+}
+
+export interface RejoinPlan {
+  /** False in a new cluster. */
+  readonly isRejoining: boolean;
+  /** The member votes only in later terms, and follows no leader of an earlier one. */
+  readonly candidateTermId: number;
+  /** Of the snapshots to copy. 0: none, the member copies the whole log. */
+  readonly logPosition: number;
+}
+
+type Settings = Pick<
+  ConsensusSettings,
+  'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds' | 'startupCanvassTimeoutMs'
+>;
+
+/** @returns undefined while the member must wait for more answers. */
+export function planRejoin(settings: Settings, survey: Survey): RejoinPlan | undefined {
+  const { disks, leadershipTermId } = survey;
+  const isComplete = disks.length === settings.memberIds.length - 1;
+  const isRejoining = leadershipTermId !== NULL_VALUE || disks.some(({ logPosition }) => logPosition > 0);
+  if (!isComplete && !(isRejoining ? knowsLatestTerm(settings, survey) : mayFoundCluster(settings, survey))) {
+    return undefined;
+  }
+  const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
+  const logPosition = chooseStart(disks, isComplete ? coveredPosition(disks) : 0);
+  return logPosition === undefined ? undefined : { isRejoining, candidateTermId, logPosition };
+}
+
+function mayFoundCluster({ memberIds, startupCanvassTimeoutMs }: Settings, { disks, waitedMs }: Survey): boolean {
+  return disks.length + 1 >= quorumSize(memberIds.length) && waitedMs >= startupCanvassTimeoutMs;
+}
+
+/** After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has another member among the witnesses. */
+function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waitedMs }: Survey): boolean {
+  const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
+  const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
+  return (
+    waitedMs >= Math.max(leaderHeartbeatTimeoutMs, (2 ** MOST_BALLOT_DOUBLINGS + 1) * electionTimeoutMs) &&
+    (hasReferenceMember || witnessCount > memberIds.length - quorumSize(memberIds.length))
+  );
+}
+
+/** Whoever leads must have the log from there on. This member may lead later, so it also takes the log that others still need. */
+function chooseStart(disks: readonly PeerDisk[], covered: number): number | undefined {
+  const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
+  const positions = [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
+    .filter((position) => position >= earliest)
+    .sort((left, right) => left - right);
+  return positions.findLast((position) => position <= covered) ?? positions[0];
+}

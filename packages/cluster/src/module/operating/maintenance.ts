@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a running member does beside the consensus rules: it steps down on request, deletes what is old, and answers questions about its disk. */
+import { type Task, until } from '@aeron/archive/internal';
+import { AeronError, ConfigurationError, isAeronError } from '@aeron/core/internal';
+import { within } from '../../backup/within.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { MemberMessage } from '../../consensus/messages.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { StartedMember } from '../start/start-member.ts';
+import { DiskSurvey } from './disk-survey.ts';
+import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
+import { reportDisk } from './report-disk.ts';
+import { type Outcome, TaskQueue } from './task-queue.ts';
+
+export class Maintenance {
+  readonly #context: LogContext;
+  readonly #view: ConsensusView;
+  readonly #started: StartedMember;
+  readonly #survey: DiskSurvey;
+  readonly #stepDowns = new TaskQueue();
+  readonly #diskTasks = new TaskQueue();
+  #stepDownFailure: string | undefined;
+  #retentionAtNs = 0;
+  #gapCheckAtNs: number | undefined;
+  /** Value of the snapshot counter when retention last left nothing to do. */
+  #purgedSnapshotCount = -1;
+
+  constructor(context: LogContext, view: ConsensusView, started: StartedMember) {
+    this.#context = context;
+    this.#view = view;
+    this.#started = started;
+    this.#survey = new DiskSurvey(context, started.links);
+  }
+
+  get isLeader(): boolean {
+    return this.#view.role === 'LEADER' && !this.#stepDowns.isClosed;
+  }
+
+  get isIdle(): boolean {
+    return this.#stepDowns.isEmpty && this.#diskTasks.isEmpty;
+  }
+
+  /** @param outcome gets the id of the new leader. */
+  stepDown(successorId: number, outcome: Outcome<number>): void {
+    const { config, platform } = this.#context;
+    const task = within(
+      platform.clock,
+      config.stepDownTimeoutNs,
+      'the hand-over has not ended:',
+      this.#stepDown(successorId),
+    );
+    this.#stepDowns.add(task, outcome);
+  }
+
+  purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
+    const { snapshotCount = this.#context.config.retentionSnapshotCount, isDryRun = false } = options;
+    if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
+      this.#diskTasks.add(purge(this.#context, this.#survey, snapshotCount, isDryRun), outcome);
+    } else {
+      const advice = 'name it, or set aeron.cluster.retention.snapshots';
+      outcome.reject(
+        new ConfigurationError(
+          `the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
+        ),
+      );
+    }
+  }
+
+  onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
+    if (message.type === 'DiskQuery') {
+      const { links, rejoinFile } = this.#started;
+      reportDisk(this.#context, links, message, { hasReferencePeer, isRejoining: rejoinFile.exists });
+    } else {
+      this.#survey.onMessage(message);
+    }
+  }
+
+  onStepDownFailed(reason: string): void {
+    this.#stepDownFailure = reason;
+  }
+
+  onElectionCompleted(): void {
+    this.#started.rejoinFile.set(false);
+    this.#gapCheckAtNs = undefined;
+  }
+
+  /** Every few milliseconds. */
+  poll(nowNs: number): void {
+    this.#stepDowns.poll();
+    if (!this.#diskTasks.isEmpty) {
+      this.#diskTasks.poll();
+    } else if (this.#view.electionState === 'CLOSED') {
+      this.#retain(nowNs);
+    } else {
+      this.#checkGap(nowNs);
+    }
+  }
+
+  close(): void {
+    this.#stepDowns.close();
+    this.#diskTasks.close();
+  }
+
+  *#stepDown(successorId: number): Task<number> {
+    const { streams, submit } = this.#context;
+    const view = this.#view;
+    yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
+    const { leadershipTermId } = view;
+    this.#stepDownFailure = undefined;
+    submit({ type: 'stepDown', successorId, logPosition: streams.publication?.position ?? 0 });
+    const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
+    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#stepDownFailure);
+    if (!hasNewLeader() || view.role === 'LEADER') {
+      throw new AeronError('CLUSTER', `no hand-over: ${this.#stepDownFailure ?? 'this member was elected again'}`);
+    }
+    return view.leaderMemberId;
+  }
+
+  #retain(nowNs: number): void {
+    const { config, counters, notice } = this.#context;
+    const snapshotCount = counters.snapshotCount.get();
+    if (
+      config.retentionSnapshotCount === 0 ||
+      snapshotCount === this.#purgedSnapshotCount ||
+      nowNs < this.#retentionAtNs
+    ) {
+      return;
+    }
+    this.#retentionAtNs = nowNs + config.retentionIntervalNs;
+    const resolve = (result: PurgeResult): void => {
+      if (result.awaitedMemberIds.length === 0) {
+        this.#purgedSnapshotCount = snapshotCount;
+      }
+      if (result.deletedSnapshotPositions.length > 0 || result.deletedLogLength > 0) {
+        notice(`retention ${purgeLines(result, false).join('; ')}`);
+      }
+    };
+    this.purge({}, { resolve, reject: this.#report });
+  }
+
+  /** A long election may mean that the others were purged by hand, or that this member has an old copy of its disk. */
+  #checkGap(nowNs: number): void {
+    const { config, onError, recording } = this.#context;
+    this.#gapCheckAtNs ??= nowNs + config.leaderHeartbeatTimeoutNs;
+    if (nowNs < this.#gapCheckAtNs) {
+      return;
+    }
+    this.#gapCheckAtNs = undefined;
+    this.#diskTasks.add(this.#survey.ask(), {
+      resolve: (reports) => {
+        for (const { memberId, logStartPosition } of reports.filter(
+          (each) => each.logStartPosition > recording.position,
+        )) {
+          const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
+          const advice =
+            'let a member with a longer log lead, or start this member with empty cluster and archive directories';
+          onError(
+            new AeronError('CLUSTER', `member ${memberId} lacks log that this member needs: ${facts}; ${advice}`),
+          );
+        }
+      },
+      reject: this.#report,
+    });
+  }
+
+  readonly #report = (error: Error): void => {
+    if (!isAeronError(error, 'CLOSED')) {
+      this.#context.onError(error);
+    }
+  };
+}

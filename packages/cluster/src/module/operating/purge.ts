@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Deletes the snapshots and the part of the log that `planRetention` does not keep. */
+import type { RecordingDescriptor } from '@aeron/archive';
+import { segmentBasePosition, settled, type Task } from '@aeron/archive/internal';
+import { assert } from '@aeron/core/internal';
+import { completeSets } from '../../consensus/plan-recovery.ts';
+import { coveredPosition, planRetention } from '../../consensus/plan-retention.ts';
+import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { DiskSurvey } from './disk-survey.ts';
+
+/** The options of `ConsensusModule.purge`. */
+export interface PurgeOptions {
+  /** Number of snapshot sets to keep, 1 or more. Default: the setting `retentionSnapshotCount`. */
+  readonly snapshotCount?: number | undefined;
+  /** Only reports what would be deleted. */
+  readonly isDryRun?: boolean | undefined;
+}
+
+/** What a purge has deleted, or would delete in a dry run. */
+export interface PurgeResult {
+  /** Log positions of the deleted snapshot sets. */
+  readonly deletedSnapshotPositions: readonly number[];
+  /** Log positions of the snapshot sets that stay. */
+  readonly keptSnapshotPositions: readonly number[];
+  /** Bytes deleted from the start of the log. Only whole segment files are deleted. */
+  readonly deletedLogLength: number;
+  /** Where the log begins afterwards. */
+  readonly logStartPosition: number;
+  /** Members for which more of the log stays. They lack a newer snapshot, or have not answered. */
+  readonly awaitedMemberIds: readonly number[];
+}
+
+/** The answer to a tool must fit one message. */
+const LISTED_MAX = 20;
+
+export function* purge(
+  context: LogContext,
+  survey: DiskSurvey,
+  snapshotCount: number,
+  isDryRun: boolean,
+): Task<PurgeResult> {
+  const { archive, config, recording, recordingLog } = context;
+  const { recordingId } = recording;
+  const log = yield* describe(context, recordingId);
+  assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
+  const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
+  const positions = yield* usablePositions(context, snapshots, log.startPosition);
+  const reports = yield* survey.ask();
+  const disks = config.members
+    .filter(({ id }) => id !== config.clusterMemberId)
+    .map(({ id }) => reports.find(({ memberId }) => memberId === id) ?? { memberId: id, snapshots: [] });
+  const plan = planRetention(positions, snapshotCount, coveredPosition(disks), log.startPosition);
+  const [wanted = 0] = positions.slice(-snapshotCount);
+  const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !plan.keptPositions.includes(logPosition));
+  const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
+  if (!isDryRun) {
+    yield* deleteSnapshots(context, old);
+    if (newStartPosition > log.startPosition) {
+      yield* settled('PURGE_LOG', archive.request('PurgeSegmentsRequest', { recordingId, newStartPosition }));
+    }
+  }
+  return {
+    deletedSnapshotPositions: [...new Set(old.map(({ logPosition }) => logPosition))],
+    keptSnapshotPositions: plan.keptPositions,
+    deletedLogLength: newStartPosition - log.startPosition,
+    logStartPosition: newStartPosition,
+    awaitedMemberIds: disks.filter((disk) => coveredPosition([disk]) < wanted).map(({ memberId }) => memberId),
+  };
+}
+
+export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
+  const verb = isDryRun ? 'would delete' : 'deleted';
+  const sets = (positions: readonly number[]): string =>
+    `count=${positions.length} logPositions=[${positions.slice(0, LISTED_MAX)}${positions.length > LISTED_MAX ? ',...' : ''}]`;
+  return [
+    `${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
+    `${verb} log: length=${result.deletedLogLength} newStartPosition=${result.logStartPosition}`,
+    `kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
+    ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it lacks a newer snapshot, or has not answered`),
+  ];
+}
+
+/** A set counts only if the archive really has it, and the services of this member are past it. */
+function* usablePositions(
+  context: LogContext,
+  snapshots: readonly RecordingLogEntry[],
+  logStartPosition: number,
+): Task<number[]> {
+  const commitPosition = context.counters.commitPosition.get();
+  const present: RecordingLogEntry[] = [];
+  for (const entry of snapshots) {
+    const isUsable = entry.isValid && entry.logPosition >= logStartPosition && entry.logPosition <= commitPosition;
+    const found = isUsable ? yield* describe(context, entry.recordingId) : undefined;
+    if (found !== undefined && found.stopPosition > found.startPosition) {
+      present.push(entry);
+    }
+  }
+  return [...new Set(completeSets(present, context.config.serviceCount).map(({ logPosition }) => logPosition))];
+}
+
+/** After a crash in between, no valid entry lacks its recording, and the next purge finds the rest. */
+function* deleteSnapshots(context: LogContext, old: readonly RecordingLogEntry[]): Task<void> {
+  const { archive, recordingLog } = context;
+  if (old.length === 0) {
+    return;
+  }
+  for (const entry of recordingLog.entries.filter((each) => each.isValid && old.includes(each))) {
+    recordingLog.invalidate(entry);
+  }
+  recordingLog.sync();
+  for (const { recordingId } of old) {
+    // An invalid entry may be from another archive, in which its id meant something else.
+    if (
+      recordingLog.entries.some(
+        (each) => each.isValid && each.type !== 'STANDBY_SNAPSHOT' && each.recordingId === recordingId,
+      )
+    ) {
+      continue;
+    }
+    if ((yield* describe(context, recordingId)) !== undefined) {
+      yield* settled('PURGE_SNAPSHOT', archive.request('PurgeRecordingRequest', { recordingId }));
+    }
+    recordingLog.removeSnapshot(recordingId);
+  }
+  recordingLog.sync();
+}
+
+function* describe({ archive }: LogContext, recordingId: number): Task<RecordingDescriptor | undefined> {
+  return (yield* settled('DESCRIBE_RECORDING', archive.request('ListRecordingRequest', { recordingId })))
+    .descriptors[0];
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Task } from '@aeron/archive/internal';
+import { AeronError, isAeronError, toError } from '@aeron/core/internal';
+
+/** Takes the end of a task. */
+export interface Outcome<Result> {
+  resolve(result: Result): void;
+  reject(error: Error): void;
+}
+
+/** Runs tasks one after the other. */
+export class TaskQueue {
+  readonly #jobs: { readonly task: Task<unknown>; readonly outcome: Outcome<unknown> }[] = [];
+  #isClosed = false;
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  get isEmpty(): boolean {
+    return this.#jobs.length === 0;
+  }
+
+  add<Result>(task: Task<Result>, outcome: Outcome<Result>): void {
+    this.#jobs.push({ task, outcome });
+    if (this.#isClosed) {
+      this.close();
+    }
+  }
+
+  /** @throws AgentTerminationError of a task. Other errors only end the task. */
+  poll(): void {
+    const job = this.#jobs[0];
+    if (job === undefined) {
+      return;
+    }
+    let step: IteratorResult<string, unknown>;
+    try {
+      step = job.task.next();
+    } catch (error) {
+      this.#jobs.shift();
+      job.outcome.reject(toError(error));
+      if (isAeronError(error, 'TERMINATED')) {
+        throw error;
+      }
+      return;
+    }
+    if (step.done === true) {
+      this.#jobs.shift();
+      job.outcome.resolve(step.value);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { task, outcome } of this.#jobs.splice(0)) {
+      task.return(undefined);
+      outcome.reject(new AeronError('CLOSED', 'the consensus module is closed'));
+    }
+  }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Hand-over, retention and disk replacement with real processes, under load. `HAND_OVERS=30` repeats the hand-over and prints the pauses. */
+import { ClusterTool } from '@aeron/cluster';
+import { ClusterNodes } from './support/cluster-nodes.ts';
+import { LedgerClient } from './support/ledger-client.ts';
+
+const PROPERTIES = {
+  'aeron.cluster.retention.snapshots': '1',
+  'aeron.cluster.retention.interval': '200ms',
+  'aeron.archive.segment.file.length': '262144',
+};
+
+/** A busy machine can make a command fail or change the leader, so it is repeated. */
+function onLeader(nodes: ClusterNodes, command: string): Promise<unknown> {
+  return nodes.until(async () => {
+    const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), { print: () => undefined });
+    return (await tool.run(command).catch(() => -1)) === 0;
+  }, `${command} succeeds`);
+}
+
+/** @returns the longest time between two answers. */
+async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<number> {
+  let lastMs = performance.now();
+  let pauseMs = 0;
+  const onMessage = (): void => {
+    pauseMs = Math.max(pauseMs, performance.now() - lastMs);
+    lastMs = performance.now();
+  };
+  ledger.client.on('message', onMessage);
+  await onLeader(nodes, 'step-down');
+  await ledger.untilAnswered(1000);
+  ledger.client.off('message', onMessage);
+  return Math.round(pauseMs);
+}
+
+/** @returns the id of a leader that has handed over on SIGTERM. It stays down. */
+async function stopLeader(nodes: ClusterNodes): Promise<number> {
+  for (let attempt = 0; attempt < 5; attempt++) {
+    const id = await nodes.untilLeader();
+    const node = nodes.node(id);
+    const count = (): number => `${node.stdout}${node.stderr}`.split('its term: hands over').length;
+    const before = count();
+    await nodes.stop(id);
+    if (count() > before) {
+      return id;
+    }
+    await nodes.startNode(id);
+  }
+  throw new Error('no leader has handed over on SIGTERM');
+}
+
+it('hands over, purges, and takes back a member with an empty disk', async () => {
+  await using nodes = await ClusterNodes.start({ properties: PROPERTIES });
+  await using ledger = await LedgerClient.start(nodes);
+  const output = (id: number): string => `${nodes.node(id).stdout}${nodes.node(id).stderr}`;
+  await ledger.untilAnswered(2000);
+  const pausesMs: number[] = [];
+  while (pausesMs.length < Number(process.env.HAND_OVERS ?? 1)) {
+    pausesMs.push(await stepDown(nodes, ledger));
+  }
+  if (pausesMs.length > 1) {
+    console.log(`pauses in ms: ${pausesMs.join(' ')}`);
+  }
+
+  await onLeader(nodes, 'snapshot');
+  await nodes.until(
+    () => nodes.memberIds.every((id) => /deleted log: length=[1-9]/.test(output(id))),
+    'all members purge their logs',
+  );
+
+  const id = await stopLeader(nodes);
+  nodes.wipe(id);
+  await nodes.startNode(id);
+  await nodes.until(() => output(id).includes('has copied the snapshots'), 'the member copies the snapshots');
+  await ledger.untilAnswered();
+  await ledger.checkMembers();
+}, 240_000);

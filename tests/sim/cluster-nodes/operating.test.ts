@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Hand-over, retention and disk replacement on whole nodes. */
+import { AeronArchive } from '@aeron/archive';
+import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { createTally } from './tally-service.ts';
+
+type Tally = ReturnType<typeof createTally>;
+type Node = SimulatedNode<Tally>;
+
+const SEGMENT_LENGTH = 256 * 1024;
+const PADDING = 'x'.repeat(7000);
+const RETENTION = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
+
+class Site {
+  readonly cluster: SimulatedCluster<Tally>;
+  readonly leader: Node;
+  readonly followers: readonly [Node, Node];
+  readonly #client: ClusterClient;
+  #index = 0;
+
+  constructor(cluster: SimulatedCluster<Tally>, client: ClusterClient) {
+    this.cluster = cluster;
+    this.leader = cluster.leader as Node;
+    this.followers = cluster.nodes.filter((node) => node !== this.leader) as [Node, Node];
+    this.#client = client;
+  }
+
+  async ask(): Promise<void> {
+    const prefix = `${this.#index++} `;
+    await this.#client.request(`${prefix}${PADDING}`, (answer) => answer.text().startsWith(prefix));
+  }
+
+  /** Each round fills a segment file and takes a snapshot. */
+  async fill(rounds: number): Promise<void> {
+    for (let round = 0; round < rounds; round++) {
+      for (let length = 0; length < SEGMENT_LENGTH; length += PADDING.length) {
+        await this.ask();
+      }
+      await this.cluster.snapshot();
+    }
+  }
+
+  /** @returns the exit code and the output. */
+  async tool(node: Node, line: string, isDryRun = false): Promise<string> {
+    const lines: string[] = [];
+    const platform = this.cluster.world.platform(node.host.name);
+    const tool = new ClusterTool('/data/cluster', { platform, isDryRun, print: (text) => lines.push(text) });
+    return `${await tool.run(...(line.split(' ') as [string]))} ${lines.join('\n')}`;
+  }
+
+  async handTo(node: Node): Promise<void> {
+    await this.cluster.settle();
+    await this.cluster.advance(20);
+    expect(await this.tool(this.cluster.leader as Node, `step-down ${node.id}`)).toBe(`0 member ${node.id} leads`);
+    await this.cluster.until(() => this.#client.session?.leaderMemberId === node.id);
+  }
+
+  segments(node: Node): string[] {
+    const { files } = this.cluster.world.platform(node.host.name);
+    return files.list('/data/archive').filter((name) => name.endsWith('.rec'));
+  }
+
+  async expectEqualServices(): Promise<void> {
+    await this.cluster.recover();
+    expect(this.cluster.nodes.map(({ service }) => service.state.messages)).toEqual([
+      this.#index,
+      this.#index,
+      this.#index,
+    ]);
+  }
+}
+
+function onSite(properties: Record<string, string>, script: (site: Site) => Promise<void>): Promise<unknown> {
+  return simulate({ service: createTally, properties, seed: Number(process.env.SEED ?? 1) }, async (cluster) => {
+    await cluster.settle();
+    await script(new Site(cluster, await cluster.connect()));
+  });
+}
+
+it('hands over within 500 ms and without a warning, and says why it does not', () =>
+  onSite({}, async (site) => {
+    const { cluster, followers, leader } = site;
+    expect(await site.tool(followers[0], 'step-down')).toBe('255 no hand-over: this member does not lead');
+    expect(await site.tool(leader, 'step-down 7')).toMatch(/^255 .*not an active follower/);
+    for (const node of [...followers, leader]) {
+      const startMs = cluster.nowMs;
+      await site.handTo(node);
+      await site.ask();
+      console.log(cluster.nowMs - startMs);
+      expect(cluster.nowMs - startMs).toBeLessThan(500);
+    }
+    expect(cluster.nodes.flatMap(({ errors }) => errors)).toEqual([]);
+  }));
+
+it('purges what a dry run has listed, and never the log that a stopped member needs', () =>
+  onSite({}, async (site) => {
+    const { followers, leader } = site;
+    await site.fill(1);
+    await followers[0].stop();
+    await site.fill(2);
+    expect(await site.tool(leader, 'purge')).toMatch(/^255 .*1 or more/);
+    expect(await site.tool(leader, 'purge 2')).toMatch(/log: length=0 .*kept log for member/s);
+    await site.expectEqualServices();
+    await site.fill(1);
+    const before = site.segments(leader);
+    const listed = await site.tool(leader, 'purge 1', true);
+    expect(listed).toMatch(`log: length=${4 * SEGMENT_LENGTH}`);
+    expect(site.segments(leader)).toEqual(before);
+    expect(await site.tool(leader, 'purge 1')).toBe(listed.replaceAll('would delete', 'deleted'));
+    await site.cluster.until(() => site.segments(leader).length === 3);
+    leader.losePower();
+    await site.expectEqualServices();
+  }));
+
+it('bounds the disk use, and members with new disks rejoin and lead', () =>
+  onSite(RETENTION, async (site) => {
+    const { cluster, followers, leader } = site;
+    await site.handTo(followers[0]);
+    await site.fill(4);
+    // Two sets of two snapshots, and two files of the log.
+    await cluster.until(() => cluster.nodes.every((node) => site.segments(node).length === 6));
+    await site.handTo(leader);
+    await site.ask();
+    followers[0].wipeDisk();
+    await site.expectEqualServices();
+    await site.handTo(followers[0]);
+    await site.ask();
+    leader.wipeDisk();
+    followers[1].wipeDisk();
+    await site.expectEqualServices();
+  }));
+
+it('does not lose entries that only a stopped member still has', () =>
+  onSite({}, async (site) => {
+    const { cluster, followers, leader } = site;
+    await followers[0].stop();
+    await site.ask();
+    leader.kill();
+    followers[1].wipeDisk();
+    followers[0].start();
+    followers[1].start();
+    await cluster.advance(6000);
+    expect(cluster.leader).toBeUndefined();
+    await site.expectEqualServices();
+  }));
+
+it('says what is missing after a purge by hand, and the advice helps', () =>
+  onSite({}, async (site) => {
+    const { cluster, followers, leader } = site;
+    await followers[0].stop();
+    await site.fill(1);
+    const platform = cluster.world.platform(leader.host.name);
+    const archive = await AeronArchive.connect({ platform, properties: leader.properties });
+    await archive.purgeSegments(0, SEGMENT_LENGTH);
+    followers[0].start();
+    await cluster.until(() =>
+      followers[0].errors.some(({ message }) => message.includes('lacks log that this member needs')),
+    );
+    followers[0].wipeDisk();
+    await site.expectEqualServices();
+  }));
