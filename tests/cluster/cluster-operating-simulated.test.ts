@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hand-over, retention and disk replacement on whole nodes. */
+/** Hand-over, retention and disk replacement on whole nodes in virtual time. `SEED=2` gives another run. */
 import { AeronArchive } from '@aeron/archive';
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { createTally } from './tally-service.ts';
+import { createTally } from '../sim/cluster-nodes/tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
 type Node = SimulatedNode<Tally>;
@@ -87,7 +87,6 @@ it('hands over within 500 ms and without a warning, and says why it does not', (
       const startMs = cluster.nowMs;
       await site.handTo(node);
       await site.ask();
-      console.log(cluster.nowMs - startMs);
       expect(cluster.nowMs - startMs).toBeLessThan(500);
     }
     expect(cluster.nodes.flatMap(({ errors }) => errors)).toEqual([]);
