@@ -11,6 +11,7 @@ const PROGRAMS = [
   'driver-collections',
   'duplex',
   'first-message',
+  'heap-check',
   'ping',
   'pong',
   'publisher',

@@ -23,7 +23,7 @@ interface Client extends Pick<Contender, 'name' | 'program'> {
   readonly rows: RegExp;
 }
 
-const TIMES = { warmUpMs: 400, windowMs: 400 };
+const TIMES = { warmUpMs: 1000, windowMs: 500 };
 const MIN_TERM_LENGTH = 16 * 1024 * 1024;
 /** From this length on, rates are in GB/s. */
 const LARGE_LENGTH = 65_536;
@@ -65,7 +65,7 @@ function chosenClients(): Client[] {
     cpSync(fileURLToPath(new URL('.', import.meta.url)), folder, { recursive: true });
     chosen.unshift({
       name: 'before',
-      rows: /./,
+      rows: /^(?!packed)/,
       program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
     });
   }
