@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pattern } from '../../conformance/subjects.ts';
 import type { DatagramSocket } from '../../ports.ts';
@@ -20,7 +21,26 @@ async function open(): Promise<DatagramSocket> {
   return socket;
 }
 
+const hasIPv6 = networkInterfaces()['lo']?.some(({ address }) => address === '::1');
+const onLinuxWithIPv6 = process.platform === 'linux' && hasIPv6 ? it : it.skip;
+
 describe('DgramSocket', () => {
+  // The loopback interface carries no IPv6 multicast. But only sockets that are bound to their groups can share a port without reuse.
+  onLinuxWithIPv6('binds to its IPv6 group, so that it receives no other group of the same port', async () => {
+    const sockets: DatagramSocket[] = [];
+    for (const address of ['ff01::1235', 'ff01::1237']) {
+      const bind = { family: 'IPv6', address: '::', port: sockets[0]?.localAddress?.port ?? 0 } as const;
+      const multicast = { group: { ...bind, address }, interfaceAddress: '::1', interfaceName: 'lo' };
+      const socket = new DgramSocket({ bind, multicast }, LIMITS);
+      sockets.push(socket);
+      await until(() => socket.state !== 'opening');
+    }
+    expect(sockets.map(({ error }) => error)).toEqual([undefined, undefined]);
+    for (const socket of sockets) {
+      socket.close();
+    }
+  });
+
   it('limits the number of pending sends, and accepts more when they are finished', async () => {
     const [sender, receiver] = [await open(), await open()];
     const target = receiver.localAddress ?? BIND;
