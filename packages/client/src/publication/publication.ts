@@ -265,8 +265,8 @@ export abstract class Publication {
   }
 
   /**
-   * As `offerBatch`, for messages of the same length that follow each other in one buffer. This is the fastest way to publish short
-   * messages, above all if `offset` and `messageLength` are multiples of 8.
+   * As `offerBatch`, for messages of the same length that follow each other in one buffer. It needs no object per message,
+   * and is fastest if `offset` and `messageLength` are multiples of 8.
    *
    * @param offset of the first message, in bytes.
    * @returns the number of messages that were published, at most `count`. A negative result, as from `offer`, when none was published.

@@ -183,7 +183,7 @@ export class Subscription {
 
   /**
    * As `messages`, with an array of messages at a time: those that are available, at most `maxMessages`. For streams with many short
-   * messages this takes about a third less time. The messages are copies.
+   * messages this takes less than half the time. The messages are copies.
    *
    * @example
    * for await (const batch of subscription.batches()) {
