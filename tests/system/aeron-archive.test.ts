@@ -10,6 +10,8 @@ import { until } from '../support/until.ts';
 
 const ARCHIVE_PACKAGE = join(__dirname, '..', '..', 'packages', 'archive');
 const AERON_ARCHIVE = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'aeron-archive.js');
+/** Node refuses to pass this option on to a worker thread. */
+const PROCESS_OPTIONS = ['--max-old-space-size=1024'];
 
 jest.setTimeout(120_000);
 
@@ -31,11 +33,10 @@ async function startArchive(
     'aeron.dir': aeronDirectory,
     'aeron.archive.dir': archiveDirectory,
     'aeron.archive.control.channel.enabled': 'false',
-    'aeron.driver.timeout': '1000',
     ...settings,
   };
   const defines = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
-  const archive = stage.start(AERON_ARCHIVE, [...defines, ...args]);
+  const archive = stage.start(AERON_ARCHIVE, [...defines, ...args], { execArgv: PROCESS_OPTIONS });
   await until(
     () => archive.stdout.includes('Archive is ready') || !archive.isRunning,
     () => `the archive is ready: ${archive.stderr}`,
@@ -65,7 +66,11 @@ describe('aeron-archive', () => {
       const place = newPlace(stage);
       const first = await startArchive(stage, place);
       const { aeronDirectory: aeronDirectoryName } = place;
-      await using client = await ArchiveClient.connect({ aeronDirectoryName, errorHandler: () => undefined });
+      await using client = await ArchiveClient.connect({
+        aeronDirectoryName,
+        messageTimeoutNs: '60s',
+        errorHandler: () => undefined,
+      });
       // Over UDP, without a subscriber.
       const recordingId = await record(client, `aeron:udp?endpoint=localhost:${await freePort()}`, 'before the crash');
       await first.kill();

@@ -58,9 +58,14 @@ class NodeThread implements ThreadHandle {
   }
 }
 
-/** The options of this thread, without --input-type: with it Node rejects a module given by path. */
-function execArgv(): string[] {
-  return process.execArgv.filter((option) => !option.startsWith('--input-type'));
+/**
+ * The options of this thread, without --input-type: with it Node rejects a module given by path.
+ *
+ * @returns undefined to inherit them all. Node rejects options of the whole process, such as --max-old-space-size, if they are listed.
+ */
+function execArgv(): string[] | undefined {
+  const options = process.execArgv.filter((option) => !option.startsWith('--input-type'));
+  return options.length === process.execArgv.length ? undefined : options;
 }
 
 /** The context of the calling worker thread. @throws Error on the main thread. */
