@@ -45,6 +45,8 @@ export {
 } from './client/replay/replay-params.ts';
 export type { MergeState } from './client/replay-merge/merge-states.ts';
 export { ReplayMerge, type ReplayMergeOptions } from './client/replay-merge/replay-merge.ts';
+export type { RetentionOptions, RetentionResult } from './client/retention.ts';
+export type { StorageSpace } from './client/storage-space.ts';
 export * from './errors/archive-error.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';
 export { Archive } from './server/archive.ts';

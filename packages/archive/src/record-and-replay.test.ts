@@ -188,6 +188,22 @@ describe('a recording with checksums', () => {
 });
 
 describe('a replay', () => {
+  it.each([4096, 2 ** 31 - 1])('fails at a frame whose length was damaged to %i', (frameLength) => {
+    const publisher = newPublisher();
+    stage.record(publisher, RECORDING);
+    publisher.offer(1000);
+    stage.settle();
+    const file = openSync(join(stage.archiveDirectory, '3-0.rec'), 'r+');
+    writeSync(file, Int32Array.of(frameLength), 0, 4, 0);
+    closeSync(file);
+    expect(receive(stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position }))).toEqual(
+      [],
+    );
+    expect(stage.replayerReplies.at(-1)).toMatchObject({
+      error: { message: expect.stringContaining('invalid frame length at position=0') },
+    });
+  });
+
   it('follows a live recording until that ends', () => {
     const publisher = newPublisher();
     const readLimit = stage.record(publisher, RECORDING);
@@ -240,7 +256,10 @@ describe('a replay', () => {
         replaySessionId: 1n,
         position: 64,
         isComplete: false,
-        error: { code: 'INVALID_POSITION', message: expect.stringContaining('does not point to a valid frame') },
+        error: {
+          code: 'INVALID_POSITION',
+          message: expect.stringContaining('valid frame: the nearest valid positions are 0 and 1056,'),
+        },
       },
     ]);
   });

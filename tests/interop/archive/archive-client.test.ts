@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client for the event loop, with the reference's archive. */
+
 import { once } from 'node:events';
 import { ArchiveClient } from '@aeron/archive';
+import { until } from '../../support/until.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
+import { localAddress } from './support/archive-users.ts';
 import { CHANNEL } from './support/recorded-stream.ts';
 
 const SECONDS = 1000;
@@ -32,7 +35,11 @@ describe('an ArchiveClient of an archive of the reference', () => {
     await first.publication.offerAsync('one');
     const position = await first.publication.offerAsync('two');
     expect(await archive.awaitRecorded(recordingId, position)).toBe(position);
-    const asked = [archive.getDurablePosition(recordingId), archive.getPositionAtTime(recordingId, new Date())];
+    const asked = [
+      archive.getDurablePosition(recordingId),
+      archive.getPositionAtTime(recordingId, new Date()),
+      archive.applyRetention({ maxCount: 0 }),
+    ];
     for (const each of await Promise.allSettled(asked)) {
       expect(each).toMatchObject({ status: 'rejected', reason: { code: 'ARCHIVE' } });
     }
@@ -55,7 +62,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
   it('says that nobody publishes what is to be recorded, and records nothing then', async () => {
     const { aeronDirectory } = await setting.archive('reference');
     await using archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
-    await expect(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 100 })).rejects.toMatchObject({
+    await expect(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 1500 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       message: expect.stringContaining('nobody publishes'),
     });
@@ -65,7 +72,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
   it('connects again when the archive is back', async () => {
     const before = await setting.archive('reference');
     const { aeronDirectory, archiveDirectory } = before;
-    const archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory, messageTimeoutNs: '2s' });
+    const archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
     const { publication, recording } = await archive.addRecordedPublication(CHANNEL, STREAM_ID);
     await archive.awaitRecorded(recording.recordingId, await publication.offerAsync('kept'));
     const disconnected = once(archive, 'disconnected');
@@ -78,4 +85,21 @@ describe('an ArchiveClient of an archive of the reference', () => {
     expect(await messagesOf(archive, recording.recordingId)).toEqual(['kept']);
     await archive.close();
   });
+});
+
+it('a client of the reference ignores the storage events of our archive', async () => {
+  const setting = new ArchiveSetting();
+  try {
+    const settings = {
+      'aeron.archive.low.storage.space.threshold': String(2 ** 50),
+      'aeron.archive.session.liveness.check.interval': '5ms',
+    };
+    const archive = await setting.archive('node', { settings });
+    const user = await setting.user('reference', localAddress(archive));
+    await using ours = await ArchiveClient.connect({ aeronDirectoryName: archive.aeronDirectory });
+    await until(() => ours.storageSpace?.isLow, 'the archive has sent the event to all sessions');
+    expect(await user.archive.listRecordings(0, 10)).toEqual([]);
+  } finally {
+    await setting.close();
+  }
 });

@@ -4,6 +4,7 @@
  * as the process, however seldom the application uses it. Once the archive has gone, the client is of no more use: connect another
  * one, or use {@link ArchiveClient}, which does so by itself.
  */
+
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
@@ -25,10 +26,13 @@ import { openReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
 import { type ReplayParams, replayFields, replayRequestName } from './replay/replay-params.ts';
 import { requestOf } from './request-of.ts';
+import type { StorageSpace } from './storage-space.ts';
 
 /** What an {@link AeronArchive} emits, with the arguments of its listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
+  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  storageSpace: [space: StorageSpace];
   /** A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error handler is told. */
   requestError: [error: ArchiveError];
   /** The archive has gone. All further operations fail. */
@@ -47,6 +51,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     this.#polling = new Polling(session, session.config);
     this.#ownsAeron = session.config.aeron === undefined;
     session.listener = {
+      onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || session.config.errorHandler(error),
       onDisconnected: () => {

@@ -27,6 +27,24 @@ describe('an ArchiveClient', () => {
     return count;
   };
 
+  it('hears once of each change when a full disk ends the recording of another client', async () => {
+    const archive = await connect();
+    const states: [boolean, number][] = [];
+    archive.on('storageSpace', ({ isLow, failedRecordingCount }) => states.push([isLow, failedRecordingCount]));
+    const other = await connect();
+    const { publication } = await stage.settle(other.addRecordedPublication(CHANNEL, STREAM_ID));
+    stage.host.disk.faults.failNext({ pathIncludes: '.rec' }, 'ENOSPC');
+    publication.offer('lost');
+    await stage.settle(once(other, 'requestError'));
+    await stage.advance(3000, 10);
+    expect(states).toEqual([
+      [true, 1],
+      [false, 1],
+    ]);
+    const [late] = await stage.settle(once(await connect(), 'storageSpace'));
+    expect(late).toMatchObject({ isLow: false, failedRecordingCount: 1 });
+  });
+
   it('stays connected while nobody uses it', async () => {
     const archive = await connect();
     const session = archive.session;

@@ -3,6 +3,7 @@
  * A client of one archive for applications that run in the event loop. It stays connected for as long as it is open: if the archive or
  * the media driver goes away, it connects again, and says so by events.
  */
+
 import { Aeron, type Message } from '@aeron/client';
 import { delay } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
@@ -34,11 +35,13 @@ import { type StartedRecording, startRecording } from './recording/start-recordi
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
 import { requestOf } from './request-of.ts';
+import type { StorageSpace } from './storage-space.ts';
 
 const LOOK_INTERVAL_MS = 5;
 
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
+  'ArchiveIdRequest',
   'DurablePositionRequest',
   'FindLastMatchingRecordingRequest',
   'ListRecordingRequest',
@@ -61,6 +64,8 @@ export interface ArchiveClientEvents {
   /** An attempt to connect again has failed. The next one follows by itself. */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
+  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  storageSpace: [space: StorageSpace];
   /** A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error handler is told. */
   requestError: [error: ArchiveError];
 }
@@ -131,6 +136,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** Whether there is a control session at the moment. */
   get isConnected(): boolean {
     return this.session !== undefined;
+  }
+
+  /** The last `storageSpace` event of this connection. It may have arrived before `connect` resolved. */
+  get storageSpace(): StorageSpace | undefined {
+    return this.session?.storageSpace;
   }
 
   /** Whether `close` was called. */
@@ -286,6 +296,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#connectError = undefined;
     this.#archiveId = session.archiveId;
     session.listener = {
+      onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || this.config.errorHandler(error),
       onDisconnected: () => this.emit('disconnected'),

@@ -7,8 +7,9 @@
  *
  * @source aeron-archive/AeronArchive
  */
+
 import { EventEmitter } from 'node:events';
-import type { Publication } from '@aeron/client';
+import { NULL_VALUE, type Publication } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../errors/archive-error.ts';
@@ -17,6 +18,7 @@ import type { ArchiveRequest, RequestFollower } from './control/archive-request.
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import { type ReplicationParams, replicationFields } from './replay/replay-params.ts';
+import { type RetentionOptions, type RetentionResult, retentionFields } from './retention.ts';
 
 /** How long and how firmly to wait for the archive. */
 export interface ArchiveWaitOptions {
@@ -184,6 +186,20 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('PurgeRecordingRequest', { recordingId }, options)).relevantId;
   }
 
+  /**
+   * Deletes the oldest data that is beyond the limits, once. The files are deleted in the background.
+   *
+   * @returns the affected recordings.
+   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive has no retention: the reference's has none.
+   */
+  async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
+    const fields = retentionFields(retention);
+    // An archive answers a request without limits at once, so this shows whether it knows the request.
+    const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
+    await this.#extension('RetentionRequest', withoutLimits, options);
+    return (await this.request('RetentionRequest', fields, options)).descriptors;
+  }
+
   /** Takes segments off the start of a recording. Their files stay. @param newStartPosition start of a segment. */
   async detachSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
@@ -245,13 +261,13 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /** Makes a request that not all archives know. Those that don't ignore it, and answer the next one. */
-  async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest'>(
+  async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
     options?: ArchiveWaitOptions,
   ): Promise<number> {
     const answer = this.request(name, fields, options);
-    const next = this.getStartPosition(fields.recordingId, options).then(() => {
+    const next = this.request('ArchiveIdRequest', {}, options).then(() => {
       throw new AeronError(
         'ARCHIVE',
         `the archive does not know this request, only those of @aeron/archive do: ${name}`,

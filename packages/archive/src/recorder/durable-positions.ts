@@ -4,6 +4,7 @@ import { toError } from '@aeron/core/internal';
 import { type RecordingGeometry, RecordingSync, type SyncServices } from './recording-sync.ts';
 
 interface Tracked {
+  readonly recordingId: number;
   readonly sync: RecordingSync;
   isStopped: boolean;
 }
@@ -37,7 +38,7 @@ export class DurablePositions {
       tracked.isStopped = false; // extended before all of it was synced
     } else if (this.#services.config.fileSyncIntervalNs > 0) {
       const sync = new RecordingSync(this.#services, recording, durablePosition, nowNs);
-      this.#recordings.set(recording.recordingId, { sync, isStopped: false });
+      this.#recordings.set(recording.recordingId, { recordingId: recording.recordingId, sync, isStopped: false });
     }
   }
 
@@ -58,7 +59,7 @@ export class DurablePositions {
 
   doWork(nowNs: number): number {
     let workCount = 0;
-    for (const [recordingId, { sync, isStopped }] of this.#recordings) {
+    for (const { recordingId, sync, isStopped } of this.#recordings.values()) {
       try {
         if (sync.doWork(nowNs, isStopped)) {
           workCount++;

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed counter, but not
- * within the first second. A check right before each write is therefore enough to never overwrite another counter.
+ * within the first second. A check shortly before each write is therefore enough to never overwrite another counter.
  */
 import { AtomicCounter, CounterState, type CountersReader } from '@aeron/core/internal';
+
+/** The registration id shares its cache line with the value. Reading it before each store is slow while others poll the value. */
+const ID_CHECK_INTERVAL_NS = 100_000;
 
 /** Identifies a counter for another agent. The id alone is not enough, because ids are reused. */
 export interface CounterReference {
@@ -19,6 +22,7 @@ export class GuardedCounter {
   readonly #counters: CountersReader;
   readonly #reference: CounterReference;
   readonly #counter: AtomicCounter;
+  #nextIdCheckNs = Number.NEGATIVE_INFINITY;
 
   /** @throws RangeError for an id beyond the counters file. */
   constructor(counters: CountersReader, reference: CounterReference) {
@@ -46,10 +50,14 @@ export class GuardedCounter {
   }
 
   /** Stores with release order. @returns false, without storing, if the counter is gone. */
-  set(value: number): boolean {
-    const isOurs = this.isOurs;
+  set(value: number, nowNs: number): boolean {
+    const isDue = nowNs >= this.#nextIdCheckNs;
+    const isOurs = isDue
+      ? this.isOurs
+      : this.#counters.getCounterState(this.#reference.counterId) === CounterState.ALLOCATED;
     if (isOurs) {
       this.#counter.set(value);
+      this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;
     }
     return isOurs;
   }

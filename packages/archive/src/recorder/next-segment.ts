@@ -10,8 +10,10 @@ import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../storage/segment-file
 const STEP_LENGTH = 1024 * 1024;
 /** A recording that joins a long segment near its end must not wait for the whole next one. */
 const STEPS_PER_CALL = 8;
-/** File systems in memory have to zero what they reserve, which takes longer than writing it later (ADR 43). */
-const STEP_MAX_NS = 1_000_000;
+/** A disk reserves a step in microseconds. A file system in memory takes as long as for writing it, and longer with each step (ADR 43). */
+const STEP_MAX_NS = 150_000;
+/** One slow step may only mean that the thread was interrupted. */
+const MAX_SLOW_STEPS_IN_A_ROW = 3;
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
 
@@ -24,6 +26,7 @@ export class NextSegment {
   readonly #path: string;
   readonly #file: OpenFile;
   #reservedLength = 0;
+  #slowSteps = 0;
   #isReserving = true;
 
   /** @param path that the segment will have. */
@@ -47,7 +50,8 @@ export class NextSegment {
       try {
         this.#file.allocate(this.#reservedLength + STEP_LENGTH);
         this.#reservedLength += STEP_LENGTH;
-        this.#isReserving = this.#clock.nanoTime() - startNs < STEP_MAX_NS;
+        this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
+        this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;
       } catch (error) {
         // The recording goes on as long as it can write. If it can't, that error says what is wrong.
         this.#isReserving = false;

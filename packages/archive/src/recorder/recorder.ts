@@ -81,7 +81,7 @@ export class Recorder implements Agent {
     this.#queues.replies.flush();
     let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
     for (const session of this.#sessions.values()) {
-      workCount += this.#record(session);
+      workCount += this.#record(session, nowNs);
     }
     workCount += this.#durable.doWork(nowNs);
     if (nowNs >= this.#nextWatchNs) {
@@ -121,9 +121,9 @@ export class Recorder implements Agent {
     }
   }
 
-  #record(session: RecordingSession): number {
+  #record(session: RecordingSession, nowNs: number): number {
     try {
-      const length = session.doWork();
+      const length = session.doWork(nowNs);
       if (length > 0) {
         this.#durable.onWritten(session.recordingId, session.position);
       }
@@ -141,6 +141,9 @@ export class Recorder implements Agent {
   #end(session: RecordingSession, error?: ArchiveFailure): void {
     const { recordingId, position } = session;
     this.#sessions.delete(recordingId);
+    if (error?.code === 'STORAGE_SPACE') {
+      this.#watchSpace(true); // the disk may have filled up since the last look
+    }
     this.#attempt(() => session.close());
     this.#durable.onStopped(recordingId);
     const reply = { type: 'recordingStopped', recordingId, position } as const;
@@ -158,13 +161,8 @@ export class Recorder implements Agent {
   }
 
   #watch(): void {
-    this.#attempt(() => {
-      const isShort = [...this.#sessions.values()].some((session) => session.isSpaceShort);
-      const warning = this.#space.check(isShort);
-      if (warning !== undefined) {
-        this.#warn(warning);
-      }
-    });
+    this.#services.fileIo?.publish();
+    this.#watchSpace([...this.#sessions.values()].some((session) => session.isSpaceShort));
     for (const session of this.#sessions.values()) {
       this.#attempt(() => {
         const segmentFile = session.restoreDeletedSegment();
@@ -173,6 +171,15 @@ export class Recorder implements Agent {
         }
       });
     }
+  }
+
+  #watchSpace(isShort: boolean): void {
+    this.#attempt(() => {
+      const warning = this.#space.check(isShort);
+      if (warning !== undefined) {
+        this.#warn(warning);
+      }
+    });
   }
 
   #warn(warning: RecordingWarning): void {

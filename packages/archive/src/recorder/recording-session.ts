@@ -6,19 +6,33 @@
  *
  * @source aeron-archive/RecordingSession
  */
-import { endOfStreamPosition, indexByPosition, LogBuffers, scanTermBlock } from '@aeron/codecs/internal';
+
+import {
+  computeTermOffsetFromPosition,
+  DATA_HEADER_BLOCK_LENGTH,
+  endOfStreamPosition,
+  indexByPosition,
+  isPaddingFrame,
+  LogBuffers,
+  scanTermBlock,
+} from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer, type CountersReader, type FileMapper } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { StartRecordingCommand } from './recorder-commands.ts';
 import type { RecordingGeometry } from './recording-sync.ts';
 import { type SegmentServices, SegmentWriter } from './segment-writer.ts';
 
+/** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
+const END_CHECK_INTERVAL_NS = 50_000;
+
 /** What all recordings share. */
 export interface RecordingServices extends SegmentServices {
   readonly mapper: FileMapper;
   readonly counters: CountersReader;
+  readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength' | 'fileSyncLevel'>;
 }
 
@@ -31,6 +45,7 @@ export class RecordingSession {
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
   #isEnded = false;
+  #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
   constructor(command: StartRecordingCommand, services: RecordingServices) {
@@ -73,20 +88,28 @@ export class RecordingSession {
    * @returns bytes recorded.
    * @throws Error of the file system. What was recorded before stays intact.
    */
-  doWork(): number {
+  doWork(nowNs: number): number {
     const writer = this.#writer;
     const { position } = writer;
     const { termLength, terms } = this.#log;
     const termBuffer = terms[indexByPosition(position, termLength)] as AtomicBuffer;
-    const offset = position % termLength;
+    const offset = computeTermOffsetFromPosition(position, termLength);
     const length = scanTermBlock(termBuffer, offset, offset + this.#services.config.fileIoMaxLength) - offset;
     if (length === 0) {
-      this.#isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+      if (nowNs >= this.#nextEndCheckNs) {
+        this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
+        this.#isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+      }
       return 0;
     }
+    const { clock, fileIo } = this.#services;
+    const writtenLength = isPaddingFrame(termBuffer, offset) ? DATA_HEADER_BLOCK_LENGTH : length;
+    const startNs = clock.nanoTime();
     writer.append(termBuffer, offset, length);
-    this.#recordingPosition.set(writer.position);
-    this.#isEnded = !this.#subscriberPosition.set(writer.position);
+    const endNs = clock.nanoTime();
+    this.#recordingPosition.set(writer.position, endNs);
+    this.#isEnded = !this.#subscriberPosition.set(writer.position, endNs);
+    fileIo?.add(writtenLength, endNs - startNs);
     return length;
   }
 

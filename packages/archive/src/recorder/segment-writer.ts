@@ -154,8 +154,7 @@ export class SegmentWriter {
 
   #prepareNext(length: number): void {
     const { files, clock } = this.#services;
-    const path = this.#pathOf(this.#basePosition + this.#recording.segmentFileLength);
-    this.#next ??= new NextSegment(files, clock, path);
+    this.#next ??= new NextSegment(files, clock, this.#pathOf(this.#basePosition + this.#recording.segmentFileLength));
     this.#next.reserve(length);
   }
 

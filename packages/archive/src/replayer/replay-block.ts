@@ -5,12 +5,13 @@
  * @hot
  */
 import {
-  alignFrame,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
-  isPaddingFrame,
+  DATA_HEADER_TYPE_OFFSET,
+  FRAME_ALIGNMENT,
+  PADDING_FRAME_TYPE,
 } from '@aeron/codecs/internal';
 import type { ReplayPublication } from './replay-publication.ts';
 
@@ -31,22 +32,36 @@ export function rewriteFrames(
   limit: number,
 ): number {
   const { termBuffer, sessionId, streamId } = publication;
-  const lastHeader = Math.min(end - DATA_HEADER_BLOCK_LENGTH, limit - 1);
-  let frameOffset = offset;
-  let frameLength = firstFrameLength;
+  // Words and local constants: V8 checks each imported name at every use.
+  const words = termBuffer.int32;
+  const headerLength = DATA_HEADER_BLOCK_LENGTH;
+  const alignmentMask = FRAME_ALIGNMENT - 1;
+  const paddingType = PADDING_FRAME_TYPE;
+  const typeWord = DATA_HEADER_TYPE_OFFSET >> 2;
+  const termOffsetWord = DATA_HEADER_TERM_OFFSET_OFFSET >> 2;
+  const sessionIdWord = DATA_HEADER_SESSION_ID_OFFSET >> 2;
+  const streamIdWord = DATA_HEADER_STREAM_ID_OFFSET >> 2;
+  const lastHeader = Math.min(end - headerLength, limit - 1) | 0;
+  let frameOffset = offset | 0;
+  let step = 0;
   while (frameOffset <= lastHeader) {
-    const frameEnd = frameOffset + alignFrame(frameLength);
-    const isFrame =
-      frameLength >= DATA_HEADER_BLOCK_LENGTH &&
-      frameEnd <= end &&
-      termBuffer.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET) === frameOffset;
-    if (!isFrame || isPaddingFrame(termBuffer, frameOffset)) {
+    const index = frameOffset >> 2;
+    const frameLength = frameOffset === offset ? firstFrameLength : (words[index] as number);
+    const isDataFrame =
+      frameLength >= headerLength &&
+      frameLength <= ((end - frameOffset) & ~alignmentMask) &&
+      words[index + termOffsetWord] === frameOffset &&
+      (words[index + typeWord] as number) >>> 16 !== paddingType;
+    if (!isDataFrame) {
       break;
     }
-    termBuffer.putInt32(frameOffset + DATA_HEADER_SESSION_ID_OFFSET, sessionId);
-    termBuffer.putInt32(frameOffset + DATA_HEADER_STREAM_ID_OFFSET, streamId);
-    frameOffset = frameEnd;
-    frameLength = frameOffset <= lastHeader ? termBuffer.getInt32(frameOffset) : 0;
+    words[index + sessionIdWord] = sessionId;
+    words[index + streamIdWord] = streamId;
+    // A branch, so that the processor need not wait for the length of each frame while they are all alike.
+    if (frameLength > step || frameLength < step - alignmentMask) {
+      step = (frameLength + alignmentMask) & ~alignmentMask;
+    }
+    frameOffset += step;
   }
   return frameOffset;
 }

@@ -10,14 +10,11 @@
  *
  * @source aeron-archive/ReplaySession
  */
+
 import {
   alignFrame,
-  computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   DATA_HEADER_BLOCK_LENGTH,
-  DATA_HEADER_STREAM_ID_OFFSET,
-  DATA_HEADER_TERM_ID_OFFSET,
-  DATA_HEADER_TERM_OFFSET_OFFSET,
   isPaddingFrame,
 } from '@aeron/codecs/internal';
 import {
@@ -33,7 +30,9 @@ import { findCorruptFrame } from '../checksum/frame-checksums.ts';
 import { GuardedCounter } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { SegmentReader } from '../storage/segment-reader.ts';
+import { enclosingFrame, isFrameOf } from './frame-search.ts';
 import { rewriteFrames } from './replay-block.ts';
 import { ReplayPublication } from './replay-publication.ts';
 import type { RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
@@ -47,6 +46,7 @@ export interface ReplayServices {
   readonly mapper: FileMapper;
   readonly clock: Clock;
   readonly counters: CountersReader;
+  readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
   /** Room for a frame header. */
   readonly header: AtomicBuffer;
@@ -154,7 +154,7 @@ export class ReplaySession {
     const { startPosition } = this.#command;
     this.#refreshReadLimit();
     if (this.#position > startPosition && this.#position < this.#readLimit && !this.#isFrameHere()) {
-      return this.#fail(`replayPosition=${this.#position} does not point to a valid frame`, 'INVALID_POSITION');
+      return this.#refusePosition();
     }
     this.#state = 'CONNECTING';
     return 1;
@@ -197,6 +197,9 @@ export class ReplaySession {
     if (frameLength < DATA_HEADER_BLOCK_LENGTH) {
       return this.#fail(`unexpected end of recording at position=${position}`);
     }
+    if (frameLength > this.#maxFrameLength(isPaddingFrame(header, 0))) {
+      return this.#fail(`invalid frame length at position=${position}: frameLength=${frameLength}`);
+    }
     if (isPaddingFrame(header, 0)) {
       this.#publication.appendPadding(alignFrame(frameLength));
       this.#position += alignFrame(frameLength);
@@ -214,22 +217,24 @@ export class ReplaySession {
    * @param frameLength of the first frame, whose header was read.
    */
   #sendBlock(frameLength: number, length: number): number {
-    const { header, checksum } = this.#services;
+    const { header, checksum, clock, fileIo } = this.#services;
     const { termBuffer } = this.#publication;
     const position = this.#position;
     const offset = computeTermOffsetFromPosition(position, termBuffer.capacity);
     const bodyOffset = offset + DATA_HEADER_BLOCK_LENGTH;
     termBuffer.putBytes(offset + FIRST_WORD_LENGTH, header, FIRST_WORD_LENGTH, HEADER_REST_LENGTH);
     const bodyLength = length - DATA_HEADER_BLOCK_LENGTH;
+    const startNs = clock.nanoTime();
     const end =
       bodyOffset + this.#reader.read(position + DATA_HEADER_BLOCK_LENGTH, termBuffer.bytes, bodyOffset, bodyLength);
+    fileIo?.add(end - offset, clock.nanoTime() - startNs);
     const corruptOffset =
       checksum === undefined ? -1 : findCorruptFrame(checksum, termBuffer, offset, frameLength, end);
     if (corruptOffset >= 0) {
       termBuffer.setMemory(offset, end - offset, 0);
       return this.#fail(`CRC checksum mismatch at position=${position + corruptOffset - offset}`);
     }
-    const limit = offset + this.#replayLimit - position;
+    const limit = Math.min(offset + this.#replayLimit - position, end);
     const blockEnd = rewriteFrames(this.#publication, offset, frameLength, end, limit);
     termBuffer.setMemory(blockEnd, end - blockEnd, 0); // the last frame may have been read only in part
     if (blockEnd === offset) {
@@ -247,6 +252,16 @@ export class ReplaySession {
     return Math.min(this.#readLimit - this.#position, fileIoMaxLength, termRemaining);
   }
 
+  /** A longer frame is damaged: waiting for the rest of it would never end. */
+  #maxFrameLength(isPadding: boolean): number {
+    const { termBufferLength, fileIoMaxLength } = this.#command;
+    const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);
+    if (isPadding) {
+      return termRemaining;
+    }
+    return this.#limitCounter === undefined ? this.#readableLength() : Math.min(termRemaining, fileIoMaxLength);
+  }
+
   /** Reads the header of the frame at the position; zeros if there is none. */
   #readHeader(): void {
     const { header } = this.#services;
@@ -256,16 +271,14 @@ export class ReplaySession {
 
   /** Whether a frame of this recording starts at the position. */
   #isFrameHere(): boolean {
-    const { termBufferLength, initialTermId, streamId } = this.#command;
-    const { header } = this.#services;
-    const position = this.#position;
     this.#readHeader();
-    return (
-      header.getInt32(DATA_HEADER_TERM_OFFSET_OFFSET) === computeTermOffsetFromPosition(position, termBufferLength) &&
-      header.getInt32(DATA_HEADER_TERM_ID_OFFSET) ===
-        computeTermIdFromPosition(position, termBufferLength, initialTermId) &&
-      header.getInt32(DATA_HEADER_STREAM_ID_OFFSET) === streamId
-    );
+    return isFrameOf(this.#command, this.#position, this.#services.header, 0);
+  }
+
+  #refusePosition(): number {
+    const frame = enclosingFrame(this.#reader, this.#command, this.#position);
+    const nearest = frame === undefined ? '' : `: the nearest valid positions are ${frame.start} and ${frame.end}`;
+    return this.#fail(`replayPosition=${this.#position} does not point to a valid frame${nearest}`, 'INVALID_POSITION');
   }
 
   /** @returns whether there is more to read, or the end is known now. */

@@ -66,6 +66,7 @@ export class Replayer implements Agent {
     for (const session of this.#sessions.values()) {
       workCount += this.#replay(session);
     }
+    this.#services.fileIo?.publish();
     return workCount;
   }
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { registerPrometheusMetrics } from '@aeron/client/metrics';
 import { SourceLocation } from '@aeron/codecs/archive';
+import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
 import { Registry } from 'prom-client';
 import { ArchiveStage } from '../testing/archive-stage.ts';
 import { RawArchiveClient } from '../testing/raw-archive-client.ts';
+import { recordStream, replayMessages } from '../testing/recorded-streams.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 
@@ -30,4 +33,19 @@ it('the counters of an archive are metrics of its media driver', async () => {
   expect(lines.find((line) => line.startsWith('aeron_archive_max_cycle_time_seconds'))).toContain(
     'archive_id="7",agent="archive-conductor"',
   );
+});
+
+it('an archive has every counter of the table, and counts the bytes that it writes and reads', async () => {
+  const stage = await ArchiveStage.open();
+  const client = await RawArchiveClient.connect(stage);
+  const { recordingId, stopPosition } = await recordStream(stage, client);
+  await replayMessages(stage, client, recordingId);
+  const { countersReader } = client.aeron;
+  const values = new Map<number, number>();
+  countersReader.forEachMetadata((id, typeId) => void values.set(typeId, countersReader.getCounterValue(id)));
+  expect(Object.values(ARCHIVE_COUNTERS).filter(({ key, typeId }) => key === 'archive' && !values.has(typeId))).toEqual(
+    [],
+  );
+  expect(values.get(ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES.typeId)).toBe(stopPosition);
+  expect(values.get(ARCHIVE_COUNTERS.TOTAL_READ_BYTES.typeId)).toBe(stopPosition);
 });

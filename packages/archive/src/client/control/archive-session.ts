@@ -3,13 +3,20 @@
  * A control session with an archive: sends requests and matches what the archive sends to them. It works only while `poll` is
  * called, and never waits, so it suits any duty cycle. `AeronArchive` polls one from the event loop.
  */
+
 import type { Aeron, Subscription } from '@aeron/client';
-import { ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
+import {
+  ControlResponseCode,
+  type ControlResponseFlyweight,
+  type StorageSpaceEventFlyweight,
+} from '@aeron/codecs/archive';
 import { AeronError } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode, archiveErrorCode } from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import { descriptorOf } from '../recording-descriptor.ts';
 import { type RecordingSignalEvent, signalEventOf } from '../recording-signal.ts';
+import { retentionResultOf } from '../retention.ts';
+import type { StorageSpace } from '../storage-space.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import { ArchiveRequest, type ArchiveRequestOptions, type RequestFollower } from './archive-request.ts';
 import { ControlStream } from './control-stream.ts';
@@ -22,6 +29,8 @@ export interface ArchiveSessionListener {
   onRecordingSignal?(signal: RecordingSignalEvent): void;
   /** Something failed after its request had succeeded. `error.correlationId` is that of the request. */
   onError?(error: ArchiveError): void;
+  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  onStorageSpace?(space: StorageSpace): void;
   /** The archive has gone or has closed the session. */
   onDisconnected?(): void;
 }
@@ -40,6 +49,7 @@ export class ArchiveSession {
   readonly #replications = new Map<number, number>();
   /** By correlation id. */
   readonly #followers = new Map<number, RequestFollower>();
+  #space: StorageSpace | undefined;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
   /** @param streams to and from the archive. The session closes them. */
@@ -61,6 +71,9 @@ export class ArchiveSession {
         isOwn(message) && this.#onDescriptor(message.correlationId, descriptorOf(message)),
       RecordingSubscriptionDescriptor: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, descriptorOf(message)),
+      RetentionResult: (message) =>
+        isOwn(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
+      StorageSpaceEvent: (message) => isOwn(message) && this.#onStorageSpace(message),
       RecordingSignalEvent: (message) => isOwn(message) && this.#onSignal(signalEventOf(message)),
     });
   }
@@ -73,6 +86,11 @@ export class ArchiveSession {
   /** DISCONNECTED when the archive has gone or has closed the session, CLOSED after `close`. Both are final. */
   get state(): 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' {
     return this.#state;
+  }
+
+  /** What the archive last said about its disk; undefined if it has reported no problem. */
+  get storageSpace(): StorageSpace | undefined {
+    return this.#space;
   }
 
   /** Whether requests are not done. */
@@ -157,6 +175,15 @@ export class ArchiveSession {
   #onSignal(signal: RecordingSignalEvent): void {
     this.#followerOf(signal.correlationId)?.onSignal?.(signal);
     this.listener.onRecordingSignal?.(signal);
+  }
+
+  /** The archive repeats the event. The listener only gets changes. */
+  #onStorageSpace(message: StorageSpaceEventFlyweight): void {
+    const { controlSessionId, ...space } = message.toObject();
+    if (space.isLow !== this.#space?.isLow || space.failedRecordingCount !== this.#space.failedRecordingCount) {
+      this.#space = space;
+      this.listener.onStorageSpace?.(space);
+    }
   }
 
   #onResponse(message: ControlResponseFlyweight): void {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
+
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from '../recording-descriptor.ts';
+import type { RetentionResult } from '../retention.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 
 interface Descriptors {
+  RetentionRequest: RetentionResult;
   ListRecordingRequest: RecordingDescriptor;
   ListRecordingsRequest: RecordingDescriptor;
   ListRecordingsForUriRequest: RecordingDescriptor;
@@ -13,11 +16,15 @@ interface Descriptors {
 /** What the archive sends for each match; never for a request that is no listing. */
 export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof Descriptors ? Descriptors[Name] : never;
 
-const MOST_DESCRIPTORS: { readonly [Name in ArchiveRequestName]?: (fields: ArchiveRequestFields<Name>) => number } = {
+const MOST_DESCRIPTORS: {
+  readonly [Name in ArchiveRequestName]?: (fields: ArchiveRequestFields<Name>) => number | undefined;
+} = {
   ListRecordingRequest: () => 1,
   ListRecordingsRequest: ({ recordCount }) => recordCount,
   ListRecordingsForUriRequest: ({ recordCount }) => recordCount,
   ListRecordingSubscriptionsRequest: ({ subscriptionCount }) => subscriptionCount,
+  RetentionRequest: ({ maxAgeMs, maxBytes, maxCount }) =>
+    Math.max(maxAgeMs, maxBytes, maxCount) < 0 ? undefined : Number.POSITIVE_INFINITY,
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 

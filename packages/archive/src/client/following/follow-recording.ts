@@ -12,6 +12,7 @@
 
 import type { Aeron, Image } from '@aeron/client';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import type { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
@@ -31,6 +32,8 @@ export const FROM_LIVE = -2;
 const RETRY_DELAY_MS = 100;
 /** Time between two looks at a recording that has stopped and may go on. */
 const STOPPED_INTERVAL_MS = 1000;
+/** Failed replays from the same position after which the recording counts as damaged. */
+const MAX_FUTILE_REPLAYS = 3;
 /** Stop position of an active recording. */
 const ACTIVE = -1;
 
@@ -78,6 +81,7 @@ export class RecordingFollower {
   readonly #stream: SplicedStream;
   readonly #listener: FollowListener;
   #joinDifference = 0;
+  #futileReplayCount = 0;
   /** How far the last replay has got. Behind `#stream.position` there may be a part of a message that was never completed. */
   #replayedPosition = FROM_LIVE;
 
@@ -172,7 +176,11 @@ export class RecordingFollower {
       return;
     }
     const params = { position, length: typeof end === 'number' ? end - position : undefined };
-    const replay = yield* openReplay(session, { recordingId, replayChannel, replayStreamId, params });
+    let failure: ArchiveError | undefined;
+    const onError = (error: ArchiveError): void => {
+      failure = error;
+    };
+    const replay = yield* openReplay(session, { recordingId, replayChannel, replayStreamId, params, onError });
     this.#stream.replay = replay.image;
     let live: LiveStream | undefined;
     try {
@@ -186,6 +194,7 @@ export class RecordingFollower {
       this.#replayedPosition = replay.image.position;
       this.#stream.replay = undefined;
       replay.close();
+      this.#checkProgress(position, failure);
       if (this.#stream.isLevel) {
         yield* this.#readLive();
       }
@@ -194,6 +203,18 @@ export class RecordingFollower {
       this.#stream.live = undefined;
       replay.close();
       live?.close();
+    }
+  }
+
+  /** A replay may fail because the application was slow. @throws the failure if replays keep failing before their first message. */
+  #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
+    if (this.#stream.position > replayPosition) {
+      this.#futileReplayCount = 0;
+    } else if (failure !== undefined && ++this.#futileReplayCount >= MAX_FUTILE_REPLAYS) {
+      throw failure;
+    }
+    if (failure !== undefined) {
+      this.#listener.onError?.(failure);
     }
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
-import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ARCHIVE_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordingMessagesOptions } from './recording-messages.ts';
 
@@ -129,6 +129,13 @@ describe('the messages of a recording', () => {
     await expect(stage.settle(read({ from: 0, end: 'never' }))).rejects.toMatchObject(isMissing);
     await stage.settle(archive.purgeRecording(recordingId));
     await expect(stage.settle(read({ end: 'stopped' }))).rejects.toMatchObject({ reason: 'RECORDING_NOT_FOUND' });
+  });
+
+  it.each([CHANNEL, UDP])('end with an error at a hole in a segment, over %s', async (replayChannel) => {
+    const hole = await publish(30);
+    await publish(1);
+    stage.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write').write(hole, new Uint8Array(4), 0, 4);
+    await expect(stage.settle(read({ replayChannel }), 10_000)).rejects.toThrow(`end of recording at position=${hole}`);
   });
 
   it('begin at a point in time', async () => {

@@ -68,6 +68,8 @@ export async function startRecording(
   } catch (error) {
     await client.tryStopRecording(subscriptionId).catch(config.errorHandler);
     throw error;
+  } finally {
+    client.session?.abandon(request); // from now on the client emits a failure of the recording
   }
 }
 

@@ -8,9 +8,11 @@
  * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask for the replay |
  * | any other | ask for the replay, subscribe to its session only |
  */
+
 import type { Image, Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -35,6 +37,8 @@ export interface ReplayTarget {
   readonly replayChannel: string;
   readonly replayStreamId: number;
   readonly params: ReplayParams;
+  /** Told if the replay fails after it was opened. Default: the listener of the session. */
+  readonly onError?: (error: ArchiveError) => void;
 }
 
 /**
@@ -58,6 +62,8 @@ class ReplayOpening {
   readonly #target: ReplayTarget;
   readonly #cancelActions: (() => void)[] = [];
   #requestStream: ArchiveProxy | undefined;
+  /** Set once the replay is open. */
+  #onReplayError: ((error: ArchiveError) => void) | undefined;
   #laterError: AeronError | undefined;
 
   constructor(session: ArchiveSession, target: ReplayTarget) {
@@ -109,6 +115,7 @@ class ReplayOpening {
       proxy: this.#requestStream,
       onLaterError: (error) => {
         this.#laterError = error;
+        this.#onReplayError?.(error);
       },
     });
     this.#cancelActions.push(() => stopReplay(this.#session, request));
@@ -128,6 +135,7 @@ class ReplayOpening {
       return subscription.imageBySessionId(sessionIdOf(request));
     });
     this.#checkJoinPosition(image);
+    this.#onReplayError = this.#target.onError ?? ((error) => this.#session.listener.onError?.(error));
     return new Replay(this.#session, request, subscription, image);
   }
 

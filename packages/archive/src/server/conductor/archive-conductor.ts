@@ -9,7 +9,7 @@
  * @source aeron-archive/ArchiveConductor
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import type { AgentInbox, AgentQueues, DutyCycleTracker } from '@aeron/core/internal';
+import type { AgentInbox, AgentQueues, DutyCycleTracker, ThreadUse } from '@aeron/core/internal';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { ControlSessions } from '../control/control-sessions.ts';
@@ -22,6 +22,8 @@ import { conductorThreadName } from '../threads/thread-names.ts';
 const TICK_NS = 1_000_000;
 /** How often the mark file shows that the archive is running. */
 const ACTIVITY_INTERVAL_NS = 1_000_000_000;
+/** An idle conductor leaves a spinning thread to recorder and replayer for this time. Its cycle takes about as long as a short write. */
+const IDLE_PAUSE_NS = 50_000;
 const REPLIES_PER_CYCLE = 100;
 
 export class ArchiveConductor implements Agent {
@@ -33,6 +35,8 @@ export class ArchiveConductor implements Agent {
   readonly #dutyCycle: DutyCycleTracker;
   readonly #onRecorderReply = (reply: RecorderReply): void => this.#archive.recordings.onReply(reply);
   readonly #onReplayerReply = (reply: ReplayerReply): void => this.#archive.replays.onReply(reply);
+  readonly #idlePauseNs: number;
+  #pauseDeadlineNs = Number.NEGATIVE_INFINITY;
   #tickDeadlineNs = Number.NEGATIVE_INFINITY;
   #activityDeadlineNs = Number.NEGATIVE_INFINITY;
 
@@ -40,9 +44,11 @@ export class ArchiveConductor implements Agent {
     archive: ServerOperations,
     controlSessions: ControlSessions,
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
+    threadUse: ThreadUse | undefined,
   ) {
     const { config, counters, aeron } = archive.services;
     this.roleName = conductorThreadName(config);
+    this.#idlePauseNs = threadUse === 'owner' && config.threadingMode === 'SHARED' ? IDLE_PAUSE_NS : 0;
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
@@ -50,10 +56,9 @@ export class ArchiveConductor implements Agent {
     this.#dutyCycle = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
   }
 
-  /** True without clients, and with nothing under way. Recording events are a session that never ends. */
+  /** True without clients, and with nothing under way. */
   get isDormant(): boolean {
-    const { sessions, recordingEvents } = this.#archive.services;
-    return !this.#controlSessions.hasClients && sessions.count === (recordingEvents === undefined ? 0 : 1);
+    return !this.#controlSessions.hasClients && this.#archive.services.sessions.areDormant;
   }
 
   hasPendingWork(): boolean {
@@ -78,12 +83,18 @@ export class ArchiveConductor implements Agent {
   doWork(): number {
     const { platform, sessions, recorder, replayer } = this.#archive.services;
     const nowNs = platform.clock.nanoTime();
+    if (nowNs < this.#pauseDeadlineNs) {
+      return 0;
+    }
     this.#dutyCycle.measureAndUpdate(nowNs);
     let workCount = nowNs > this.#tickDeadlineNs ? this.#onTick(nowNs) : 0;
     workCount += recorder.flush() + replayer.flush();
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
+    if (workCount === 0) {
+      this.#pauseDeadlineNs = nowNs + this.#idlePauseNs;
+    }
     return workCount;
   }
 
@@ -111,6 +122,7 @@ export class ArchiveConductor implements Agent {
     if (aeron.isClosed) {
       throw new AgentTerminationError('archive has lost its media driver: the Aeron client is closed');
     }
+    this.#controlSessions.announceStorageSpace(nowNs);
     counters.controlSessions.set(this.#controlSessions.count);
     counters.recordingSessions.set(recordings.activeCount);
     counters.replaySessions.set(replays.activeCount);

@@ -8,6 +8,8 @@ export interface Session {
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and forgotten. */
   readonly isDone: boolean;
+  /** Whether one step a second is enough at the moment. Default: false. */
+  readonly isDormant?: boolean;
   /** Reports the failure to the client that waits for the session. `close` follows. */
   fail?(error: Error): void;
   /** Releases everything that the session holds. Called once. */
@@ -23,8 +25,8 @@ export class Sessions {
     this.#onError = onError;
   }
 
-  get count(): number {
-    return this.#sessions.length;
+  get areDormant(): boolean {
+    return this.#sessions.every((session) => session.isDormant === true);
   }
 
   add(session: Session): void {
@@ -36,11 +38,14 @@ export class Sessions {
     // From the last to the first, since sessions are added and removed meanwhile.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {
       const session = this.#sessions[i] as Session;
-      let hasFailed = true;
-      this.#guarded(() => {
+      let hasFailed = false;
+      try {
         workCount += session.doWork(nowNs);
-        hasFailed = false;
-      }, session);
+      } catch (thrown) {
+        hasFailed = true;
+        this.#report(thrown);
+        this.#guarded(() => session.fail?.(toError(thrown)));
+      }
       if (hasFailed || session.isDone) {
         this.#sessions.splice(i, 1);
         this.#guarded(() => session.close());
@@ -56,17 +61,19 @@ export class Sessions {
     }
   }
 
-  /** @throws AgentTerminationError: it ends the whole archive. */
-  #guarded(step: () => void, session?: Session): void {
+  #guarded(step: () => void): void {
     try {
       step();
     } catch (thrown) {
-      if (isAeronError(thrown, 'TERMINATED')) {
-        throw thrown;
-      }
-      const error = toError(thrown);
-      this.#onError(error);
-      this.#guarded(() => session?.fail?.(error));
+      this.#report(thrown);
     }
+  }
+
+  /** @throws AgentTerminationError: it ends the whole archive. */
+  #report(thrown: unknown): void {
+    if (isAeronError(thrown, 'TERMINATED')) {
+      throw thrown;
+    }
+    this.#onError(toError(thrown));
   }
 }

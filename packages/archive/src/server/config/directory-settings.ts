@@ -24,6 +24,12 @@ export const directorySettings = settingsTable(
       property: 'aeron.dir',
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
+    driverTimeoutMs: integer({
+      property: 'aeron.driver.timeout',
+      default: 10_000,
+      min: 1,
+      doc: 'How long to wait for the media driver: for its start, for its answers, and for its next heartbeat. Unit: ms.',
+    }),
     archiveId: int64({
       property: 'aeron.archive.id',
       doc: 'Identifies the archive in its counters and to its clients. Unset: an id that the media driver assigns at each start.',

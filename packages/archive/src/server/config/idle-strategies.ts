@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The idle strategy of each thread of an archive. */
-import { createIdleStrategy, type IdleStrategy, type SettingsConfig, type SettingsRule } from '@aeron/core/internal';
+import {
+  BackoffIdleStrategy,
+  createIdleStrategy,
+  DEFAULT_BACKOFF,
+  type IdleStrategy,
+  type SettingsConfig,
+  type SettingsRule,
+  type ThreadUse,
+} from '@aeron/core/internal';
 import type { threadSettings } from './thread-settings.ts';
 
 /** By the agent that runs in it. The conductor's thread has all agents except in DEDICATED mode. */
@@ -8,12 +16,22 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
+/**
+ * In a thread of its own, a yield is no system call, so the reference's 20 yields are over in about 5 µs. One page fault of a publisher
+ * takes longer, and the shortest park then delays its message by 50 µs. This many yields take about as long as the reference's.
+ */
+const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
+
 /** The strategies of recorder and replayer are that of the conductor unless they are set. */
-export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig): IdleStrategy {
+export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, use?: ThreadUse): IdleStrategy {
   const name = thread === 'conductor' ? undefined : config[`${thread}IdleStrategy`];
-  return thread === 'conductor' || name === undefined
-    ? createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs })
-    : createIdleStrategy(name, { initArgs: config[`${thread}IdleStrategyInitArgs`] });
+  const initArgs =
+    thread === 'conductor' || name === undefined
+      ? config.idleStrategyInitArgs
+      : config[`${thread}IdleStrategyInitArgs`];
+  const strategy = createIdleStrategy(name ?? config.idleStrategy, { initArgs });
+  const isDefaultBackoff = strategy instanceof BackoffIdleStrategy && initArgs === undefined;
+  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF) : strategy;
 }
 
 /** Each strategy must take its arguments. */

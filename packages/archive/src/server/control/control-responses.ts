@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Encodes and sends all messages to the client of one control session. */
+
 import type { ExclusivePublication } from '@aeron/client';
 import {
   ChallengeFlyweight,
@@ -8,9 +9,11 @@ import {
   PingFlyweight,
   RecordingSignal,
   RecordingSignalEventFlyweight,
+  StorageSpaceEventFlyweight,
 } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
+import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveEvents } from '../../events/archive-events.ts';
 import { PROTOCOL_VERSION } from './protocol-version.ts';
@@ -38,6 +41,7 @@ const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
 const response = new ControlResponseFlyweight();
 const signalEvent = new RecordingSignalEventFlyweight();
 const challengeMessage = new ChallengeFlyweight();
+const spaceEvent = new StorageSpaceEventFlyweight();
 const pingMessage = new PingFlyweight();
 
 export class ControlResponses extends ResponseChannel {
@@ -110,6 +114,14 @@ export class ControlResponses extends ResponseChannel {
     if (this.hasAmpleRoom) {
       pingMessage.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId });
       this.offer(buffer, pingMessage.encodedLength);
+    }
+  }
+
+  /** Not an error response, because a cluster of the reference ends when it gets one about space. Skipped like a ping. */
+  storageSpace(space: StorageSpace): void {
+    if (this.hasAmpleRoom) {
+      spaceEvent.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId, ...space });
+      this.offer(buffer, spaceEvent.encodedLength);
     }
   }
 

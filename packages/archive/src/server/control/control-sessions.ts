@@ -5,6 +5,7 @@
  *
  * @source aeron-archive/ControlSessionAdapter
  */
+
 import { ControlledAction, ControlledFragmentAssembler, type Image, type Subscription } from '@aeron/client';
 import {
   ARCHIVE_SCHEMA,
@@ -16,6 +17,7 @@ import { ChannelUri, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { isAeronError, toError } from '@aeron/core/internal';
+import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NO_REPLAY_TOKEN } from '../replay/replay-tokens.ts';
 import { strippedChannel } from '../rules/channels.ts';
@@ -35,6 +37,12 @@ const NO_RESULT = 0;
 /** A client needs one session. It gets more if it repeats its connect request, or tries to exhaust the archive. */
 const MAX_SESSIONS_PER_IMAGE = 10;
 
+const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
+/** A policy that was written for the reference does not know our requests. It must not be bypassed by them. */
+const IMPLIED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
+  [RetentionRequest.templateId, [PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId]],
+]);
+
 /** Fields that requests have in common. */
 interface SessionMessage extends SbeFlyweight {
   readonly controlSessionId: number;
@@ -47,6 +55,8 @@ interface SessionMessage extends SbeFlyweight {
 export class ControlSessions {
   readonly #archive: ServerOperations;
   readonly #sessions = new Map<number, ControlSession>();
+  #announcedSpace: StorageSpace | undefined;
+  #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
   readonly #sources: readonly {
     readonly subscription: Subscription;
@@ -88,6 +98,22 @@ export class ControlSessions {
     return fragmentCount;
   }
 
+  /** Tells all clients about a change of the disk space. Repeats it for those that were not connected yet, or had no room. */
+  announceStorageSpace(nowNs: number): void {
+    const { recordings, services } = this.#archive;
+    const space = recordings.storageSpace;
+    if (space === undefined || (space === this.#announcedSpace && nowNs < this.#nextAnnouncementNs)) {
+      return;
+    }
+    this.#announcedSpace = space;
+    this.#nextAnnouncementNs = nowNs + services.config.sessionLivenessCheckIntervalNs;
+    for (const session of this.#sessions.values()) {
+      if (session.isAccepted) {
+        session.responses.storageSpace(space);
+      }
+    }
+  }
+
   #handlers(): SbeHandlers<Messages, Image, ControlledAction> {
     const requests = Object.entries(REQUESTS).map(([name, handle]) => {
       const { templateId } = ARCHIVE_SCHEMA.messages[name as keyof Messages];
@@ -125,7 +151,9 @@ export class ControlSessions {
     }
     const request = new ControlRequest(session, message.correlationId, image);
     try {
-      this.#authorise(session, templateId);
+      for (const actionId of [templateId, ...(IMPLIED_ACTIONS.get(templateId) ?? [])]) {
+        this.#authorise(session, actionId);
+      }
       session.activate();
       const result = handle(message, this.#archive, request);
       if (result !== ANSWERED_LATER) {

@@ -3,6 +3,7 @@
  * Every request that an archive serves within a control session: one row each. Before its row is called, the request was checked,
  * its session found and the client authorised. What the row returns is the result in the response. Errors are sent to the client.
  */
+
 import {
   type ARCHIVE_SCHEMA,
   type BoundedReplayRequestFlyweight,
@@ -26,6 +27,7 @@ import type { RequestedReplay } from '../replay/replays.ts';
 import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
 import { checkDescribable, strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/known-recording.ts';
+import { startRetention } from '../segments/requested-retention.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import type { ControlRequest } from './control-request.ts';
 
@@ -107,6 +109,7 @@ export const REQUESTS: RequestTable = {
 
   TruncateRecordingRequest: ({ recordingId, position }, { segments }, request) =>
     segments.truncate(request, recordingId, position),
+  RetentionRequest: answeredLater(startRetention),
   PurgeRecordingRequest: ({ recordingId }, { segments }, request) => segments.purge(request, recordingId),
   DetachSegmentsRequest: ({ recordingId, newStartPosition }, { segments }) =>
     segments.detach(recordingId, newStartPosition),

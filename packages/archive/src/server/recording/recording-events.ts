@@ -27,6 +27,7 @@ const stoppedEvent = new RecordingStoppedFlyweight();
 
 export class RecordingEvents implements Session {
   readonly isDone = false;
+  readonly isDormant = true;
   readonly #publication: ExclusivePublication;
   readonly #waiting: Uint8Array[] = [];
 

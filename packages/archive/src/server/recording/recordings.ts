@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
+
 import { ChannelUri } from '@aeron/codecs/internal';
+import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
 import type { ArchiveServices } from '../archive-services.ts';
@@ -26,6 +28,8 @@ export interface RequestedRecording {
 }
 
 export class Recordings {
+  /** Replaced at each change. Undefined as long as there has always been enough space. */
+  storageSpace: StorageSpace | undefined;
   readonly #services: ArchiveServices;
   readonly #deletions: Deletions;
   /** In the order in which they were requested. */
@@ -131,12 +135,24 @@ export class Recordings {
   onReply(reply: RecorderReply): void {
     if (reply.type === 'recordingStopped') {
       this.find(reply.recordingId)?.onStopped(reply);
+      if (reply.error?.code === 'STORAGE_SPACE') {
+        this.#updateSpace({ failedRecordingCount: (this.storageSpace?.failedRecordingCount ?? 0) + 1 });
+      }
     } else if (reply.type === 'recordingDurable') {
       this.#services.catalog.setDurablePosition(reply.recordingId, reply.position);
     } else {
+      if (reply.warning.kind === 'lowSpace') {
+        this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
+      }
       const code = reply.warning.kind === 'lowSpace' ? 'STORAGE_SPACE' : 'GENERIC';
       this.#services.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
     }
+  }
+
+  #updateSpace(change: Partial<StorageSpace>): void {
+    const thresholdBytes = this.#services.config.lowStorageSpaceThreshold;
+    const before = this.storageSpace ?? { isLow: false, usableBytes: 0, thresholdBytes, failedRecordingCount: 0 };
+    this.storageSpace = { ...before, ...change };
   }
 
   /** A subscription counts although there is no publisher yet. */

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { ArchiveClient } from '../../client/archive-client.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { messagesFrom, recordStream, replayMessages } from '../../testing/recorded-streams.ts';
@@ -78,5 +80,45 @@ describe('an archive with limits', () => {
     await stage.advance(3 * INTERVAL_MS);
     expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
     expect(segmentNames()).toEqual(ALL);
+  });
+});
+
+describe('applyRetention', () => {
+  async function connect(options: ArchiveOptions = {}) {
+    const { stage, client, segmentNames } = await open(options);
+    const { stopPosition } = await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+    const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    return { stage, client, segmentNames, archive, stopPosition };
+  }
+
+  it('lists in a dry run what it then deletes', async () => {
+    const { stage, client, segmentNames, archive, stopPosition } = await connect();
+    await recordStream(stage, client, { messageCount: MESSAGES / 2, streamId: 7 });
+    const limits = { maxBytes: SEGMENT_LENGTH, streamId: 7 };
+    const part = { recordingId: 1, newStartPosition: SEGMENT_LENGTH, length: SEGMENT_LENGTH };
+    const dryRuns = [limits, { maxCount: 1 }].map((each) => archive.applyRetention({ ...each, dryRun: true }));
+    expect(await stage.settle(Promise.all(dryRuns))).toEqual([
+      [{ ...part, isDeleted: false }],
+      [{ recordingId: 0, newStartPosition: undefined, length: stopPosition, isDeleted: false }],
+    ]);
+    expect(await stage.settle(archive.applyRetention(limits))).toEqual([{ ...part, isDeleted: true }]);
+    await stage.until(() => segmentNames().length === 2);
+    expect(segmentNames()).toEqual(['0-0.rec', `1-${SEGMENT_LENGTH}.rec`]);
+    expect(await stage.settle(archive.applyRetention(limits))).toEqual([]);
+    expect(stage.errors).toEqual([]);
+  });
+
+  it('refuses doubtful options, and a client that may not purge', async () => {
+    const { templateId } = ARCHIVE_SCHEMA.messages.PurgeRecordingRequest;
+    const { stage, archive, segmentNames } = await connect({
+      authorisationService: { isAuthorised: (_protocolId, actionId) => actionId !== templateId },
+    });
+    for (const options of [{}, { maxBytes: Number.NaN }, { maxCount: -1 }, { maxCount: 0, dryrun: true }]) {
+      await expect(archive.applyRetention(options)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+    }
+    await expect(stage.settle(archive.applyRetention({ maxCount: 0 }))).rejects.toMatchObject({
+      errorCode: 'UNAUTHORISED_ACTION',
+    });
+    expect(segmentNames()).toEqual(['0-0.rec']);
   });
 });

@@ -5,6 +5,7 @@ import type { Aeron, Counter } from '@aeron/client';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName } from '@aeron/codecs/internal';
 import { assert, COMMIT, formatDurationNs, VERSION } from '@aeron/core/internal';
 import { type ArchiveCounterDetails, archiveCounter } from '../../status/archive-counter-details.ts';
+import type { FileIoCounterIds } from '../../status/file-io-counters.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ArchiveThread } from '../config/idle-strategies.ts';
 
@@ -19,6 +20,7 @@ export interface ServerCounters {
   readonly controlSessions: Counter;
   readonly recordingSessions: Counter;
   readonly replaySessions: Counter;
+  readonly fileIo: Readonly<Record<'recorder' | 'replayer', FileIoCounterIds>>;
   /** Recorder and replayer have counters of their own only if they have threads of their own. */
   readonly cycles: {
     readonly conductor: CycleCounterIds;
@@ -39,10 +41,15 @@ export async function addServerCounters(
     const [max, exceeded] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));
     return { maxCycleTime: idOf(max), cycleTimeThresholdExceeded: idOf(exceeded) };
   };
+  const fileIo = async (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> => {
+    const names = [`MAX_${kind}_TIME`, `TOTAL_${kind}_BYTES`, `TOTAL_${kind}_TIME`] as const;
+    const [maxTime, totalBytes, totalTime] = await Promise.all(names.map(plain));
+    return { maxTime: idOf(maxTime), totalBytes: idOf(totalBytes), totalTime: idOf(totalTime) };
+  };
   const isDedicated = config.threadingMode === 'DEDICATED';
   const errorDetails = archiveCounter('ERRORS', archiveId);
-  const [errors, controlSessions, recordingSessions, replaySessions, conductor, recorder, replayer] = await Promise.all(
-    [
+  const [errors, controlSessions, recordingSessions, replaySessions, conductor, recorder, replayer, writes, reads] =
+    await Promise.all([
       add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
       plain('CONTROL_SESSIONS'),
       plain('RECORDING_SESSIONS'),
@@ -50,13 +57,15 @@ export async function addServerCounters(
       cycles('conductor'),
       isDedicated ? cycles('recorder') : undefined,
       isDedicated ? cycles('replayer') : undefined,
-    ],
-  );
+      fileIo('WRITE'),
+      fileIo('READ'),
+    ]);
   return {
     errors,
     controlSessions,
     recordingSessions,
     replaySessions,
+    fileIo: { recorder: writes, replayer: reads },
     cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
   };
 }

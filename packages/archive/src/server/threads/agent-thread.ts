@@ -28,31 +28,32 @@ export interface AgentThreadData {
   readonly config: ArchiveConfig;
   readonly queues: RingQueueMemory<ArchiveQueueContents>;
   readonly cycleCounterIds: CycleCounterIds;
+  readonly fileIoCounterIds: ServerCounters['fileIo'];
 }
 
 /** In the order in which the threads are closed. */
 export function agentThreadPlans(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,
-  { cycles }: ServerCounters,
+  { cycles, fileIo }: ServerCounters,
 ): readonly AgentThreadPlan[] {
   return (['recorder', 'replayer'] as const).map((thread) => {
-    const data = { thread, config, queues, cycleCounterIds: cycles[thread] };
+    const data = { thread, config, queues, cycleCounterIds: cycles[thread], fileIoCounterIds: fileIo };
     return { name: agentThreadName(thread, config), module: agentThreadModule(), data };
   });
 }
 
 /** Starts the agent of the calling thread. @throws AeronError if the files of the media driver can't be mapped. */
 export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, onError: ErrorHandler): RunningAgent {
-  const { thread, config, cycleCounterIds } = data;
+  const { thread, config, cycleCounterIds, fileIoCounterIds } = data;
   const platform = threadPlatform(ownPlatform);
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
-  const services = { platform, config, counters, queues: new RingQueues(data.queues), onError };
+  const services = { platform, config, counters, fileIoCounterIds, queues: new RingQueues(data.queues), onError };
   const agent = thread === 'recorder' ? createRecorder(services) : createReplayer(services);
   const tracker = cycleTracker(counters, cycleCounterIds, config[`${thread}CycleThresholdNs`]);
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
-  const idleStrategy = threadIdleStrategy(thread, config);
+  const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const { dormantParkPeriodNs } = config;
   return runAgent({ agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError }, platform, 'owner');
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The agents beside the conductor, and the queues between them. They run in its thread or in threads of their own. */
+
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
 import { AgentOutbox, type AgentProxy, type AgentQueues, type Platform } from '@aeron/core/internal';
 import { Recorder } from '../../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-commands.ts';
 import { Replayer } from '../../replayer/replayer.ts';
 import type { ReplayerCommand, ReplayerReply } from '../../replayer/replayer-commands.ts';
+import { FileIoCounters } from '../../status/file-io-counters.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
+import type { ServerCounters } from '../status/server-counters.ts';
 
 /** What goes through each queue. */
 export interface ArchiveQueueContents {
@@ -28,21 +31,38 @@ export interface AgentServices {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
   readonly counters: CountersReader;
+  readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
   /** Takes errors that concern no client. */
   readonly onError: ErrorHandler;
 }
 
-export function createRecorder({ platform, config, counters, queues, onError }: AgentServices): Agent {
+export function createRecorder({
+  platform,
+  config,
+  counters,
+  fileIoCounterIds,
+  queues,
+  onError,
+}: AgentServices): Agent {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-recorder'), replies: outbox(queues.proxy('from-recorder')) };
-  return new Recorder({ files, mapper, clock, counters, config }, ends, onError);
+  const fileIo = new FileIoCounters(counters, fileIoCounterIds.recorder);
+  return new Recorder({ files, mapper, clock, counters, fileIo, config }, ends, onError);
 }
 
-export function createReplayer({ platform, config, counters, queues, onError }: AgentServices): Agent {
+export function createReplayer({
+  platform,
+  config,
+  counters,
+  fileIoCounterIds,
+  queues,
+  onError,
+}: AgentServices): Agent {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
-  return new Replayer({ files, mapper, clock, counters, config }, ends, onError);
+  const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
+  return new Replayer({ files, mapper, clock, counters, fileIo, config }, ends, onError);
 }
 
 /** A command that finds the queue full waits for room. The archive has no counter for this. */

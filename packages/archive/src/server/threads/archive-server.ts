@@ -5,6 +5,7 @@
  *
  *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ recorder and replayer ─▶ conductor
  */
+
 import type { Aeron, Image } from '@aeron/client';
 import { archiveEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import {
@@ -26,6 +27,8 @@ import type { ArchiveEvents } from '../../events/archive-events.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
 import { MARK_LINK_NAME, markFileOptions, writeMarkFileHeader } from '../archive-mark-file.ts';
 import type { ArchiveServices } from '../archive-services.ts';
+import { ArchiveIdCheck } from '../checks/archive-id-check.ts';
+import { checkEndpoints } from '../checks/endpoint-check.ts';
 import { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import { Sessions } from '../conductor/sessions.ts';
 import { threadIdleStrategy } from '../config/idle-strategies.ts';
@@ -110,7 +113,9 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
     const onClientGone = (image: Image): void => controlSessions?.onImageGone(image);
     const subscriptions = await addControlSubscriptions(aeron, config, onClientGone);
     controlSessions = new ControlSessions(operations, subscriptions);
-    const conductor = new ArchiveConductor(operations, controlSessions, queues);
+    checkEndpoints(operations.services, setup.hooks.notice);
+    operations.services.sessions.add(new ArchiveIdCheck(operations.services));
+    const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
     const threads = isDedicated
       ? await AgentThreads.start(platform, agentThreadPlans(config, queueMemory, counters), onError)
       : undefined;
@@ -120,7 +125,14 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
     if (events.isAnyOn) {
       events.log('START', { version: VERSION });
     }
-    const agentServices = { platform, config, counters: aeron.countersReader, queues, onError };
+    const agentServices = {
+      platform,
+      config,
+      counters: aeron.countersReader,
+      fileIoCounterIds: counters.fileIo,
+      queues,
+      onError,
+    };
     return {
       archiveId,
       // In the order in which agents close: the conductor needs to know where recordings and replays have ended.
@@ -130,7 +142,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
             [createRecorder(agentServices), createReplayer(agentServices), conductor],
             conductor.roleName,
           ),
-      idleStrategy: threadIdleStrategy('conductor', config),
+      idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
       dormantParkPeriodNs: config.dormantParkPeriodNs,
       threads,
       onError,

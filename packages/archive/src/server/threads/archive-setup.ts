@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that is needed to assemble an archive, in whichever thread it runs. */
+
 import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
-import type { Platform } from '@aeron/core/internal';
+import type { Platform, ThreadUse } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 
 /** Callbacks to the application that launched the archive. */
@@ -22,6 +23,8 @@ export interface ArchiveSecurity {
 export interface ArchiveSetup extends ArchiveSecurity {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
+  /** How the conductor shares its thread. Left out in INVOKER mode. */
+  readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;
   /** Of a media driver that runs in the same thread and only when it is invoked. */
   readonly driverAgentInvoker: ClientWiring['driverAgentInvoker'];

@@ -12,10 +12,11 @@ export function connectToDriver(
   { platform, config, driverAgentInvoker, signal }: ArchiveSetup,
   errorHandler: ErrorHandler,
 ): Promise<Aeron> {
-  const { aeronDirectoryName, archiveId } = config;
+  const { aeronDirectoryName, archiveId, driverTimeoutMs } = config;
   return Aeron.connect({
     platform,
     aeronDirectoryName,
+    driverTimeoutMs,
     clientName: archiveId === undefined ? 'archive' : `archive archiveId=${archiveId}`,
     useConductorAgentInvoker: true,
     errorHandler,

@@ -48,7 +48,7 @@ export async function startInCallingThread(
   use: ThreadUse,
 ): Promise<RunningArchive & { readonly server: Awaited<ReturnType<typeof runServer>> }> {
   const platform = threadPlatform(setup.platform);
-  const assembled = await assembleArchiveServer({ ...setup, platform });
+  const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: use });
   return { server: await runServer(assembled, platform, use), archiveId: assembled.archiveId };
 }
 

@@ -40,6 +40,8 @@ import { ReplayRequestFlyweight } from './replay-request.ts';
 import { ReplayTokenRequestFlyweight } from './replay-token-request.ts';
 import { ReplicateRequestFlyweight } from './replicate-request.ts';
 import { ReplicateRequest2Flyweight } from './replicate-request2.ts';
+import { RetentionRequestFlyweight } from './retention-request.ts';
+import { RetentionResultFlyweight } from './retention-result.ts';
 import { StartPositionRequestFlyweight } from './start-position-request.ts';
 import { StartRecordingRequestFlyweight } from './start-recording-request.ts';
 import { StartRecordingRequest2Flyweight } from './start-recording-request2.ts';
@@ -50,6 +52,7 @@ import { StopRecordingRequestFlyweight } from './stop-recording-request.ts';
 import { StopRecordingSubscriptionRequestFlyweight } from './stop-recording-subscription-request.ts';
 import { StopReplayRequestFlyweight } from './stop-replay-request.ts';
 import { StopReplicationRequestFlyweight } from './stop-replication-request.ts';
+import { StorageSpaceEventFlyweight } from './storage-space-event.ts';
 import { TaggedReplicateRequestFlyweight } from './tagged-replicate-request.ts';
 import { TruncateRecordingRequestFlyweight } from './truncate-recording-request.ts';
 import { UpdateChannelRequestFlyweight } from './update-channel-request.ts';
@@ -139,5 +142,8 @@ export const ARCHIVE_SCHEMA = {
     UpdateChannelRequest: { templateId: 107, sinceVersion: 13, Flyweight: UpdateChannelRequestFlyweight },
     DurablePositionRequest: { templateId: 1001, sinceVersion: 0, Flyweight: DurablePositionRequestFlyweight },
     PositionAtTimeRequest: { templateId: 1002, sinceVersion: 0, Flyweight: PositionAtTimeRequestFlyweight },
+    StorageSpaceEvent: { templateId: 1003, sinceVersion: 0, Flyweight: StorageSpaceEventFlyweight },
+    RetentionRequest: { templateId: 1004, sinceVersion: 0, Flyweight: RetentionRequestFlyweight },
+    RetentionResult: { templateId: 1005, sinceVersion: 0, Flyweight: RetentionResultFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What an archive tells all its clients about its disk. Archives of the reference don't. */
+export interface StorageSpace {
+  /** Whether the disk is almost full. The archive then starts no recordings. */
+  readonly isLow: boolean;
+  /** Free space when this state began. */
+  readonly usableBytes: number;
+  /** The setting `aeron.archive.low.storage.space.threshold`. */
+  readonly thresholdBytes: number;
+  /** Recordings that a full disk has ended since the archive started. Their publishers may still be sending. */
+  readonly failedRecordingCount: number;
+}

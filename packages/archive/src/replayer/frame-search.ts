@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Recognises the frames of a recording at any position: a frame header states where in the stream it lies. */
+import {
+  alignFrame,
+  computeTermIdFromPosition,
+  computeTermOffsetFromPosition,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+  FRAME_ALIGNMENT,
+} from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core/internal';
+import type { SegmentReader } from '../storage/segment-reader.ts';
+import type { StartReplayCommand } from './replayer-commands.ts';
+
+/** Every data frame is shorter, so one read finds it. */
+const READ_LENGTH = 64 * 1024;
+/** Only padding is longer. The search ends here, because other replays wait for it. */
+const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
+
+type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;
+
+/** Whether the bytes at `offset` are the header of the frame that the recording has at `position`. */
+export function isFrameOf(recording: Recording, position: number, buffer: AtomicBuffer, offset: number): boolean {
+  const { termBufferLength, initialTermId, streamId } = recording;
+  const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
+  const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
+  return (
+    buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === termOffset &&
+    buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET) === termId &&
+    buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET) === streamId
+  );
+}
+
+/**
+ * Searches backwards for the frame that contains an aligned position.
+ *
+ * @param reader has the segment of the position open.
+ * @returns stream positions; undefined in damaged data or deep inside long padding.
+ */
+export function enclosingFrame(
+  reader: SegmentReader,
+  recording: Recording,
+  position: number,
+): { readonly start: number; readonly end: number } | undefined {
+  const termStart = position - computeTermOffsetFromPosition(position, recording.termBufferLength);
+  const lowest = Math.max(recording.startPosition, termStart, position - MAX_SEARCH_LENGTH);
+  const buffer = AtomicBuffer.allocate(READ_LENGTH);
+  let bufferPosition = position;
+  for (let start = position - FRAME_ALIGNMENT; start >= lowest; start -= FRAME_ALIGNMENT) {
+    if (start < bufferPosition) {
+      bufferPosition = Math.max(bufferPosition - READ_LENGTH, lowest);
+      reader.read(bufferPosition, buffer.bytes, 0, READ_LENGTH);
+    }
+    if (isFrameOf(recording, start, buffer, start - bufferPosition)) {
+      const end = start + alignFrame(buffer.getInt32(start - bufferPosition));
+      return end > position ? { start, end } : undefined;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+
+const messagesOf = (stage: ArchiveStage): string[] => stage.errors.map(({ message }) => message);
+
+describe('an archive that starts', () => {
+  it.each(['unknown-host', '203.0.113.7'])('warns that it cannot receive a replication at %s', async (host) => {
+    const replicationChannel = `aeron:udp?endpoint=${host}:9000`;
+    const stage = await ArchiveStage.open({ replicationChannel });
+    await stage.until(() => stage.errors.length > 0);
+    await stage.advance(20);
+    expect(messagesOf(stage)).toEqual([
+      expect.stringContaining(`aeron.archive.replication.channel=${replicationChannel}`),
+    ]);
+  });
+
+  it('accepts the name of its machine, and points out a response channel that others cannot reach', async () => {
+    const notices: string[] = [];
+    const stage = await ArchiveStage.open({
+      controlChannel: 'aeron:udp?endpoint=0.0.0.0:8010',
+      replicationChannel: 'aeron:udp?endpoint=archive-host:0',
+      replicationResponseChannel: 'aeron:udp?endpoint=localhost:0',
+      notice: (text) => notices.push(text),
+    });
+    await stage.advance(100);
+    expect(notices).toEqual([expect.stringContaining('control.response.channel=aeron:udp?endpoint=localhost:0')]);
+    expect(stage.errors).toEqual([]);
+  });
+
+  it('reports a running archive with the same id, but not its killed predecessor', async () => {
+    const stage = await ArchiveStage.open({ archiveId: '7' });
+    stage.killArchive();
+    await stage.startArchive();
+    await stage.advance(61_000, 250);
+    expect(stage.errors).toEqual([]);
+    await stage.startOtherArchive({ archiveId: '7', controlChannelEnabled: false, localControlStreamId: 11 });
+    await stage.advance(61_000, 250);
+    expect(messagesOf(stage)).toEqual([expect.stringContaining('has the same id')]);
+  });
+});
