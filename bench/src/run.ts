@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures one workload after the other, alternating between this implementation and the reference, so that disturbances affect both. */
-import { type Contender, OURS, ours } from './contenders/contender.ts';
+import { type Contender, OURS, ours, withOurProgram } from './contenders/contender.ts';
 import { missingPeer, type PeerName, runPeer } from './contenders/peers.ts';
 import type { Values } from './contenders/program.ts';
 import type { Samples } from './report/samples.ts';
@@ -45,8 +45,11 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
           );
         }
       };
-      for (const { name, properties } of variantsOf(workload)) {
-        await note(columnOf(OURS, name), () => workload.run(createStage(ours, scale, properties)));
+      for (const { name, properties, ourProgram } of variantsOf(workload)) {
+        const contender = ourProgram === undefined ? ours : reference && withOurProgram(reference, ourProgram);
+        if (contender !== undefined) {
+          await note(columnOf(OURS, name), () => workload.run(createStage(contender, scale, properties)));
+        }
       }
       if (reference !== undefined && !workload.isOursOnly) {
         await note(reference.name, () => workload.run(createStage(reference, scale, {})));

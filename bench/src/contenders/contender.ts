@@ -92,6 +92,11 @@ export function referenceContender(reference: Reference): Contender | undefined 
 const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 
 /** Resolved at run time, because the packages can differ from those at build time. */
+/** The reference, with one program replaced by ours. */
+export function withOurProgram(reference: Contender, ourProgram: ProgramName): Contender {
+  return { ...reference, program: (name, ...rest) => (name === ourProgram ? ours : reference).program(name, ...rest) };
+}
+
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Measures an archive as a publisher and a late subscriber see it: publishes until everything is recorded, takes the time from publishing
- * single messages until they are recorded, and replays the recording.
+ * single messages until they are recorded, and replays the recording. Then it compares bursts of offers with and without recording.
  */
 import { AeronArchive, REPLAY_ALL_AND_STOP, RecordingPos } from '@aeron/archive';
-import { type Aeron, AtomicBuffer, type ExclusivePublication, NULL_COUNTER_ID } from '@aeron/client';
+import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, NULL_COUNTER_ID } from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer } from './arguments.ts';
 import { Latencies } from './latencies.ts';
 import { report, turnOfEventLoop } from './window.ts';
@@ -12,6 +12,13 @@ import { report, turnOfEventLoop } from './window.ts';
 const CHANNEL = 'aeron:ipc';
 const RECORDED_STREAM_ID = 1001;
 const REPLAY_STREAM_ID = 1002;
+const PLAIN_BURST_STREAM_ID = 1003;
+const RECORDED_BURST_STREAM_ID = 1004;
+/** Short terms, so that most bursts meet no page faults. */
+const BURST_CHANNEL = 'aeron:ipc?term-length=4m';
+const BURST_BYTES = 256 * 1024;
+const BURSTS = 200;
+const HEADER_LENGTH = 32;
 const STEPS_PER_TURN = 10_000;
 const NS_PER_MS = 1e6;
 const GIVE_UP_MS = 60_000;
@@ -31,7 +38,11 @@ const delays = await measureDelays(new Latencies(integer('delays')));
 publication.close();
 await replay();
 const replayNs = await replay();
-report({ count, recordNs, replayNs, ...delays });
+const plainBurstNs = await measureBursts(await aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID));
+const recordedBursts = await archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID);
+await findCounter(aeron, recordedBursts);
+const recordedBurstNs = await measureBursts(recordedBursts);
+report({ count, recordNs, replayNs, plainBurstNs, recordedBurstNs, ...delays });
 
 async function findCounter({ countersReader }: Aeron, { sessionId }: ExclusivePublication): Promise<number> {
   const startMs = performance.now();
@@ -49,11 +60,7 @@ async function findCounter({ countersReader }: Aeron, { sessionId }: ExclusivePu
 async function record(messages: number): Promise<number> {
   const startMs = performance.now();
   for (let sent = 0; sent < messages; ) {
-    for (let step = 0; step < STEPS_PER_TURN && sent < messages; step++) {
-      if (publication.offer(message, 0, message.capacity) > 0) {
-        sent++;
-      }
-    }
+    sent += offerSome(publication, Math.min(messages - sent, STEPS_PER_TURN));
     checkPatience(startMs);
     await turnOfEventLoop();
   }
@@ -88,17 +95,12 @@ async function measureDelays(latencies: Latencies): Promise<Readonly<Record<stri
 /** @returns the time from the request to the end of the stream, in ns for each message. */
 async function replay(): Promise<number> {
   let received = 0;
-  const onMessage = (): void => {
-    received++;
-  };
   const startMs = performance.now();
   const { image, subscription } = await archive.replay(recordingId, CHANNEL, REPLAY_STREAM_ID, {
     length: REPLAY_ALL_AND_STOP,
   });
   while (!image.isEndOfStream && !image.isClosed) {
-    for (let step = 0; step < STEPS_PER_TURN; step++) {
-      image.poll(onMessage, FRAGMENT_LIMIT);
-    }
+    received += pollSome(image);
     checkPatience(startMs);
     await turnOfEventLoop();
   }
@@ -109,6 +111,53 @@ async function replay(): Promise<number> {
   }
   return ((performance.now() - startMs) * NS_PER_MS) / received;
 }
+
+/** A subscriber in this thread reads between the bursts. @returns the median time that the offers of a burst take, in ns. */
+async function measureBursts(target: ExclusivePublication): Promise<number> {
+  using subscription = await aeron.addSubscription(BURST_CHANNEL, target.streamId);
+  const durationsMs = new Float64Array(BURSTS);
+  const startMs = performance.now();
+  for (let i = 0; i < BURSTS; i++) {
+    while (
+      subscription.poll(ignore, BURST_BYTES) > 0 ||
+      !subscription.isConnected ||
+      target.availableWindow < 2 * BURST_BYTES
+    ) {
+      checkPatience(startMs);
+      await turnOfEventLoop();
+    }
+    const burstStartMs = performance.now();
+    offerAll(target, Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)));
+    durationsMs[i] = performance.now() - burstStartMs;
+  }
+  target.close();
+  return (durationsMs.sort()[BURSTS / 2] as number) * NS_PER_MS;
+}
+
+function offerAll(target: ExclusivePublication, messages: number): void {
+  for (let sent = 0; sent < messages; ) {
+    sent += offerSome(target, messages - sent);
+  }
+}
+
+/** The hot loops are plain functions, so that the warm-up optimises them. */
+function offerSome(target: ExclusivePublication, attempts: number): number {
+  let sent = 0;
+  for (let step = 0; step < attempts; step++) {
+    sent += target.offer(message, 0, message.capacity) > 0 ? 1 : 0;
+  }
+  return sent;
+}
+
+function pollSome(image: Image): number {
+  let received = 0;
+  for (let step = 0; step < STEPS_PER_TURN; step++) {
+    received += image.poll(ignore, FRAGMENT_LIMIT);
+  }
+  return received;
+}
+
+function ignore(): void {}
 
 function checkPatience(startMs: number): void {
   if (performance.now() - startMs > GIVE_UP_MS) {

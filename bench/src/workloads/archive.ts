@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The archive: how fast it records and replays, how soon a message is recorded, and what it costs while idle. */
+/** The archive: how fast it records and replays, how soon a message is recorded, how much it slows a publisher down, and what it costs while idle. */
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../contenders/footprint.ts';
@@ -11,13 +11,20 @@ import {
   namedValue,
   type RunningDriver,
   type Stage,
+  type Variant,
   type Workload,
 } from './workload.ts';
 
 const NS_PER_SECOND = 1e9;
-/** Of all messages of a recording together. */
-const RECORDED_BYTES = 256 * 1024 * 1024;
-const MAX_MESSAGES = 2_000_000;
+/** Three terms. The warm-up is as long, so that the publisher has touched its whole log and all code is compiled. */
+const RECORDED_BYTES = 192 * 1024 * 1024;
+const HEADER_LENGTH = 32;
+
+const VARIANTS: readonly Variant[] = [
+  { name: 'archive alone', properties: {}, ourProgram: 'archive' },
+  { name: 'with our driver and client', properties: {} },
+];
+const TARGETS = Object.fromEntries(VARIANTS.map(({ name }) => [name, { ratio: 1 }]));
 
 export const archive: readonly Workload[] = [...[32, 288, 1344].map(recordingOf), idleArchive()];
 
@@ -26,25 +33,34 @@ function recordingOf(length: number): Workload {
   return {
     group: 'Archive',
     isQuick: length === 288,
+    variants: VARIANTS,
     metrics: [
       ...(['record', 'replay'] as const).map((what) => ({
         id: `${id}.${what}`,
         name: `${what}, ${length} bytes`,
         unit: 'k msg/s',
         isMoreBetter: true,
-        targets: { '': { ratio: 1 } },
+        targets: TARGETS,
       })),
-      ...latencyMetrics(`${id}.delay`, `from publishing to recorded, ${length} bytes`, [{ '': { ratio: 1 } }]),
+      ...latencyMetrics(`${id}.delay`, `from publishing to recorded, ${length} bytes`, [TARGETS]),
+      {
+        id: `${id}.slowdown`,
+        name: `slow-down of a publisher, ${length} bytes`,
+        unit: 'x',
+        isMoreBetter: false,
+        targets: TARGETS,
+      },
     ],
     run: (stage) =>
       withArchive(stage, async (driver) => {
-        const count = Math.min(MAX_MESSAGES, Math.floor(RECORDED_BYTES / length));
+        const count = Math.floor(RECORDED_BYTES / (length + HEADER_LENGTH));
         const { pings: delays } = stage.scale;
-        const args = { length, count, warmUpCount: Math.floor(count / 4), delays };
+        const args = { length, count, warmUpCount: count, delays };
         const result = await driver.start('recording', args).result();
         return {
           [`${id}.record`]: NS_PER_SECOND / namedValue(result, 'recordNs') / 1e3,
           [`${id}.replay`]: NS_PER_SECOND / namedValue(result, 'replayNs') / 1e3,
+          [`${id}.slowdown`]: namedValue(result, 'recordedBurstNs') / namedValue(result, 'plainBurstNs'),
           ...latencyValues(`${id}.delay`, result),
         };
       }),

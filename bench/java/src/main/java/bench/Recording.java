@@ -12,12 +12,20 @@ import io.aeron.logbuffer.FragmentHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
+import java.util.Arrays;
+
 /** Publishes until everything is recorded, takes the delay of single messages, and replays the recording. */
 final class Recording
 {
     private static final String CHANNEL = CommonContext.IPC_CHANNEL;
     private static final int RECORDED_STREAM_ID = 1001;
     private static final int REPLAY_STREAM_ID = 1002;
+    private static final int PLAIN_BURST_STREAM_ID = 1003;
+    private static final int RECORDED_BURST_STREAM_ID = 1004;
+    private static final String BURST_CHANNEL = "aeron:ipc?term-length=4m";
+    private static final int BURST_BYTES = 256 * 1024;
+    private static final int BURSTS = 200;
+    private static final int HEADER_LENGTH = 32;
     private static final int FRAGMENT_LIMIT = 10;
 
     private final AeronArchive archive;
@@ -33,12 +41,17 @@ final class Recording
         this.counters = archive.context().aeron().countersReader();
         this.publication = archive.addRecordedExclusivePublication(CHANNEL, RECORDED_STREAM_ID);
         this.message = Batch.message(length);
+        this.counterId = findCounter(publication);
+    }
+
+    private int findCounter(final ExclusivePublication recorded)
+    {
         int id = CountersReader.NULL_COUNTER_ID;
         while (id == CountersReader.NULL_COUNTER_ID)
         {
-            id = RecordingPos.findCounterIdBySession(counters, publication.sessionId(), archive.archiveId());
+            id = RecordingPos.findCounterIdBySession(counters, recorded.sessionId(), archive.archiveId());
         }
-        this.counterId = id;
+        return id;
     }
 
     static void run(final Arguments arguments)
@@ -60,8 +73,15 @@ final class Recording
             recording.publication.close();
             recording.replay(recordingId);
             final double replayNs = recording.replay(recordingId);
+            final long plainBurstNs =
+                recording.bursts(aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID));
+            final ExclusivePublication recordedBursts =
+                archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID);
+            recording.findCounter(recordedBursts);
+            final long recordedBurstNs = recording.bursts(recordedBursts);
             System.out.println(
-                "{\"recordNs\":" + recordNs + ",\"replayNs\":" + replayNs + "," + delays.substring(1));
+                "{\"recordNs\":" + recordNs + ",\"replayNs\":" + replayNs + ",\"plainBurstNs\":" + plainBurstNs +
+                ",\"recordedBurstNs\":" + recordedBurstNs + "," + delays.substring(1));
         }
     }
 
@@ -100,6 +120,40 @@ final class Recording
             }
         }
         return latencies;
+    }
+
+    private long bursts(final ExclusivePublication target)
+    {
+        final long[] durationsNs = new long[BURSTS];
+        final FragmentHandler ignore = (buffer, offset, length, header) -> {};
+        try (Subscription subscription = archive.context().aeron().addSubscription(BURST_CHANNEL, target.streamId()))
+        {
+            for (int i = 0; i < BURSTS; i++)
+            {
+                while (subscription.poll(ignore, BURST_BYTES) > 0 || !subscription.isConnected() ||
+                    target.availableWindow() < 2 * BURST_BYTES)
+                {
+                    Thread.onSpinWait();
+                }
+                final long startNs = System.nanoTime();
+                offerAll(target, BURST_BYTES / (message.capacity() + HEADER_LENGTH));
+                durationsNs[i] = System.nanoTime() - startNs;
+            }
+        }
+        target.close();
+        Arrays.sort(durationsNs);
+        return durationsNs[BURSTS / 2];
+    }
+
+    private void offerAll(final ExclusivePublication target, final int messages)
+    {
+        for (int sent = 0; sent < messages;)
+        {
+            if (target.offer(message, 0, message.capacity()) > 0)
+            {
+                sent++;
+            }
+        }
     }
 
     private double replay(final long recordingId)
