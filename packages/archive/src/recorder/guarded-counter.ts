@@ -3,7 +3,7 @@
  * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed counter, but not
  * within the first second. A check shortly before each write is therefore enough to never overwrite another counter.
  */
-import { AtomicCounter, CounterState, type CountersReader } from '@aeron/core/internal';
+import { AtomicCounter, CounterState, type CountersReader, IS_STRONGLY_ORDERED } from '@aeron/core/internal';
 
 /** The registration id shares its cache line with the value. Reading it before each store is slow while others poll the value. */
 const ID_CHECK_INTERVAL_NS = 100_000;
@@ -56,9 +56,18 @@ export class GuardedCounter {
       ? this.isOurs
       : this.#counters.getCounterState(this.#reference.counterId) === CounterState.ALLOCATED;
     if (isOurs) {
-      this.#counter.set(value);
+      this.#store(value);
       this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;
     }
     return isOurs;
+  }
+
+  /** On x86-64 a plain store releases (ADR 1). An atomic one would wait for the cache line, which readers hold. */
+  #store(value: number): void {
+    if (IS_STRONGLY_ORDERED) {
+      this.#counter.setPlain(value);
+    } else {
+      this.#counter.set(value);
+    }
   }
 }
