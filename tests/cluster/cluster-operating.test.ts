@@ -18,19 +18,23 @@ function onLeader(nodes: ClusterNodes, command: string): Promise<unknown> {
   }, `${command} succeeds`);
 }
 
-/** @returns the longest time between two answers. */
-async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<number> {
+/** @returns the time from the last answer until the client knows the new leader, and until the next answer. */
+async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<string> {
   let lastMs = performance.now();
   let pauseMs = 0;
   const onMessage = (): void => {
     pauseMs = Math.max(pauseMs, performance.now() - lastMs);
     lastMs = performance.now();
   };
+  let leaderMs = 0;
+  ledger.client.once('leaderChanged', () => {
+    leaderMs = performance.now() - lastMs;
+  });
   ledger.client.on('message', onMessage);
   await onLeader(nodes, 'step-down');
   await ledger.untilAnswered(1000);
   ledger.client.off('message', onMessage);
-  return Math.round(pauseMs);
+  return `${Math.round(leaderMs)}/${Math.round(pauseMs)}`;
 }
 
 /** @returns the id of a leader that has handed over on SIGTERM. It stays down. */
@@ -54,12 +58,12 @@ it('hands over, purges, and takes back a member with an empty disk', async () =>
   await using ledger = await LedgerClient.start(nodes);
   const output = (id: number): string => `${nodes.node(id).stdout}${nodes.node(id).stderr}`;
   await ledger.untilAnswered(2000);
-  const pausesMs: number[] = [];
+  const pausesMs: string[] = [];
   while (pausesMs.length < Number(process.env.HAND_OVERS ?? 1)) {
     pausesMs.push(await stepDown(nodes, ledger));
   }
   if (pausesMs.length > 1) {
-    console.log(`pauses in ms: ${pausesMs.join(' ')}`);
+    console.log(`ms until the new leader/until its first answer: ${pausesMs.join(' ')}`);
   }
 
   await onLeader(nodes, 'snapshot');
