@@ -261,3 +261,23 @@ it('waits longer for votes while ballots keep expiring', () => {
   });
   expect(durationsMs).toEqual([1000, 1000, 2000, 4000, 8000, 8000]);
 });
+
+it('keeps the sessions if it is elected while it catches up after a restart', () => {
+  const member = new LoneMember()
+    .step({
+      ...newLeadershipTerm,
+      leadershipTermId: 2,
+      termBaseLogPosition: 320,
+      nextLeadershipTermId: -1,
+      nextTermBaseLogPosition: -1,
+      logPosition: 2 * LOG_POSITION,
+    })
+    .step({ type: 'catchupEndpointReady', catchupEndpoint: 'a:1' })
+    .step({ type: 'logJoined' });
+  expect(member.rules.electionState).toBe('FOLLOWER_CATCHUP');
+  member
+    .step({ type: 'tick' }, SETTINGS.leaderHeartbeatTimeoutMs)
+    .winElection(REFERENCE_VERSION)
+    .step({ type: 'tick' });
+  expect(member.effects).toContainEqual(expect.objectContaining({ type: 'joinLogAsLeader', isStartup: false }));
+});

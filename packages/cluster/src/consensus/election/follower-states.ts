@@ -90,6 +90,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
   ...following,
   enter: (member) => {
     member.hasLiveLog = false;
+    member.isStartup = false; // the cluster runs: if this member leads next, the sessions stay
   },
   logProgress: (member, { recordedPosition, polledPosition }) => {
     onRecorded(member, recordedPosition);
