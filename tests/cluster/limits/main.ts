@@ -42,12 +42,14 @@ function echo(client: ClusterClient, bytes: Buffer): Promise<unknown> {
 /** Each session has its own streams in both directions, and survives the leader. */
 async function sessions(): Promise<void> {
   const properties = { 'aeron.cluster.max.sessions': String(SESSION_COUNT) };
-  await using nodes = await ClusterNodes.start({ service, properties });
+  // The heartbeats of all streams come in bursts.
+  const environment = { AERON_SOCKET_SO_RCVBUF: '4m' };
+  await using nodes = await ClusterNodes.start({ service, properties, environment });
   await using aeron = await Aeron.connect({ aeronDirectoryName: await nodes.clientDriver() });
   const leaderId = await nodes.untilLeader();
   const options = {
     aeron,
-    ingressEndpoints: nodes.ingressEndpoints,
+    ingressEndpoints: `${leaderId}=${nodes.endpoints[leaderId]?.[0]}`,
     ingressChannel: 'aeron:udp?term-length=64k',
     egressChannel: `aeron:udp?endpoint=localhost:${await freePort()}|term-length=64k`,
     messageTimeoutNs: '60s',

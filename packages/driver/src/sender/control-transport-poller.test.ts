@@ -257,6 +257,19 @@ describe('NAKs', () => {
   });
 });
 
+it('reads a status message for each publication of an endpoint in one pass', () => {
+  const { harness, peer } = connected();
+  const publications = Array.from({ length: 17 }, () => harness.add());
+  harness.run(10 * MS);
+  const before = harness.system('STATUS_MESSAGES_RECEIVED');
+  for (const { spec } of publications) {
+    peer.sendStatusMessage({ sessionId: spec.sessionId });
+  }
+  harness.world.step(1 * MS);
+  harness.pass();
+  expect(harness.system('STATUS_MESSAGES_RECEIVED') - before).toBe(publications.length);
+});
+
 describe('NAKs for long ranges', () => {
   it('are answered over several passes', () => {
     const { harness, peer, publication } = connected({ isMulticastSemantics: true, maxResend: 256 });

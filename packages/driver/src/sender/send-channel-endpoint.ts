@@ -25,7 +25,7 @@ import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
 import { TermRun } from './term-run.ts';
 
-/** Maximum number of control datagrams that one endpoint processes in a pass. */
+/** Maximum number of control datagrams that one endpoint processes in a pass, unless it has more publications. */
 const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
 /** After this many retransmitted bytes, the remaining control datagrams of an endpoint wait for the next pass. */
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
@@ -170,7 +170,9 @@ export class SendChannelEndpoint implements DestinationSocket {
     const lengthBefore = counters.retransmittedLength;
     const control = this.sockets.control;
     let bytesReceived = 0;
-    for (let i = 0; i < MAX_CONTROL_DATAGRAMS_PER_POLL; i++) {
+    // Each publication adds status messages, and makes a pass longer.
+    const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, this.#publications.length);
+    for (let i = 0; i < limit; i++) {
       const countBefore = this.#receivedCount;
       bytesReceived += control.poll(handler, 0, 1);
       const hasReceived = this.#receivedCount !== countBefore; // a datagram may be empty, so bytes don't tell

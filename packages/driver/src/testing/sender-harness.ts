@@ -39,7 +39,7 @@ export const ENDPOINT_ID = 77;
 export const SENDER_ADDRESS = '10.0.0.1';
 export const RECEIVER_PORT = 20121;
 
-const COUNTER_COUNT = 128;
+const COUNTER_COUNT = 256;
 const COUNTER_LENGTH = 128;
 const STATE_COUNT = 16;
 /** Counter ids of the first publication. Each additional publication uses the next ten. */
