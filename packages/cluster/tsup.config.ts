@@ -9,5 +9,6 @@ export default defineConfig(
     internal: 'src/internal.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
+    'bin/cluster-tool': 'src/bin/cluster-tool.ts',
   }),
 );

@@ -5,6 +5,7 @@ import { archiveClientSettings } from '../../packages/archive/src/client/config/
 import { launcherSettings } from '../../packages/archive/src/launcher/launcher-settings.ts';
 import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
 import { clientSettings } from '../../packages/client/src/config/client-settings.ts';
+import { clusterBackupSettings } from '../../packages/cluster/src/backup/backup-settings.ts';
 import { clusterClientSettings } from '../../packages/cluster/src/client/config/cluster-client-settings.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
@@ -64,6 +65,11 @@ export function settingsPage(): string {
     'Options of `ClusterClient.connect` and `AeronCluster.connect`.',
     '',
     settingsMarkdown(clusterClientSettings, 3),
+    '## Cluster backup',
+    '',
+    'Options of `ClusterBackup.launch`, and settings of `cluster-tool backup`.',
+    '',
+    settingsMarkdown(clusterBackupSettings, 3),
     '## Event logging',
     '',
     'Of a process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',

@@ -13,7 +13,7 @@ export { pollUntil, runTask } from './client/poll-until.ts';
 export { type Polled, Polling } from './client/polling.ts';
 export { type OpenReplayStep, openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
-export { replicationFields } from './client/replay/replay-params.ts';
+export { replayFields, replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
 export { syncNamesAbove } from './storage/catalog-file.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';

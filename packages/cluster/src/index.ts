@@ -4,6 +4,11 @@
  *
  * @packageDocumentation
  */
+
+export { CLUSTER_BACKUP_STATES, type ClusterBackupEvents, type ClusterBackupState } from './backup/backup-context.ts';
+export type { ClusterBackupOptions, ClusterBackupWiring } from './backup/backup-options.ts';
+export { clusterBackupSettings } from './backup/backup-settings.ts';
+export { ClusterBackup } from './backup/cluster-backup.ts';
 export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts';
 export {
   ClusterClient,

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { runProgram } from '@aeron/core/program';
+import { clusterBackupSettings } from '../backup/backup-settings.ts';
 import { ClusterTool, usageText } from '../tools/cluster-tool.ts';
 import { commandHelp } from '../tools/commands.ts';
 import { FAILURE } from '../tools/tool-call.ts';
@@ -18,15 +19,22 @@ void runProgram({
     { usage: '[arguments...]', doc: 'arguments of the command' },
   ],
   settings: clusterToolSettings,
+  otherSettings: clusterBackupSettings,
+  // An interrupted command must not look like a success to a script.
+  signalStatus: (signalNumber) => 128 + signalNumber,
   options: TOOL_OPTIONS,
-  examples: ['cluster-tool /data/cluster list-members', 'cluster-tool /data/cluster snapshot --timeout 120s'],
+  examples: [
+    'cluster-tool /data/cluster list-members',
+    'cluster-tool /data/cluster snapshot --timeout 120s',
+    'cluster-tool /backups/today backup a:9003,b:9003,c:9003 --endpoint backup-host:0',
+  ],
   run: async (call) => {
     const [directory, command, ...args] = call.arguments;
     if (directory === undefined || command === undefined) {
       console.log(usageText());
       return FAILURE;
     }
-    if (!existsSync(directory)) {
+    if (!existsSync(directory) && command !== 'backup') {
       console.error(`ERR: cluster directory not found: ${resolve(directory)}`);
       console.log(usageText());
       return FAILURE;

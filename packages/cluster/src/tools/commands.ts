@@ -4,6 +4,9 @@
  *
  * @source aeron-cluster/ClusterTool
  */
+import { restore } from './backup/restore.ts';
+import { takeBackup } from './backup/take-backup.ts';
+import { verifyBackup } from './backup/verify-backup.ts';
 import { backupQuery } from './backup-query.ts';
 import { describe, printErrors } from './describe.ts';
 import { describeSnapshot } from './describe-snapshot.ts';
@@ -94,6 +97,21 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'seed-recording-log-from-snapshot': {
     doc: 'Drops the log, and keeps only the newest snapshot.',
     run: seedRecordingLog,
+  },
+  backup: {
+    usage: '<consensus-endpoints>',
+    doc: 'Copies the snapshot and log of a cluster into the directory.',
+    run: takeBackup,
+  },
+  'verify-backup': {
+    usage: '[service...]',
+    doc: 'Lets the services load and replay a backup in a scratch node.',
+    run: verifyBackup,
+  },
+  restore: {
+    usage: '<new-cluster-dir> <new-archive-dir>',
+    doc: 'Makes the directories of a member from a backup.',
+    run: restore,
   },
   'backup-query': {
     usage: '[delay]',

@@ -10,10 +10,18 @@ export const clusterToolSettings = settingsTable({
     doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node.',
   }),
   isDryRun: boolean({ default: false, doc: 'purge only prints what it would delete.' }),
+  follow: boolean({ default: false, doc: 'backup: go on copying until the tool is stopped.' }),
+  catchupEndpoint: text({
+    doc: 'backup: an address of this machine that the members can reach. Port 0 is any free one. Not needed for members on localhost.',
+  }),
+  archiveDirectoryName: text({ doc: 'Archive directory of a backup. Unset: the folder archive in its directory.' }),
+  scratchDirectoryName: text({
+    doc: 'verify-backup: where to put the temporary copy. Unset: the temporary directory.',
+  }),
   replayChannel: text({
     property: 'aeron.cluster.tool.replay.channel',
     default: 'aeron:ipc',
-    doc: 'Channel on which describe-latest-cm-snapshot reads the snapshot.',
+    doc: 'Channel on which the tool reads recordings.',
   }),
   replayStreamId: integer({
     property: 'aeron.cluster.tool.replay.stream.id',
@@ -25,4 +33,8 @@ export const clusterToolSettings = settingsTable({
 export const TOOL_OPTIONS = {
   isDryRun: '--dry-run',
   timeoutNs: '--timeout <time>',
+  follow: '--follow',
+  catchupEndpoint: '--endpoint <host:port>',
+  archiveDirectoryName: '--archive-dir <path>',
+  scratchDirectoryName: '--scratch-dir <path>',
 } as const;

@@ -6,6 +6,7 @@ import { AeronError, toError } from '@aeron/core/internal';
 import { type CopySource, copySnapshots } from '../../backup/copy-recording.ts';
 import { standbyCandidates } from '../../backup/snapshot-sets.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /**
@@ -34,7 +35,8 @@ export function* fetchStandbySnapshots(services: ModuleServices, archive: Archiv
   }
 }
 
-function standbySource({ config }: ModuleServices, archive: ArchiveSession, endpoint: string): CopySource {
+function standbySource(services: ModuleServices, archive: ArchiveSession, endpoint: string): CopySource {
+  const { config } = services;
   const uri = ChannelUri.parse(config.leaderArchiveControlChannel);
   uri.put('endpoint', endpoint);
   return {
@@ -42,5 +44,7 @@ function standbySource({ config }: ModuleServices, archive: ArchiveSession, endp
     controlStreamId: config.archiveControlStreamId,
     replicationChannel: config.replicationChannel,
     progressTimeoutNs: 2 * archive.config.settings.messageTimeoutNs,
+    onEnded: (copy) =>
+      logEvent(services, 'REPLICATION_ENDED', { ...copy, purpose: 'STANDBY_SNAPSHOT', channel: uri.toString() }),
   };
 }

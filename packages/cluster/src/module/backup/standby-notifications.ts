@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Snapshots that standby nodes have announced. They enter the recording log once this member has committed their position. */
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 const MAX_WAITING = 64;
@@ -53,6 +54,7 @@ export class StandbyNotifications {
   #store(snapshots: readonly StandbySnapshot[]): void {
     const { counters, recordingLog } = this.#services;
     for (const snapshot of snapshots) {
+      logEvent(this.#services, 'STANDBY_SNAPSHOT_NOTIFICATION', snapshot);
       recordingLog.appendStandbySnapshot(snapshot);
     }
     recordingLog.sync();

@@ -52,7 +52,7 @@ export class ServiceLink {
 
   static async open(
     aeron: Aeron,
-    config: ConsensusModuleConfig,
+    config: Pick<ConsensusModuleConfig, 'controlChannel' | 'serviceStreamId' | 'consensusModuleStreamId'>,
     wake: ServiceLink['wake'] = () => undefined,
   ): Promise<ServiceLink> {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The agent of a backup: one round after the other, with a cool-down in between.
+ *
+ * @source aeron-cluster/ClusterBackupAgent
+ */
+import { ArchiveError, type ArchiveSession } from '@aeron/archive';
+import { type Agent, AgentTerminationError, isAeronError, toError } from '@aeron/core/internal';
+import type { BackupContext } from './backup-context.ts';
+import { BackupRound } from './backup-round.ts';
+
+const HEARTBEAT_INTERVAL_NS = 1_000_000_000;
+
+export class BackupAgent implements Agent {
+  readonly roleName = 'cluster-backup';
+  readonly #context: BackupContext;
+  readonly #archive: ArchiveSession;
+  readonly #heartbeat: () => void;
+  #round: BackupRound | undefined;
+  #roundCount = 0;
+  #roundAtNs = 0;
+  #heartbeatAtNs = 0;
+
+  constructor(context: BackupContext, archive: ArchiveSession, heartbeat: () => void) {
+    this.#context = context;
+    this.#archive = archive;
+    this.#heartbeat = heartbeat;
+  }
+
+  doWork(): number {
+    const { aeron, platform } = this.#context;
+    const nowNs = platform.clock.nanoTime();
+    const workCount = (aeron.conductorAgentInvoker?.invoke() ?? 0) + this.#archive.poll();
+    if (aeron.isClosed || this.#archive.state !== 'CONNECTED') {
+      throw new AgentTerminationError(`the ${aeron.isClosed ? 'media driver' : 'archive'} of the backup is gone`);
+    }
+    if (nowNs >= this.#heartbeatAtNs) {
+      this.#heartbeatAtNs = nowNs + HEARTBEAT_INTERVAL_NS;
+      this.#heartbeat();
+    }
+    try {
+      if (nowNs >= this.#roundAtNs) {
+        this.#round ??= new BackupRound(this.#context, this.#archive, this.#nextEndpoints());
+        this.#round.poll();
+      }
+    } catch (error) {
+      this.#reset(toError(error), nowNs);
+    }
+    return workCount;
+  }
+
+  onClose(): void {
+    this.#context.enter('CLOSED');
+    this.#round?.close();
+    this.#archive.close();
+  }
+
+  /** Each round begins with another member, so that one which answers but can't deliver does not block the backup. */
+  #nextEndpoints(): string[] {
+    const endpoints = this.#context.config.clusterConsensusEndpoints;
+    const first = this.#roundCount++ % endpoints.length;
+    return [...endpoints.slice(first), ...endpoints.slice(0, first)];
+  }
+
+  #reset(error: Error, nowNs: number): void {
+    const { config, emit, enter, onError } = this.#context;
+    if (isDiskFailure(error)) {
+      throw new AgentTerminationError(`the backup can't write: ${error.message}`, { cause: error });
+    }
+    const round = this.#round;
+    this.#round = undefined;
+    this.#roundAtNs = nowNs + config.coolDownIntervalNs;
+    onError(error);
+    round?.close();
+    enter('RESET_BACKUP');
+    emit('possibleFailure', error);
+  }
+}
+
+function isDiskFailure(error: Error): boolean {
+  return error instanceof ArchiveError
+    ? error.errorCode === 'STORAGE_SPACE'
+    : isAeronError(error) && ['STORAGE_SPACE', 'FILE_ACCESS'].includes(error.code);
+}

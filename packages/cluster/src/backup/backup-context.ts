@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the parts of a backup share, and what they tell the application. */
+import type { EventEmitter } from 'node:events';
+import type { Aeron, Counter, Subscription } from '@aeron/client';
+import type { RecordingLog } from '../files/recording-log.ts';
+import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
+import type { BackupPlan } from './backup-options.ts';
+
+/** The states of a backup, with the codes that its counter shows. */
+export const CLUSTER_BACKUP_STATES = {
+  BACKUP_QUERY: 0,
+  SNAPSHOT_RETRIEVE: 1,
+  LIVE_LOG_RECORD: 2,
+  LIVE_LOG_REPLAY: 3,
+  UPDATE_RECORDING_LOG: 4,
+  BACKING_UP: 5,
+  RESET_BACKUP: 6,
+  CLOSED: 7,
+} as const;
+
+/** What a backup is doing. */
+export type ClusterBackupState = keyof typeof CLUSTER_BACKUP_STATES;
+
+/** What a {@link ClusterBackup} emits, with the arguments of its listeners. @source aeron-cluster/ClusterBackupEventsListener */
+export interface ClusterBackupEvents {
+  /** BACKUP_QUERY begins each query. */
+  state: [state: ClusterBackupState];
+  /** A member has answered, and is the source now. `clusterMembers` has the form of the setting. */
+  response: [memberId: number, leaderMemberId: number, clusterMembers: string];
+  /** The recording log has new terms or snapshots, and is on the disk. */
+  recordingLogUpdated: [entries: readonly RecordingLogEntry[]];
+  /** The copy of the log has grown. */
+  liveLogProgress: [logPosition: number];
+  /** The backup has all that its source had at the last query. */
+  caughtUp: [logPosition: number];
+  /** The backup has lost its source, or has found none. It tries again after the cool-down. Each election causes this too. */
+  possibleFailure: [error: Error];
+}
+
+export interface BackupContext extends BackupPlan {
+  readonly aeron: Aeron;
+  /** Receives the answers to queries. */
+  readonly subscription: Subscription;
+  readonly recordingLog: RecordingLog;
+  readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
+  readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
+  readonly enter: (state: ClusterBackupState) => void;
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies from one member until something fails. Recording ids mean something only in one archive, so a round never changes its source.
+ *
+ *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
+ */
+import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive';
+import { type Task, until } from '@aeron/archive/internal';
+import type { BackupResponseFields } from '@aeron/codecs/cluster';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import type { ClusterMember } from '../config/cluster-members.ts';
+import type { BackupContext } from './backup-context.ts';
+import { withEndpoint } from './backup-options.ts';
+import { copySnapshots } from './copy-recording.ts';
+import { findSource } from './find-source.ts';
+import { LiveLog } from './live-log.ts';
+import { type RecordedLog, recordedPosition, resumePosition } from './resume-position.ts';
+import { snapshotSets } from './snapshot-sets.ts';
+import { watchProgress, within } from './within.ts';
+
+/** How often to ask whether a silent source has more. */
+const CHECK_INTERVAL_NS = 1_000_000_000;
+const NO_TIMESTAMP = -1;
+
+export class BackupRound {
+  readonly #context: BackupContext;
+  readonly #archive: ArchiveSession;
+  readonly #log: LiveLog;
+  readonly #task: Task<void>;
+  #sourceArchive: ArchiveSession | undefined;
+
+  /** @param endpoints in the order in which to try them. */
+  constructor(context: BackupContext, archive: ArchiveSession, endpoints: readonly string[]) {
+    this.#context = context;
+    this.#archive = archive;
+    this.#log = new LiveLog(context, archive);
+    this.#task = this.#run(endpoints);
+  }
+
+  /** @throws Error that ends the round. */
+  poll(): void {
+    this.#sourceArchive?.poll();
+    this.#log.poll();
+    this.#task.next();
+  }
+
+  close(): void {
+    this.#task.return();
+    this.#log.close();
+    this.#sourceArchive?.close();
+  }
+
+  *#run(endpoints: readonly string[]): Task<void> {
+    const context = this.#context;
+    const { endpoint, member, response: first } = yield* findSource(context, endpoints);
+    const source = { archive: yield* this.#connect(member), recordingId: first.logRecordingId };
+    const position = yield* this.#startPosition(source, first);
+    let recordingId: number | undefined;
+    let response = first;
+    while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
+      const entryCount = context.recordingLog.entries.length;
+      yield* this.#retrieveSnapshots(source.archive, response);
+      const problem = `the log does not arrive: catchupChannel=${context.config.catchupChannel}`;
+      recordingId ??= yield* within(
+        context.platform.clock,
+        context.config.progressTimeoutNs,
+        problem,
+        this.#log.start(source, position, response.commitPositionCounterId),
+      );
+      this.#storeTerms(recordingId, response);
+      if (context.recordingLog.entries.length !== entryCount) {
+        context.emit('recordingLogUpdated', context.recordingLog.entries);
+      }
+      yield* this.#follow(source);
+      ({ response } = yield* findSource(context, [endpoint]));
+    }
+    throw new AeronError('CLUSTER', `another member or log is at the endpoint now: endpoint=${endpoint}`, {
+      category: 'WARN',
+    });
+  }
+
+  *#connect({ archiveEndpoint, archiveResponseEndpoint }: ClusterMember): Task<ArchiveSession> {
+    const { aeron, onError, sourceOptions } = this.#context;
+    const config = resolveArchiveClientOptions({ errorHandler: onError, ...sourceOptions, aeron });
+    const response = ChannelUri.parse(config.channels.response);
+    if (archiveResponseEndpoint !== '') {
+      response.remove('endpoint');
+      response.put('control-mode', 'response');
+      response.put('control', archiveResponseEndpoint);
+    }
+    const channels = { request: withEndpoint(config.channels.request, archiveEndpoint), response: response.toString() };
+    const connecting = new AsyncConnect(aeron, { ...config, channels });
+    try {
+      this.#sourceArchive = yield* until('CONNECT_SOURCE', () => connecting.poll());
+      return this.#sourceArchive;
+    } finally {
+      if (this.#sourceArchive === undefined) {
+        connecting.close();
+      }
+    }
+  }
+
+  *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {
+    const { recordingId } = this.#log;
+    if (recordingId !== undefined) {
+      return yield* resumePosition(this.#context, { archive: this.#archive, recordingId }, source);
+    }
+    return this.#context.config.initialReplayStart === 'LATEST_SNAPSHOT' ? snapshots[0]?.logPosition : undefined;
+  }
+
+  *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
+    const { config, counters, enter, recordingLog } = this.#context;
+    const position = snapshots[0]?.logPosition;
+    if (
+      position === undefined ||
+      snapshotSets(recordingLog.entries, snapshots.length - 1).some(([{ logPosition }]) => logPosition === position)
+    ) {
+      return;
+    }
+    enter('SNAPSHOT_RETRIEVE');
+    const from = {
+      controlChannel: source.channels.request,
+      controlStreamId: source.settings.controlRequestStreamId,
+      responseChannel: source.settings.controlResponseChannel,
+      encodedCredentials: source.credentialsSupplier.encodedCredentials(),
+      replicationChannel: config.catchupChannel,
+      progressTimeoutNs: config.replicationProgressTimeoutNs,
+    };
+    const copies = yield* copySnapshots(this.#archive, from, snapshots);
+    // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes the set.
+    for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
+      recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
+    }
+    recordingLog.sync();
+    counters.snapshots.increment();
+  }
+
+  /** A response names only two terms. `restore` reads all others from the log. */
+  #storeTerms(recordingId: number, response: BackupResponseFields): void {
+    const { enter, recordingLog } = this.#context;
+    enter('UPDATE_RECORDING_LOG');
+    const last = {
+      leadershipTermId: response.lastLeadershipTermId,
+      termBaseLogPosition: response.lastTermBaseLogPosition,
+    };
+    for (const { leadershipTermId, termBaseLogPosition } of [...response.snapshots, last]) {
+      if (leadershipTermId > (recordingLog.terms.at(-1)?.leadershipTermId ?? -1)) {
+        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp: NO_TIMESTAMP });
+      }
+    }
+  }
+
+  /** Until the next query is due. */
+  *#follow(source: RecordedLog): Task<void> {
+    const {
+      counters,
+      emit,
+      enter,
+      platform: { clock },
+    } = this.#context;
+    const isDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
+    enter('BACKING_UP');
+    yield* this.#catchUp(source);
+    emit('caughtUp', counters.logPosition.get());
+    while (!isDue()) {
+      const checkAtNs = clock.nanoTime() + CHECK_INTERVAL_NS;
+      yield* until('FOLLOW_LOG', () => isDue() || clock.nanoTime() >= checkAtNs || undefined);
+      yield* this.#catchUp(source);
+    }
+  }
+
+  *#catchUp(source: RecordedLog): Task<void> {
+    const { config, counters, platform } = this.#context;
+    const goal = yield* recordedPosition(source);
+    const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'the copy of the log has stalled:');
+    while (counters.logPosition.get() < goal) {
+      checkProgress(counters.logPosition.get());
+      yield 'CATCH_UP';
+    }
+  }
+}

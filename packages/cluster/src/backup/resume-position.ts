@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Where the copy of the log goes on. Positions alone don't show that two logs are the same, so the end of the copy is compared with the source. */
+import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
+import { openReplay, type ReplayTarget, settled, type Task } from '@aeron/archive/internal';
+import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { stoppedPosition } from '../module/log/log-recording.ts';
+import type { BackupContext } from './backup-context.ts';
+import { watchProgress, within } from './within.ts';
+
+const FRAGMENT_LIMIT = 1000;
+const FNV_PRIME = 0x01000193;
+const ADVICE = 'keep this backup, and begin a new one in an empty directory';
+
+/** A log in an archive. */
+export interface RecordedLog {
+  readonly archive: ArchiveSession;
+  readonly recordingId: number;
+}
+
+/** @throws AeronError if the source does not continue the copy. */
+export function* resumePosition(context: BackupContext, copy: RecordedLog, source: RecordedLog): Task<number> {
+  const { config, platform } = context;
+  const { archive, recordingId } = copy;
+  // A backup that was killed has left its archive recording.
+  yield* settled('STOP_LOG', archive.request('StopRecordingByIdentityRequest', { recordingId }));
+  const end = yield* within(
+    platform.clock,
+    config.progressTimeoutNs,
+    'the copy of the log does not stop:',
+    stoppedPosition(archive, recordingId),
+  );
+  const own = yield* describe(copy);
+  const { startPosition } = yield* describe(source);
+  const sourceEnd = yield* recordedPosition(source);
+  const facts = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
+  if (startPosition > end) {
+    throw new AeronError('CLUSTER', `the member has purged log that the backup needs: ${facts}; ${ADVICE}`);
+  }
+  if (sourceEnd < end) {
+    throw new AeronError(
+      'CLUSTER',
+      `the member has less log than the backup: ${facts}; if the cluster was restored or seeded, ${ADVICE}`,
+    );
+  }
+  // A frame begins at the start of each term buffer.
+  const position = Math.max(own.startPosition, startPosition, end - 1 - ((end - 1) % own.termBufferLength));
+  const range = { position, length: end - position };
+  if (
+    position < end &&
+    (yield* hash(context, copy, 'aeron:ipc', range)) !== (yield* hash(context, source, config.catchupChannel, range))
+  ) {
+    throw new AeronError('CLUSTER', `the member has another log than the backup: ${facts}; ${ADVICE}`);
+  }
+  return end;
+}
+
+export function* recordedPosition({ archive, recordingId }: RecordedLog): Task<number> {
+  return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
+}
+
+function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
+  const [descriptor] = (yield* settled('DESCRIBE_LOG', archive.request('ListRecordingRequest', { recordingId })))
+    .descriptors;
+  if (descriptor === undefined) {
+    throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${recordingId}`);
+  }
+  return descriptor;
+}
+
+function* hash(
+  { config, platform }: BackupContext,
+  { archive, recordingId }: RecordedLog,
+  replayChannel: string,
+  params: { readonly position: number; readonly length: number },
+): Task<number> {
+  const target: ReplayTarget = { recordingId, replayChannel, replayStreamId: config.logStreamId, params };
+  const replay = yield* openReplay(archive, target);
+  const checkProgress = watchProgress(
+    platform.clock,
+    config.progressTimeoutNs,
+    'the comparison of the logs has stalled:',
+  );
+  let value = 0;
+  const onFragment = ({ bytes }: AtomicBuffer, offset: number, length: number): void => {
+    for (let index = offset; index < offset + length; index++) {
+      value = Math.imul(value ^ (bytes[index] ?? 0), FNV_PRIME);
+    }
+  };
+  try {
+    const { image } = replay;
+    while (image.position < params.position + params.length) {
+      image.poll(onFragment, FRAGMENT_LIMIT);
+      checkProgress(image.position);
+      yield 'COMPARE_LOGS';
+    }
+    return value;
+  } finally {
+    replay.close();
+  }
+}

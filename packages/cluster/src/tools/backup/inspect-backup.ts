@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the recordings of a backup from start to end, and finds out what a member can start from. */
+import type { AeronArchive } from '@aeron/archive';
+import { CLUSTER_SCHEMA, SnapshotMark } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { latestSnapshots, type SnapshotEntries } from '../../backup/snapshot-sets.ts';
+import type { NewTerm } from '../../files/recording-log.ts';
+import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { readRecording } from '../read-recording.ts';
+import type { ClusterToolCall } from '../tool-call.ts';
+
+const SCHEMA_ID_OFFSET = 4;
+
+export interface BackupContents {
+  readonly logRecordingId: number;
+  /** End of the last whole message. The copy may have stopped between the fragments of the next one. */
+  readonly logPosition: number;
+  /** From old to new; a term may be there more than once. */
+  readonly terms: readonly NewTerm[];
+  /** All from which the log goes on. */
+  readonly snapshots: readonly RecordingLogEntry[];
+  /** Those that a member loads. */
+  readonly latest: SnapshotEntries | undefined;
+  readonly appVersion: number;
+}
+
+/** @throws AeronError if no member could start from the backup. */
+export async function inspectBackup(
+  call: ClusterToolCall,
+  archive: AeronArchive,
+  entries: readonly RecordingLogEntry[],
+): Promise<BackupContents> {
+  const logRecordingId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId;
+  if (logRecordingId === undefined) {
+    throw new AeronError('CLUSTER', `the backup has no log yet: directory=${call.directory}`);
+  }
+  const { startPosition, logPosition, ...log } = await readLog(call, archive, logRecordingId);
+  const snapshots = entries.filter(
+    (entry) =>
+      entry.type === 'SNAPSHOT' &&
+      entry.isValid &&
+      entry.logPosition >= startPosition &&
+      entry.logPosition <= logPosition,
+  );
+  const latest = latestSnapshots(snapshots);
+  if (latest === undefined && (startPosition > 0 || logPosition === 0)) {
+    throw new AeronError(
+      'CLUSTER',
+      `the backup has neither the start of the log nor a snapshot in it: startPosition=${startPosition} logPosition=${logPosition}`,
+    );
+  }
+  let { appVersion } = log;
+  for (const { recordingId } of latest ?? []) {
+    appVersion = await readSnapshot(call, archive, recordingId);
+  }
+  // The term of a snapshot may have begun before the log does.
+  const terms = [...log.terms, ...snapshots.map((entry) => ({ ...entry, recordingId: logRecordingId }))];
+  terms.sort((a, b) => a.leadershipTermId - b.leadershipTermId);
+  return { logRecordingId, logPosition, terms, snapshots, latest, appVersion };
+}
+
+export function contentsText({ latest, logPosition }: BackupContents): string {
+  return `snapshotPosition=${latest?.[0].logPosition ?? 'none'} logPosition=${logPosition}`;
+}
+
+async function readLog(call: ClusterToolCall, archive: AeronArchive, recordingId: number) {
+  const startPosition = await archive.getStartPosition(recordingId);
+  const log = { startPosition, logPosition: startPosition, terms: [] as NewTerm[], appVersion: 1 };
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
+    NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition, timestamp, appVersion }) => {
+      log.terms.push({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
+      log.appVersion = appVersion;
+    },
+  });
+  await readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
+    if (!isOfExtension(buffer, offset)) {
+      router.route(buffer, offset, length, undefined);
+    }
+    log.logPosition = position;
+  });
+  return log;
+}
+
+/** @returns the version of the application that took it. */
+async function readSnapshot(call: ClusterToolCall, archive: AeronArchive, recordingId: number): Promise<number> {
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number | undefined>(CLUSTER_SCHEMA, {
+    SnapshotMarker: (marker) => (marker.mark === SnapshotMark.END ? marker.appVersion : undefined),
+  });
+  let appVersion: number | undefined;
+  await readRecording(call, archive, recordingId, (buffer, offset, length) => {
+    appVersion ??= router.route(buffer, offset, length, undefined); // the application's own messages follow the marker
+  });
+  if (appVersion === undefined) {
+    throw new AeronError(
+      'CLUSTER',
+      `a snapshot is incomplete: recordingId=${recordingId}; use invalidate-latest-snapshot to go without it`,
+    );
+  }
+  return appVersion;
+}
+
+function isOfExtension(buffer: AtomicBuffer, offset: number): boolean {
+  return buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
+}
