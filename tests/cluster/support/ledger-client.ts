@@ -26,6 +26,8 @@ export class LedgerClient implements AsyncDisposable {
   /** Why the cluster is wrong; undefined if it is not. */
   problem: string | undefined;
   answerCount = 0;
+  /** While true, no numbers are sent. */
+  isPaused = false;
   readonly client: ClusterClient;
   readonly #nodes: ClusterNodes;
   /** The place of each number that the cluster has confirmed. */
@@ -133,7 +135,7 @@ export class LedgerClient implements AsyncDisposable {
     while (!this.#isStopped) {
       const { firstNumber, nextAnswer } = this.#period;
       const isFull = this.#nextNumber - Math.max(firstNumber, nextAnswer) >= WINDOW;
-      if (isFull || this.client.offer(String(this.#nextNumber)) <= 0) {
+      if (this.isPaused || isFull || this.client.offer(String(this.#nextNumber)) <= 0) {
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
       } else {
         this.#nextNumber++;

@@ -14,10 +14,12 @@ public final class ClusterPeer
     public static void main(final String[] arguments) throws Exception
     {
         final Map<String, Peer.Command> commands = new HashMap<>();
-        try (ClusterNodes nodes = new ClusterNodes(); ClusterClientSide clients = new ClusterClientSide())
+        try (ClusterNodes nodes = new ClusterNodes(); ClusterClientSide clients = new ClusterClientSide();
+            ClusterToolSide tools = new ClusterToolSide())
         {
             nodes.register(commands);
             clients.register(commands);
+            tools.register(commands);
             new Peer(commands).serve();
         }
     }

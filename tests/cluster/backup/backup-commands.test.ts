@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands backup, verify-backup and restore, in virtual time. */
+import { AeronArchive } from '@aeron/archive';
+import { BACKUP, onStage, VAULT } from './backup-stage.ts';
+
+const LIMIT_MS = 180_000;
+const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
+
+describe('cluster-tool', () => {
+  it(
+    'continues a backup, and restores terms that no query has named',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        const { cluster } = stage;
+        const terms = () =>
+          stage.entries('node0', '/data/cluster').map((entry) => [entry.leadershipTermId, entry.termBaseLogPosition]);
+        await stage.send(2);
+        expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
+          /^0 backup is complete: snapshotPosition=none/,
+        );
+        for (let restarts = 0; restarts < 2; restarts++) {
+          await stage.disconnect();
+          await cluster.nodes[0]?.stop();
+          await cluster.recover();
+          await stage.send(2);
+        }
+        await stage.disconnect();
+        expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^0 backup is complete/);
+        const before = terms();
+        await stage.restoreAll();
+        expect(terms().slice(0, 3)).toEqual(before);
+        expect(await stage.send(1)).toBe(7);
+        await expect(stage.tool('node0', BACKUP, ['restore', '/data/cluster', '/new'])).rejects.toThrow(
+          'needs empty directories',
+        );
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'refuses to continue another log, and finds damage',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        const { files } = stage.cluster.world.platform(VAULT);
+        await stage.send(5);
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
+        const bytes = Buffer.from(files.read(LOG_SEGMENT));
+        bytes.write('y', bytes.indexOf('xxxx'));
+        files.write(LOG_SEGMENT, bytes);
+        expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
+          /^255 .*another log than the backup/,
+        );
+        files.write(LOG_SEGMENT, bytes.fill(0, 4096, 8192));
+        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^255 .*backup is not verified/s);
+        await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
+          'recordingId=0',
+        );
+        expect(files.list('/new/archive')).toEqual([]);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'restores a log that ends between two fragments up to its last whole message',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        const MTU = 1408;
+        const HEADERS_LENGTH = 64;
+        await stage.send(2);
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        const { platform, server } = await stage.startArchive();
+        const messageStart = Buffer.from(platform.files.read(LOG_SEGMENT)).indexOf('2 xxxx') - HEADERS_LENGTH;
+        const archive = await AeronArchive.connect({ platform });
+        await archive.truncateRecording(0, messageStart + MTU);
+        await archive.close();
+        await server.close();
+        expect(await stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).toContain(
+          `logPosition=${messageStart}`,
+        );
+        expect(Buffer.from(platform.files.read('/new/archive/0-0.rec')).includes('2 xxxx')).toBe(false);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'gives up a backup that is not authorised',
+    () =>
+      onStage(
+        { nodes: 1, properties: { 'aeron.cluster.authorisation.service.supplier': 'DENY_ALL' } },
+        async (stage) => {
+          await stage.cluster.settle();
+          expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
+            /^255 .*Not authorised for BackupQuery/,
+          );
+        },
+      ),
+    LIMIT_MS,
+  );
+});

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands of cluster-tool that act on members, and standby snapshots, in virtual time. */
+import { AeronArchive } from '@aeron/archive';
+import { Aeron } from '@aeron/client';
+import { type ClusterMessageFields, MessageWriter } from '../../../packages/cluster/src/module/message-writer.ts';
+import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';
+
+const LIMIT_MS = 180_000;
+const DIRECTORY = '/data/cluster';
+const CONSENSUS_STREAM_ID = 108;
+const REQUEST = {
+  correlationId: 7,
+  responseStreamId: 1,
+  responseChannel: `aeron:udp?endpoint=${VAULT}:8030`,
+  encodedCredentials: new Uint8Array(0),
+};
+
+const on = (stage: BackupStage, id: number, ...args: string[]) => stage.tool(`node${id}`, DIRECTORY, args);
+const countOf = (stage: BackupStage, type: string) =>
+  stage.entries('node0', DIRECTORY).filter((entry) => entry.type === type && entry.isValid).length;
+
+/** Sends as a standby does. @returns the answers. */
+async function sendToMember<Name extends 'StandbySnapshot' | 'HeartbeatRequest'>(
+  { cluster }: BackupStage,
+  name: Name,
+  fields: ClusterMessageFields<Name>,
+): Promise<Buffer[]> {
+  await using aeron = await Aeron.connect({ platform: cluster.world.platform(VAULT) });
+  const subscription = await aeron.addSubscription(REQUEST.responseChannel, REQUEST.responseStreamId);
+  const publication = await aeron.addExclusivePublication('aeron:udp?endpoint=node0:9003', CONSENSUS_STREAM_ID);
+  await cluster.until(() => new MessageWriter().send(publication, name, fields));
+  await cluster.advance(500);
+  const answers: Buffer[] = [];
+  subscription.poll((buffer, offset, length) => answers.push(Buffer.from(buffer.subarray(offset, length))), 10);
+  return answers;
+}
+
+describe('cluster-tool', () => {
+  it(
+    'shuts the cluster down only through its leader, and does not seed a running member',
+    () =>
+      onStage({}, async (stage) => {
+        const { cluster } = stage;
+        await stage.send(5);
+        await stage.disconnect();
+        const { id } = await cluster.awaitLeader();
+        const follower = (id + 1) % 3;
+        expect(await on(stage, follower, 'is-leader')).toBe('1 ');
+        expect(await on(stage, follower, 'shutdown')).toBe(
+          `255 Member [${follower}]: Current node is not the leader (leaderMemberId = ${id}), unable to SHUTDOWN`,
+        );
+        await expect(on(stage, id, 'seed-recording-log-from-snapshot')).rejects.toThrow('stop it first');
+        expect(await on(stage, id, 'shutdown')).toMatch(/^0 /);
+        await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'invalidates a snapshot whose recording is gone',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        await stage.send(1);
+        await on(stage, 0, 'snapshot');
+        const archive = await AeronArchive.connect({
+          platform: stage.cluster.world.platform('node0'),
+          aeronDirectoryName: '/dev/shm/aeron',
+        });
+        await stage.cluster.advance(1000);
+        await archive.purgeRecording(stage.entries('node0', DIRECTORY).at(-1)?.recordingId ?? -1);
+        expect(await on(stage, 0, 'validate-recording-log')).toMatch(/^0 /);
+        await stage.cluster.until(() => countOf(stage, 'SNAPSHOT') === 1);
+        expect(await on(stage, 0, 'abort')).toMatch(/^0 /);
+        await stage.cluster.until(() => stage.cluster.nodes[0]?.isRunning === false);
+      }),
+    LIMIT_MS,
+  );
+});
+
+describe('a member', () => {
+  const properties = {
+    'aeron.cluster.accept.standby.snapshots': 'true',
+    'aeron.cluster.standby.snapshot.notification.processing.delay': '1s',
+  };
+
+  it.each(['when asked', 'when it starts'])(
+    'copies the snapshot of a standby %s, and skips a standby that lacks it',
+    (when) =>
+      onStage({ nodes: 1, properties }, async (stage) => {
+        const { cluster } = stage;
+        const restart = async (): Promise<void> => {
+          await cluster.nodes[0]?.stop();
+          await cluster.recover();
+        };
+        await stage.send(3);
+        await stage.disconnect();
+        await cluster.snapshot();
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.startArchive();
+        // The state stays the same over this entry, so the backup's snapshot is what a standby would take.
+        expect(await on(stage, 0, 'standby-snapshot')).toMatch(/^0 /);
+        await cluster.advance(100);
+        const logPosition = cluster.leader?.counter('COMMIT_POSITION')?.get() ?? 0;
+        const announce = (changes: object) => {
+          const set = stage.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
+          const snapshots = set.map((entry) => ({
+            ...entry,
+            logPosition,
+            archiveEndpoint: `${VAULT}:8010`,
+            ...changes,
+          }));
+          return sendToMember(stage, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots });
+        };
+        await announce({});
+        expect(countOf(stage, 'STANDBY_SNAPSHOT')).toBe(0);
+        await announce({ archiveEndpoint: 'node0:9001', recordingId: 99 });
+        await announce({ logPosition: 2 * logPosition });
+        expect(String(await announce({ archiveEndpoint: 'a:1|mtu=32' }))).toContain('invalid StandbySnapshot');
+        await cluster.advance(1000);
+        expect([countOf(stage, 'STANDBY_SNAPSHOT'), countOf(stage, 'SNAPSHOT')]).toEqual([4, 2]);
+        await (when === 'when asked' ? on(stage, 0, 'replicate-standby-snapshot') : restart());
+        await cluster.until(() => countOf(stage, 'SNAPSHOT') === 4);
+        expect(String(cluster.nodes[0]?.errors)).toContain('archiveEndpoint=node0:9001');
+        expect(await stage.send(1)).toBe(4);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'answers heartbeats, and refuses standby snapshots by default',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        const BODY_OFFSET = 8;
+        await stage.cluster.settle();
+        await stage.startArchive();
+        const [answer] = await sendToMember(stage, 'HeartbeatRequest', REQUEST);
+        expect(answer?.readInt32LE(BODY_OFFSET)).toBe(REQUEST.correlationId);
+        expect(
+          String(await sendToMember(stage, 'StandbySnapshot', { ...REQUEST, version: 0, snapshots: [] })),
+        ).toContain('Not configured');
+      }),
+    LIMIT_MS,
+  );
+});

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What an operator does over the years, on three real nodes under load. After each step the client checks that no confirmed message is lost or doubled.
+ * Build the packages first:
+ *
+ *     npx tsx tests/cluster/drill/main.ts
+ */
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { clusterTool } from '../support/cluster-tool.ts';
+import { LedgerClient } from '../support/ledger-client.ts';
+
+const SERVICE = fileURLToPath(new URL('../../system/programs/ledger-service.mjs', import.meta.url));
+/** More than one segment of the log, so that a purge has something to delete. */
+const MESSAGES_BEFORE_PURGE = 4000;
+
+await using nodes = await ClusterNodes.start({ properties: { 'aeron.archive.segment.file.length': '256k' } });
+await using ledger = await LedgerClient.start(nodes);
+const backup = join(nodes.folder, 'backup');
+const consensusEndpoints = nodes.endpoints.map(([, consensus]) => consensus).join();
+
+await step('rolling restart with hand-over', async () => {
+  await onMember(await nodes.untilLeader(), 'step-down');
+  for (const id of nodes.memberIds) {
+    await nodes.untilLeader();
+    await nodes.stop(id); // a leader hands over on SIGTERM
+    await ledger.untilAnswered();
+    await nodes.startNode(id);
+  }
+});
+
+await step('snapshot and purge', async () => {
+  await ledger.untilAnswered(MESSAGES_BEFORE_PURGE);
+  await onMember(await nodes.untilLeader(), 'snapshot');
+  await ledger.checkMembers();
+  for (const id of nodes.memberIds) {
+    await onMember(id, 'purge', '1');
+  }
+});
+
+await step('the leader loses its disk', async () => {
+  const id = await nodes.untilLeader();
+  await nodes.kill(id);
+  nodes.wipe(id);
+  await ledger.untilAnswered();
+  await nodes.startNode(id);
+});
+
+await step('backup under load', async () => {
+  await tool(backup, 'backup', consensusEndpoints);
+  await tool(backup, 'verify-backup', SERVICE);
+});
+
+await step('all disks are lost and restored', async () => {
+  // No backup can have what is confirmed after it, so the client waits from the last backup until the disks are gone.
+  ledger.isPaused = true;
+  await ledger.checkMembers();
+  await tool(backup, 'backup', consensusEndpoints);
+  await Promise.all(nodes.memberIds.map((id) => nodes.kill(id)));
+  ledger.isPaused = false;
+  for (const id of nodes.memberIds) {
+    nodes.wipe(id);
+    await tool(backup, 'restore', nodes.directory(id, 'cluster'), nodes.directory(id, 'archive'));
+  }
+  await nodes.startAll();
+});
+
+console.log('the drill has passed: nothing is lost and nothing is doubled');
+
+async function step(title: string, act: () => Promise<void>): Promise<void> {
+  console.log(title);
+  await act();
+  await nodes.untilLeader();
+  await ledger.untilAnswered();
+  console.log(`  all members have the same ${await ledger.checkMembers()} messages`);
+}
+
+function onMember(memberId: number, ...args: readonly string[]): Promise<void> {
+  return tool(nodes.directory(memberId, 'cluster'), ...args);
+}
+
+async function tool(...args: readonly string[]): Promise<void> {
+  const result = await clusterTool(args, { env: { ...process.env, LEDGER_FOLDER: nodes.ledgerFolder } });
+  if (!result.startsWith('0')) {
+    throw new Error(`cluster-tool ${args.join(' ')} has failed: ${result}\n${nodes.reports()}`);
+  }
+  console.log(result.slice(2).replace(/^/gm, '  '));
+}

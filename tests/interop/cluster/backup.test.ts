@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Each implementation backs up a node of the other. Our tool verifies and restores both backups. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ArchivingMediaDriver } from '@aeron/archive';
+import { ClusterBackup, ClusterTool } from '@aeron/cluster';
+import { clusterTool } from '../../cluster/support/cluster-tool.ts';
+import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
+import type { NodeKind } from './support/cluster-stage.ts';
+import { ToolStage } from './support/tool-stage.ts';
+
+const LIMIT_MS = 240_000;
+const SERVICE = fileURLToPath(new URL('./programs/counting-service.mjs', import.meta.url));
+const SECURITY = fileURLToPath(new URL('../archive/support/node-security.mjs', import.meta.url));
+const AUTHENTICATOR = 'aeron.cluster.authenticator.supplier';
+const credentialsSupplier = {
+  encodedCredentials: () => Buffer.from('admin:challenge'),
+  onChallenge: () => Buffer.from('answer'),
+};
+
+async function ask(stage: ToolStage, text: string): Promise<string> {
+  await using client = await stage.connect({ credentialsSupplier });
+  return (await client.request(text, (message) => message.text().endsWith(text))).text();
+}
+
+/** Gives the node one message and a snapshot. */
+async function prepare(stage: ToolStage) {
+  await ask(stage, 'one');
+  expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
+  const { activeMembers } = await new ClusterTool(stage.directory, { timeoutNs: '60s' }).members();
+  return {
+    endpoints: activeMembers.map(({ consensusEndpoint }) => consensusEndpoint).join(),
+    directory: join(stage.node.directory, 'backup'),
+  };
+}
+
+/** Lets a running backup fetch a second snapshot and the log after it. */
+async function follow(
+  stage: ToolStage,
+  directory: string,
+
+  status: () => Promise<string>,
+): Promise<void> {
+  const untilLevel = () =>
+    until(
+      async () => (await status()) === `BACKING_UP:${stage.cluster.counter(stage.node, 'commitPosition')}`,
+      'the backup is level',
+    );
+  await untilLevel();
+  await ask(stage, 'two');
+  await stage.ours(stage.directory, 'snapshot');
+  expect(await stage.reference(directory, 'backup-query')).toMatch(/^0 .* next: /);
+  // With a delay the reference's command fails: it takes the next field of the mark file for the driver's directory.
+  expect(await stage.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);
+  await until(
+    () => new ClusterTool(directory).recordingLog().filter(({ type }) => type === 'SNAPSHOT').length >= 4,
+    'the second snapshot',
+  );
+  await ask(stage, 'three');
+  await untilLevel();
+}
+
+async function restore(stage: ToolStage, directory: string, kind: NodeKind): Promise<void> {
+  const { cluster, node } = stage;
+  const targets = [stage.directory, join(node.directory, 'archive')];
+  await cluster.kill(node);
+  for (const path of [...targets, node.aeronDirectory]) {
+    rmSync(path, { recursive: true, force: true });
+  }
+  expect(await clusterTool([directory, 'verify-backup', SERVICE])).toMatch(
+    /^0 .*backup is verified: snapshotPosition=\d/s,
+  );
+  expect(await clusterTool([directory, 'restore', ...targets])).toMatch(/^0 /);
+  await cluster.startNode(node, kind);
+  expect(await ask(stage, 'four')).toBe('4:four');
+}
+
+it(
+  'the backup of the reference copies our node',
+  async () => {
+    await using stage = await ToolStage.start('ours', { [AUTHENTICATOR]: SECURITY });
+    const { directory, endpoints } = await prepare(stage);
+    await stage.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
+    await follow(stage, directory, async () => String(await stage.peer.call('backup-status')));
+    await stage.peer.call('stop-backup');
+    await restore(stage, directory, 'ours');
+
+    const broken = join(stage.node.directory, 'broken.mjs');
+    writeFileSync(
+      broken,
+      "export const createService = () => ({ onSessionMessage() { throw new Error('cannot apply'); } });",
+    );
+    expect(await clusterTool([directory, 'verify-backup', broken])).toMatch(/^255 .*not verified.*cannot apply/s);
+  },
+  LIMIT_MS,
+);
+
+it(
+  'our backup copies a node of the reference',
+  async () => {
+    await using stage = await ToolStage.start('reference', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
+    const { directory, endpoints } = await prepare(stage);
+    {
+      await using server = await ArchivingMediaDriver.launchEmbedded({
+        archive: { archiveDirectoryName: join(directory, 'archive'), segmentFileLength: '1m' },
+      });
+      const { aeronDirectoryName } = server;
+      const options = {
+        aeronDirectoryName,
+        clusterDirectoryName: directory,
+        clusterConsensusEndpoints: endpoints,
+        coolDownIntervalNs: '1s',
+        notice: () => undefined,
+      };
+      {
+        const errors: string[] = [];
+        await using _stranger = await ClusterBackup.launch({ ...options, notice: (text) => errors.push(text) });
+        await until(() => errors.join().includes('failed authentication'), 'the refusal');
+      }
+      {
+        await using first = await ClusterBackup.launch({ ...options, credentialsSupplier });
+        await until(() => first.logPosition > 0 && first.state === 'BACKING_UP', 'the first copy');
+      }
+      await using backup = await ClusterBackup.launch({ ...options, credentialsSupplier });
+      await follow(stage, directory, async () => `${backup.state}:${backup.logPosition}`);
+    }
+    await restore(stage, directory, 'reference');
+  },
+  LIMIT_MS,
+);
