@@ -90,3 +90,25 @@ it('members whose disks are all full at once lose nothing, and serve again when 
     await cluster.snapshot();
     expect(cluster.nodes.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
   }));
+
+it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots', () => {
+  const properties = { 'aeron.cluster.storage.reserve': '4m', 'aeron.cluster.session.timeout': '3s' };
+  return simulate({ service, seed, properties }, async (cluster) => {
+    const client = await cluster.connect();
+    const sessionId = client.session?.clusterSessionId;
+    for (const node of cluster.nodes) {
+      node.fillDisk(4.3 * 2 ** 20);
+    }
+    for (let count = 0; count < 1000; count++) {
+      client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
+      await cluster.advance(4);
+    }
+    expect(cluster.leader?.errors.at(-1)?.message).toContain('the disk is nearly full');
+    cluster.leader?.kill();
+    await cluster.snapshot();
+    await expect(expectService(cluster, client, 4000)).rejects.toThrow('does not answer');
+    await cluster.recover();
+    await expectService(cluster, client);
+    expect(client.session?.clusterSessionId).toBe(sessionId);
+  });
+});

@@ -20,6 +20,7 @@ describe('our service under a consensus module of the reference', () => {
   const launch = async (): Promise<{ service: CountingService; container: ClusteredServiceContainer }> => {
     const service = new CountingService();
     const container = await ClusteredServiceContainer.launch({
+      checksDivergence: true, // the consensus module of the reference must skip the digests
       service,
       aeronDirectoryName: node.aeronDirectory,
       clusterDirectoryName: `${node.directory}/cluster`,

@@ -36,6 +36,13 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.services.dir',
       doc: 'Directory with the mark files of the services, for tools. Unset: the cluster directory.',
     }),
+    storageReserveLength: size({
+      property: 'aeron.cluster.storage.reserve',
+      default: '0',
+      doc:
+        'With less free space at the cluster directory, a leader takes no messages until there is more. It stays leader. Keep the archive on the same ' +
+        'volume, and leave room for its low storage threshold, two segments and a snapshot. 0: no reserve.',
+    }),
     deleteClusterOnStart: boolean({
       default: false,
       doc: 'Delete the cluster directory when the member starts. A member that forgets its votes may harm the cluster: for tests only.',

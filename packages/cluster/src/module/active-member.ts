@@ -38,6 +38,7 @@ import type { ServiceLink } from './services/service-link.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import type { StartedMember } from './start/start-member.ts';
 import { StatusDisplay } from './status-display.ts';
+import { StorageReserve } from './storage-reserve.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
 const DORMANT_AFTER_NS = 100_000_000;
@@ -72,6 +73,7 @@ export class ActiveMember {
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
   readonly #nodeControl: NodeControl;
+  readonly #reserve: StorageReserve;
   readonly #status: StatusDisplay;
   readonly #events: RuleEvents;
   readonly #inputs: Input[] = [];
@@ -134,6 +136,7 @@ export class ActiveMember {
       ServiceDigest: (digest) => parts.digests.onPeerDigest(digest.toObject(), this.#links),
     });
     this.#leaderWork = new LeaderWork(sessionContext);
+    this.#reserve = new StorageReserve(services);
     this.#status = new StatusDisplay(services, this.view);
     this.#nodeControl = new NodeControl(services, archive);
     this.#actions = new EffectActions(this.#context, {
@@ -167,7 +170,7 @@ export class ActiveMember {
     const { archive, reader, serviceLink } = this.#context;
     let workCount = archive.poll() + this.#inbox.poll() + serviceLink.poll() + this.#pollTasks();
     if (this.view.isAppending) {
-      workCount += this.#leaderWork.poll() + this.#clients.poll(nowNs);
+      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#clients.poll(nowNs);
     } else {
       workCount += reader.poll(this.view.pollLimit);
       workCount += this.view.role === 'LEADER' ? 0 : this.#clients.poll(nowNs);
@@ -217,6 +220,10 @@ export class ActiveMember {
     const action = this.#toggle.requested;
     if (action !== undefined) {
       this.submit({ type: 'control', action });
+    }
+    this.#reserve.poll(nowNs);
+    if (this.#reserve.isReached) {
+      this.#parts.state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
     }
     if (this.view.isAppending) {
       this.#clients.pollSessions(nowNs);
