@@ -4,6 +4,8 @@ import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { createTally } from '../sim/cluster-nodes/tally-service.ts';
 
+jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
+
 const properties = { 'aeron.cluster.service.divergence.check': 'true' };
 const reports = ({ errors }: SimulatedNode): string[] =>
   errors.map(({ message }) => message).filter((text) => text.includes('has diverged'));

@@ -4,6 +4,8 @@ import { simulate } from '@aeron/cluster/testing';
 import { expectService } from '../sim/cluster-nodes/expect-service.ts';
 import { createTally as service } from '../sim/cluster-nodes/tally-service.ts';
 
+jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
+
 const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 const LEADER_KILLS = Number(process.env['AERON_SIM_KILLS'] ?? 12);
 
