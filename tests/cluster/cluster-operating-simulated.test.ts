@@ -52,8 +52,10 @@ class Site {
   async handTo(node: Node): Promise<void> {
     await this.cluster.settle();
     await this.cluster.advance(20);
+    const sessionId = this.#client.session?.clusterSessionId;
     expect(await this.tool(this.cluster.leader as Node, `step-down ${node.id}`)).toBe(`0 member ${node.id} leads`);
     await this.cluster.until(() => this.#client.session?.leaderMemberId === node.id);
+    expect(this.#client.session?.clusterSessionId).toBe(sessionId);
   }
 
   segments(node: Node): string[] {
@@ -83,6 +85,7 @@ it('hands over within 500 ms and without a warning, and says why it does not', (
     const { cluster, followers, leader } = site;
     expect(await site.tool(followers[0], 'step-down')).toBe('255 no hand-over: this member does not lead');
     expect(await site.tool(leader, 'step-down 7')).toMatch(/^255 .*not an active follower/);
+    await site.ask();
     for (const node of [...followers, leader]) {
       const startMs = cluster.nowMs;
       await site.handTo(node);

@@ -158,11 +158,12 @@ export class LedgerClient implements AsyncDisposable {
       this.problem ??= `answers are missing or doubled: expected=${period?.nextAnswer} answer=${message.text()}`;
       return;
     }
-    if (place <= this.#lastPlace) {
+    // After a hand-over the former leader lives on, and its last answers may come late.
+    if (place <= this.#lastPlace && period === this.#period) {
       this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPlace}`;
     }
     period.nextAnswer++;
-    this.#lastPlace = place;
+    this.#lastPlace = Math.max(this.#lastPlace, place);
     this.#places.set(number, place);
     this.answerCount++;
   }

@@ -52,8 +52,9 @@ export class ClientSide {
   }
 
   close(): void {
-    this.#ingress.close();
     this.#connecting.clear();
     this.#open.clear();
+    // Last: closing it reports its images as lost, which would end their sessions when this member leads again.
+    this.#ingress.close();
   }
 }
