@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands backup, verify-backup and restore, in virtual time. */
 import { AeronArchive } from '@aeron/archive';
-import { BACKUP, onStage, VAULT } from './backup-stage.ts';
+import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
 
 const LIMIT_MS = 180_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
@@ -98,3 +98,38 @@ describe('cluster-tool', () => {
     LIMIT_MS,
   );
 });
+
+it(
+  'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte',
+  () =>
+    onStage({ nodes: 1 }, async (stage) => {
+      const { files } = stage.cluster.world.platform(VAULT);
+      const properties = {
+        ...PROPERTIES,
+        'aeron.archive.record.checksum': 'CRC-32C',
+        'aeron.archive.replay.checksum': 'CRC-32C',
+        'aeron.cluster.consensus.channel': `aeron:udp?endpoint=${VAULT}:8001`,
+        'aeron.archive.control.response.channel': `aeron:udp?endpoint=${VAULT}:8002`,
+      };
+      const stop = new AbortController();
+      await stage.cluster.snapshot();
+      const following = stage.tool(VAULT, BACKUP, ['backup', stage.endpoints], {
+        properties,
+        follow: true,
+        signal: stop.signal,
+        catchupEndpoint: `${VAULT}:8003`,
+      });
+      await stage.cluster.advance(2000);
+      await stage.send(2);
+      await stage.cluster.advance(200);
+      stop.abort();
+      expect(await following).toMatch(/^0 backup is up to date/);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^0 /);
+      const segment = `${BACKUP}/archive/${stage.entries(VAULT, BACKUP)[0]?.recordingId}-0.rec`;
+      const bytes = Buffer.from(files.read(segment));
+      bytes.write('y', bytes.indexOf('2 xxxx'));
+      files.write(segment, bytes);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^255 .*checksum/is);
+    }),
+  LIMIT_MS,
+);

@@ -15,7 +15,7 @@ type Tally = ReturnType<typeof createTally>;
 
 export const BACKUP = '/backup';
 export const VAULT = 'vault';
-const PROPERTIES = {
+export const PROPERTIES = {
   // Spinning is expensive in virtual time.
   'aeron.shared.idle.strategy': 'sleep-ms',
   'aeron.shared.idle.strategy.init.args': '4ms',
