@@ -2,7 +2,7 @@
 /** Sessions between the real client and real members. */
 import { once } from 'node:events';
 import type { Authenticator } from '@aeron/client';
-import { AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
+import { AeronCluster, AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
 
@@ -110,4 +110,19 @@ it('a leader whose ingress port is taken serves clients as soon as it is free', 
     await cluster.until(() => hasReported(node, '9002'));
     squatter?.close();
     expect(await count(await cluster.connect())).toBe(1);
+  }));
+
+it('a client that has missed the end of its session is told again when it sends', () =>
+  simulate({ service, nodes: 1, properties: { 'aeron.cluster.session.timeout': '200ms' } }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const options = {
+      aeron: node.aeron,
+      ingressEndpoints: '0=node0:9002',
+      egressChannel: 'aeron:udp?endpoint=node0:0',
+    };
+    const client = await AeronCluster.connect({ onMessage: () => undefined }, options);
+    await cluster.until(() => client.egressSubscription.poll(() => undefined, 1) > 0); // drops the event
+    client.sendKeepAlive();
+    await cluster.until(() => client.pollEgress() > 0, 1000);
+    expect(client.closeReason?.message).toContain('the session has ended before');
   }));

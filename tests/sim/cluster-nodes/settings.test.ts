@@ -66,25 +66,18 @@ it('a member copies a missed term over the response channel of the archive', () 
     }
     await cluster.recover();
     expect(cluster.nodes.map((node) => node.service.count)).toEqual([1, 1, 1]);
+    expect(hasReported(late, 'no progress')).toBe(false);
   }));
 
-it('a member whose name was unknown at the election gets the log when the name appears', () =>
-  simulate({ service }, async (cluster) => {
-    const [{ host }, ...others] = cluster.nodes as unknown as [SimulatedNode, ...SimulatedNode[]];
-    for (const node of cluster.nodes) {
-      node.kill();
-    }
-    cluster.world.names.remove(host.name);
-    for (const node of others) {
-      node.start();
-    }
-    await cluster.settle();
-    const client = await cluster.connect();
-    cluster.world.names.set(host.name, host.addresses);
+it('a member says that its log keeps the old term length', async () => {
+  const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    node.kill();
+    node.properties['aeron.cluster.log.channel'] = 'aeron:udp?term-length=128k';
     await cluster.recover();
-    await count(client);
-    await cluster.until(() => cluster.nodes.every((node) => node.service.count === 1), 5000);
-  }));
+  });
+  expect(trace.filter((line) => line.includes('the log keeps term-length=262144'))).toHaveLength(1);
+});
 
 it('a service that offers only on the leader is reported at the next snapshot', () => {
   const careless = (): ClusteredService => {

@@ -3,7 +3,8 @@
 import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
 import { addPublication, settled, type Task, until } from '@aeron/archive/internal';
 import { SourceLocation } from '@aeron/codecs/archive';
-import { AeronError } from '@aeron/core/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, parseSize } from '@aeron/core/internal';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { LogRecording, stoppedPosition } from '../log/log-recording.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -20,6 +21,7 @@ export function* findLog(services: ModuleServices, archive: ArchiveSession): Tas
   if (descriptor === undefined) {
     throw lostLog(recordingId);
   }
+  explainOtherFormat(services, descriptor);
   // A member that was killed has left its archive recording.
   yield* settled('STOP_LOG_RECORDING', archive.request('StopRecordingByIdentityRequest', { recordingId }));
   const position = yield* stoppedPosition(archive, recordingId);
@@ -57,6 +59,20 @@ export function* createLog(
     return yield* until('CREATE_LOG', () => recordingId);
   } finally {
     pending.cancel();
+  }
+}
+
+/** A recording has one format for good, so a changed setting has no effect. */
+function explainOtherFormat({ config, notice }: ModuleServices, { termBufferLength, mtuLength }: LogFormat): void {
+  const uri = ChannelUri.parse(config.logChannel);
+  for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
+    const wanted = uri.get(key);
+    if (wanted !== undefined && parseSize(wanted) !== recorded) {
+      notice(
+        `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
+          'to change it, shut the cluster down, and run cluster-tool seed-recording-log-from-snapshot on each member',
+      );
+    }
   }
 }
 
