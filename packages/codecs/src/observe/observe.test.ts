@@ -17,6 +17,9 @@ import { MachineObserver } from './machine-observer.ts';
 
 const { files, host } = nodePlatform();
 jest.spyOn(files, 'usableSpace').mockReturnValue(2 ** 40); // a full disk would be a finding
+// The drivers of other tests stay out of it.
+const list = files.list.bind(files);
+jest.spyOn(files, 'list').mockImplementation((path) => (['/proc', '/dev/shm'].includes(path) ? [] : list(path)));
 let nowMs = 1_000_000;
 const ports = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
 let directory: string;
@@ -64,6 +67,7 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
   ['the receiver is unknown', 'stands', FULL, ['SENDER_BLOCKED']],
   ['a spy is last', 'stands', { ...FULL, sent: 600, local: 100 }, ['SUBSCRIBER_BLOCKS']],
   ['the image is unread', 'stands', { ...FULL, received: 100, remote: 0 }, ['SUBSCRIBER_BLOCKS']],
+  ['the limit has just stepped', 'moves', { ...FULL, published: 450, received: 100, remote: 0 }, ['SUBSCRIBER_SLOW']],
   ['the window is in flight', 'moves', { ...FULL, received: 10, remote: 0 }, ['SENDER_LIMITED']],
   ['a packet is missing', 'stands', { highest: 100, received: 50, remote: 50 }, ['GAP_OPEN']],
   ['NAKs arrive', 'moves', { ...FULL, published: 100, naks: 0 }, ['LOSS']],
@@ -73,13 +77,13 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
     const [name, sourceId] = STAGES[stage as keyof typeof STAGES];
     return { id: driver.addToStream(name, sourceId), value };
   });
-  const codes = [0, 1, 2].map((step) => {
+  const codes = [0, 1, 2, 3].map((step) => {
     for (const { id, value } of counters) {
       driver.set(id, value + (motion === 'moves' ? 1000 * step : 0));
     }
     return codesAfter(1000);
   });
-  expect([codes[0], codes[2]]).toEqual([[], expected]);
+  expect([codes[0], codes[3]]).toEqual([[], expected]);
 });
 
 it('does not count the time in which a subscriber had nothing to read', () => {

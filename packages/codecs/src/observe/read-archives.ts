@@ -4,7 +4,7 @@ import type { Files, OpenFile } from '@aeron/core/internal';
 import { RecordingDescriptorFlyweight } from '../archive/generated/recording-descriptor.ts';
 import { RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET } from '../archive/generated/recording-descriptor-header.ts';
 import { RecordingState as EntryState } from '../archive/generated/recording-state.ts';
-import type { ArchiveState, PublicationState, RecordingState } from '../findings/driver-state.ts';
+import type { ArchiveState, PublicationState, Reading, RecordingState } from '../findings/driver-state.ts';
 import { channelParameter } from '../findings/wording.ts';
 import { RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '../status/archive-counter-keys.ts';
 import { ARCHIVE_COUNTERS } from '../status/archive-counters.ts';
@@ -29,7 +29,11 @@ export function readArchives(sample: Sample, files: Files, publications: readonl
     .map((sessions) => {
       const archiveId = readArchiveId(sessions.key);
       const id = String(archiveId);
-      const total = (type: CounterType) => table.of(type).find(({ key }) => readArchiveId(key) === archiveId)?.value;
+      const total = (type: CounterType, parts: readonly (Reading | null)[]): Reading => {
+        const counter = table.of(type).find(({ key }) => readArchiveId(key) === archiveId);
+        return counter === undefined ? sumOf(parts) : trends.reading(`total ${type.typeId} ${id}`, counter.value);
+      };
+      const replays = publications.filter((publication) => isReplay(publication, sessions.ownerId));
       const directory = marks.find((mark) => mark.archiveId === id)?.directory;
       const catalog =
         directory === undefined
@@ -48,15 +52,25 @@ export function readArchives(sample: Sample, files: Files, publications: readonl
         freeBytes: home === undefined ? null : (ifReadable(() => files.usableSpace(home)) ?? null),
         recordedBytes:
           home === undefined ? null : [...active, ...stopped].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0),
-        written: trends.reading(`written ${id}`, total(ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES)),
-        read: trends.reading(`read ${id}`, total(ARCHIVE_COUNTERS.TOTAL_READ_BYTES)),
+        written: total(
+          ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES,
+          active.map(({ recorded }) => recorded),
+        ),
+        read: total(
+          ARCHIVE_COUNTERS.TOTAL_READ_BYTES,
+          replays.map(({ position }) => position),
+        ),
         sessionCount: sessions.value,
         recordings: [...active, ...stopped.slice(-LATEST_RECORDINGS).reverse()],
-        replayIds: publications
-          .filter((publication) => isReplay(publication, sessions.ownerId))
-          .map((replay) => replay.id),
+        replayIds: replays.map((replay) => replay.id),
       };
     });
+}
+
+/** For an archive without counters of its totals. */
+function sumOf(parts: readonly (Reading | null)[]): Reading {
+  const sum = (field: keyof Reading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
+  return { value: sum('value'), rate: sum('rate') };
 }
 
 /** Replays have no counters of their own. Among the publications of an archive, only they start at a given position. */

@@ -12,8 +12,8 @@ import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts'
 import { clientOf } from './read-clients.ts';
 import type { Sample } from './sample.ts';
 
-/** A limit that moves does so in steps, so a full window can show this much room for a moment. */
-const MOVING_WINDOW_SLACK = 1 / 4;
+/** A limit moves in steps, over UDP of more than a quarter of a window. So a full window can show this much room for a moment. */
+const MOVING_WINDOW_SLACK = 0.4;
 
 export function readPublications(sample: Sample): PublicationState[] {
   const { trends, clients } = sample;
