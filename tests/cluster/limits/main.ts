@@ -39,7 +39,7 @@ function echo(client: ClusterClient, bytes: Buffer): Promise<unknown> {
   return client.request(bytes, ({ data }) => data.equals(bytes), REQUEST);
 }
 
-/** The sessions survive the leader. They share streams, because the heartbeats of 2,000 streams would fill two cores. */
+/** Each session has its own streams in both directions, and survives the leader. */
 async function sessions(): Promise<void> {
   const properties = { 'aeron.cluster.max.sessions': String(SESSION_COUNT) };
   // The heartbeats of all streams come in bursts.
@@ -52,17 +52,13 @@ async function sessions(): Promise<void> {
     ingressEndpoints: `${leaderId}=${nodes.endpoints[leaderId]?.[0]}`,
     ingressChannel: 'aeron:udp?term-length=64k',
     egressChannel: `aeron:udp?endpoint=localhost:${await freePort()}|term-length=64k`,
-    isIngressExclusive: false,
     messageTimeoutNs: '60s',
     newLeaderTimeoutNs: '60s',
   };
   const clients: AeronCluster[] = [];
   const answered = new Set<number>();
-  const connect = (id: number) =>
-    AeronCluster.connect(
-      { onMessage: () => void answered.add(id) },
-      { ...options, egressStreamId: 1 + (id % CONNECTS_AT_ONCE) },
-    );
+  const connect = (egressStreamId: number) =>
+    AeronCluster.connect({ onMessage: () => void answered.add(egressStreamId) }, { ...options, egressStreamId });
   const pollUntil = (condition: () => boolean, what: string) =>
     nodes.until(() => {
       for (const client of clients) {
@@ -81,8 +77,8 @@ async function sessions(): Promise<void> {
   };
   await timed(`connected ${SESSION_COUNT} sessions`, async () => {
     while (clients.length < SESSION_COUNT) {
-      const ids = Array.from({ length: CONNECTS_AT_ONCE }, (_, i) => clients.length + i);
-      clients.push(...(await Promise.all(ids.map(connect))));
+      const streamIds = Array.from({ length: CONNECTS_AT_ONCE }, (_, i) => 1000 + clients.length + i);
+      clients.push(...(await Promise.all(streamIds.map(connect))));
       await echoAll();
     }
   });
