@@ -15,7 +15,9 @@ const SERVICE = fileURLToPath(new URL('../../system/programs/ledger-service.mjs'
 /** More than one segment of the log, so that a purge has something to delete. */
 const MESSAGES_BEFORE_PURGE = 4000;
 
-await using nodes = await ClusterNodes.start({ properties: { 'aeron.archive.segment.file.length': '256k' } });
+await using nodes = await ClusterNodes.start({
+  properties: { 'aeron.archive.segment.file.length': '256k', 'aeron.cluster.step.down.timeout': '60s' },
+});
 await using ledger = await LedgerClient.start(nodes);
 const backup = join(nodes.folder, 'backup');
 const consensusEndpoints = nodes.endpoints.map(([, consensus]) => consensus).join();
