@@ -6,7 +6,6 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     testing: 'src/testing.ts',
-    internal: 'src/internal.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
     'bin/cluster-tool': 'src/bin/cluster-tool.ts',

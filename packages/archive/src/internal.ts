@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
-export { ArchiveLink, type ArchiveLinkListener } from './client/control/archive-link.ts';
 export {
-  addCounter,
   addPublication,
   addSubscription,
   PendingResource,
-  type ResourceCalls,
 } from './client/control/pending-resource.ts';
 export { type Task, until } from './client/control/task.ts';
-export { pollUntil, runTask } from './client/poll-until.ts';
-export { type Polled, Polling } from './client/polling.ts';
-export { type OpenReplayStep, openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
+export { pollUntil } from './client/poll-until.ts';
+export { Polling } from './client/polling.ts';
+export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { replayFields, replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';

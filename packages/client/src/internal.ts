@@ -4,7 +4,8 @@
 export { delay } from './conductor/delay.ts';
 export { onAbort } from './conductor/on-abort.ts';
 export * from './conductor/ports.ts';
+export { MAX_CLIENT_NAME_LENGTH } from './config/client-settings.ts';
 export * from './index.ts';
-export { type Offering, OfferQueue } from './publication/offer-queue.ts';
+export { OfferQueue } from './publication/offer-queue.ts';
 export { EventLoopPace } from './streams/event-loop-pace.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';

@@ -13,9 +13,9 @@ const EXEMPT = new Map([
   ['NONE', 'says too little for equal values to have the same meaning'],
   ['TWO_POW_32', 'hot functions are faster with a constant of their own file'],
   ['EXIT_FAILURE', 'packages/agent/src/bin/register.ts is loaded into every process, so it imports little'],
+  ['FRAGMENT_LIMIT', 'each reader chooses its own limit'],
+  ['RETRY_DELAY_NS', 'each operation chooses its own delay'],
 ]);
-/** Not checked yet, because the package is under construction. */
-const EXEMPT_FOLDER = 'packages/cluster/';
 
 interface Constant {
   readonly file: SourceFile;
@@ -37,7 +37,7 @@ export const constants: Rule = (files) => {
 };
 
 function isProduction({ path, isTest, isGenerated }: SourceFile): boolean {
-  const isChecked = /^packages\//.test(path) && !path.startsWith(EXEMPT_FOLDER) && !/\/testing\//.test(path);
+  const isChecked = /^packages\//.test(path) && !/\/testing\//.test(path);
   return isChecked && !isTest && !isGenerated;
 }
 

@@ -17,31 +17,19 @@ const PUBLIC_DOORS = new Set(
   PACKAGES.flatMap(({ name, doors }) =>
     doors.filter((door) => !SISTER_DOORS.has(door)).map((door) => `packages/${name}/src/${door}.ts`),
   ),
-);
+).add('packages/cluster/src/testing.ts'); // the test kit is for users
 
 /** Exports that may lack users, by path. */
 const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
-  {
-    path: /^(packages\/cluster|tests\/interop\/(archive|cluster))\//,
-    reason: 'under construction: parts are written before their users',
-  },
-  {
-    path: /^packages\/(archive|client)\/src\/internal\.ts$/,
-    reason: 'the cluster, which is under construction, uses more of them',
-  },
-  {
-    path: /^packages\/codecs\/src\/status\/client-thread\.ts$/,
-    reason: 'clients store their thread; drivers do not read it yet',
-  },
   {
     path: /^packages\/codecs\/src\/logbuffer\/log-parameters\.ts$/,
     reason: 'reading is the inverse of writing, and tests compare the two',
   },
   { path: /^packages\/codecs\/src\/testing\/log-worker\.ts$/, reason: 'loaded by the source text of a worker thread' },
-  { path: /^samples\/src\/archive-security\.ts$/, reason: 'loaded by an archive, by a setting' },
+  { path: /\/(archive-security\.ts|node-security\.mjs)$/, reason: 'loaded by an archive, by a setting' },
   { path: /^samples\/src\/cluster\/[a-z]+-service\.ts$/, reason: 'loaded by aeron-cluster, by an argument' },
   {
-    path: /^(tests|bench)\/[a-z]+\/programs\/[a-z]+-service\.(mjs|ts)$/,
+    path: /^(tests|bench)\/[a-z/]+\/programs\/[a-z]+-service\.(mjs|ts)$/,
     reason: 'loaded by aeron-cluster, by an argument',
   },
   { path: /^tests\/system\/programs\/own-reader\.mjs$/, reason: 'loaded by the agent, by a setting' },

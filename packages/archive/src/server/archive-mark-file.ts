@@ -4,6 +4,7 @@
  *
  * @source aeron-archive/ArchiveMarkFile
  */
+
 import {
   ARCHIVE_MARK_SCHEMA,
   MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
@@ -15,6 +16,7 @@ import {
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { MarkFile, MarkFileLayout, MarkFileOptions } from '@aeron/core/internal';
+import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { ArchiveError } from '../errors/archive-error.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
@@ -26,7 +28,6 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
 const PAGE_LENGTH = 4096;
-const SCHEMA_ID_OFFSET = 4;
 /** Behind all fields of the reference. */
 const LOCK_MARK_OFFSET = 120;
 

@@ -9,6 +9,7 @@
  *         0                                       32                                              32 + length
  * ```
  */
+
 import {
   CATALOG_HEADER_ALIGNMENT_OFFSET,
   CATALOG_HEADER_VERSION_OFFSET,
@@ -20,7 +21,7 @@ import {
   RecordingState,
 } from '@aeron/codecs/archive';
 import { composeVersion } from '@aeron/codecs/internal';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer, MESSAGE_HEADER_LENGTH } from '@aeron/core/internal';
 import { descriptorProblem, type RecordingDescriptor } from './recording-descriptor.ts';
 
 export const CATALOG_FILE_NAME = 'archive.catalog';
@@ -34,7 +35,6 @@ export const ENTRY_HEADER_LENGTH = 32;
 export const ENTRY_ALIGNMENT = 64;
 /** Up to version 2, header and entries took so many bytes each, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
-const MESSAGE_HEADER_LENGTH = 8;
 /** Higher ids only come from damage. All that follow them are still exact numbers. */
 const MAX_RECORDING_ID = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));

@@ -7,7 +7,7 @@
  */
 import { boolean, choice, duration, integer, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 
-const MAX_CLIENT_NAME_LENGTH = 100;
+export const MAX_CLIENT_NAME_LENGTH = 100;
 
 /** The table of client settings. */
 export const clientSettings = settingsTable(

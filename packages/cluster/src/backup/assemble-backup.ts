@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those before it. */
+
 import { AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive';
 import { pollUntil } from '@aeron/archive/internal';
 import { Aeron } from '@aeron/client';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
-import { clusterMarkFileOptions, linkClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
+import {
+  clusterMarkFileOptions,
+  FILE_PAGE_SIZE,
+  linkClusterMarkFile,
+  writeClusterMarkFile,
+} from '../files/cluster-mark-file.ts';
 import { RecordingLog } from '../files/recording-log.ts';
 import { clusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
@@ -14,7 +20,6 @@ import { BackupAgent } from './backup-agent.ts';
 import { type BackupContext, CLUSTER_BACKUP_STATES, type ClusterBackupState } from './backup-context.ts';
 import type { BackupPlan } from './backup-options.ts';
 
-const FILE_PAGE_SIZE = 4096;
 const NONE = -1;
 
 export function assembleBackup(plan: BackupPlan, emit: BackupContext['emit']): Promise<Server> {

@@ -56,7 +56,7 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
 }
 
 /** @returns the id of the new recording. @throws AeronError if the copy is incomplete. It is deleted then. */
-export function* copyRecording(archive: ArchiveSession, source: CopySource, srcRecordingId: number): Task<number> {
+function* copyRecording(archive: ArchiveSession, source: CopySource, srcRecordingId: number): Task<number> {
   const copy: Copy = { srcRecordingId, dstRecordingId: NONE, position: NONE, hasSynced: false };
   try {
     yield* replicate(archive, source, copy);

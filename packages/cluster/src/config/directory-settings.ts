@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: its identity, its directories and its error log. */
-import { boolean, integer, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, INT32_MAX, integer, settingsTable, size, text } from '@aeron/core/internal';
 
-const INT32_MAX = 2 ** 31 - 1;
 const MARK_FILE_HEADER_LENGTH = 8192;
 const MAX_SERVICES = 10;
 

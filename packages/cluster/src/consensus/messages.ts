@@ -5,7 +5,7 @@
  */
 
 /** Stands for "no term", "no member" and "no position", as on the wire. */
-export const NULL_VALUE = -1;
+export { NULL_VALUE } from '@aeron/codecs/internal';
 
 /** Flag of an AppendPosition: the member is still replaying what it missed. */
 export const APPEND_POSITION_CATCHUP = 1;

@@ -5,6 +5,7 @@
  *
  * @source aeron-cluster/ClusterMarkFile
  */
+
 import {
   CLUSTER_MARK_SCHEMA,
   ClusterComponentType,
@@ -19,7 +20,13 @@ import {
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { Files } from '@aeron/core/internal';
-import { type MarkFile, type MarkFileLayout, type MarkFileOptions, updateMarkFileLink } from '@aeron/core/internal';
+import {
+  type MarkFile,
+  type MarkFileLayout,
+  type MarkFileOptions,
+  SCHEMA_ID_OFFSET,
+  updateMarkFileLink,
+} from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 
 /** Who owns a mark file. */
@@ -44,7 +51,8 @@ export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | '
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-const SCHEMA_ID_OFFSET = 4;
+/** Page size of mark files. It suits all platforms: a longer page only wastes the end of the file. */
+export const FILE_PAGE_SIZE = 4096;
 /** Behind all fields of the reference. */
 const LOCK_MARK_OFFSET = 120;
 /** Tells waiting tools that the start has failed. */

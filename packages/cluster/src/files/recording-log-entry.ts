@@ -7,7 +7,7 @@
 import { RECORDING_LOG_ENTRY_BLOCK_LENGTH, RecordingLogEntryFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 
-export const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;
+const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;
 
 /** A STANDBY_SNAPSHOT is in the archive of a standby node. */
 export type RecordingLogEntryType = 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';

@@ -4,6 +4,7 @@
  *
  *     mark file ─▶ recording log and node state ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
  */
+
 import { resolveArchiveClientOptions } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
@@ -13,6 +14,7 @@ import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
   candidateTermOfMarkFile,
   clusterMarkFileOptions,
+  FILE_PAGE_SIZE,
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
@@ -29,8 +31,6 @@ import { ReplicatedState } from './replicated-state.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
 
-/** Of the media drivers of all platforms; a longer page only wastes the end of the file. */
-const FILE_PAGE_SIZE = 4096;
 /** Offset of the module's response stream among those of a cluster. */
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;

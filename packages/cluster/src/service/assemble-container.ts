@@ -4,13 +4,26 @@
  *
  *     mark file ─▶ Aeron client ─▶ counters ─▶ streams from and to the consensus module ─▶ agent
  */
+
 import { resolveArchiveClientOptions } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
-import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import {
+  createIdleStrategy,
+  type MarkFile,
+  MESSAGE_HEADER_LENGTH,
+  type Server,
+  ServerErrors,
+  startWithMarkFile,
+} from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { DigestBuilder } from '../divergence/digest-builder.ts';
-import { clusterMarkFileOptions, linkClusterMarkFile, writeClusterMarkFile } from '../files/cluster-mark-file.ts';
+import {
+  clusterMarkFileOptions,
+  FILE_PAGE_SIZE,
+  linkClusterMarkFile,
+  writeClusterMarkFile,
+} from '../files/cluster-mark-file.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
 import { Cluster, type LogState } from './cluster.ts';
 import type { ContainerConfig } from './config/container-config.ts';
@@ -24,12 +37,9 @@ import { ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 
-/** Of the media drivers of all platforms; a longer page only wastes the end of the file. */
-const FILE_PAGE_SIZE = 4096;
 /** Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module. */
 const STREAMS_PER_CLUSTER = 100;
 const FIRST_RESPONSE_STREAM = 121;
-const MESSAGE_HEADER_LENGTH = 8;
 
 /** @throws AeronError ACTIVE_MARK_FILE if another process runs the service; DRIVER_TIMEOUT without a media driver. */
 export async function assembleContainer(plan: ContainerPlan): Promise<Server> {

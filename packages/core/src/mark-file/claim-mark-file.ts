@@ -10,12 +10,13 @@
  *
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
+
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/ports.ts';
 import { awaitClaim, lockFile } from './last-owner.ts';
 import { deleteUnfinished, MarkFile } from './mark-file.ts';
-import { MarkFileHeader, type MarkFileLayout } from './mark-file-header.ts';
+import { MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 import { type SaveErrorsOptions, saveOldErrors } from './old-errors.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
@@ -166,8 +167,6 @@ function writeOwner(
   header.putOwner(host.pid, nowMs, isLocked ? host.bootId : undefined);
   return header;
 }
-
-const MESSAGE_HEADER_LENGTH = 8;
 
 /** Clears the header but for the message header and the timestamp. */
 function clearFields(buffer: AtomicBuffer, { activityTimestamp, errorLog }: MarkFileLayout): void {

@@ -119,3 +119,8 @@ function hash(text: string, seed: number): number {
   }
   return value >>> 0;
 }
+
+/** Length of the header in front of each SBE message, also in a mark file. */
+export const MESSAGE_HEADER_LENGTH = 8;
+/** Offset of the schema id in that header. */
+export const SCHEMA_ID_OFFSET = 4;

@@ -4,10 +4,10 @@
  *
  * @source aeron-archive/AeronArchive.Context
  */
-import { clientSettings } from '@aeron/client';
-import { boolean, duration, integer, type SettingsConfig, settingsTable, size, text } from '@aeron/core/internal';
 
-const MAX_CLIENT_NAME_LENGTH = 100;
+import { clientSettings } from '@aeron/client';
+import { MAX_CLIENT_NAME_LENGTH } from '@aeron/client/internal';
+import { boolean, duration, integer, type SettingsConfig, settingsTable, size, text } from '@aeron/core/internal';
 
 /** The settings of an archive client, one row each. */
 export const archiveClientSettings = settingsTable(

@@ -4,11 +4,11 @@
  *
  * @source aeron-cluster/AeronCluster.Context
  */
+
 import { clientSettings } from '@aeron/client';
+import { MAX_CLIENT_NAME_LENGTH } from '@aeron/client/internal';
 import { boolean, duration, integer, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import { endpointsProblem } from './ingress-endpoints.ts';
-
-const MAX_CLIENT_NAME_LENGTH = 100;
 
 /** The settings of a cluster client, one row each. */
 export const clusterClientSettings = settingsTable(

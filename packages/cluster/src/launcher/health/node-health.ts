@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Whether a node lives and whether it takes part in the cluster, read from the counters of its media driver. */
-import { cncFilePath, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
+import { cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { type Platform, toError } from '@aeron/core/internal';
 import { ELECTION_STATES, MODULE_STATES, type ModuleState, ROLES } from '../../consensus/states.ts';
@@ -8,7 +8,6 @@ import { enumNames } from '../../enum-names.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
 
-const DRIVER_TIMEOUT_MS = 10_000;
 /** A suspended member still counts for the quorum, so a rolling restart may go on. */
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 

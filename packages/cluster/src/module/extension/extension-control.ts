@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
+import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import type { ClientSide } from '../sessions/client-side.ts';
 import type { SessionContext } from '../sessions/session-context.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
-
-const SCHEMA_ID_OFFSET = 4;
 
 /** What an extension may do with its module. */
 export function extensionControl(context: SessionContext, clients: ClientSide): ConsensusModuleControl {

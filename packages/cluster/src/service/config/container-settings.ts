@@ -7,6 +7,7 @@
 import {
   boolean,
   duration,
+  INT32_MAX,
   idleStrategyArgsSetting,
   idleStrategySetting,
   integer,
@@ -20,7 +21,6 @@ import { channelSettings } from '../../config/channel-settings.ts';
 import { directorySettings } from '../../config/directory-settings.ts';
 
 const MAX_SERVICE_ID = 9;
-const INT32_MAX = 2 ** 31 - 1;
 
 const identity = settingsTable(
   {

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the recordings of a backup from start to end, and finds out what a member can start from. */
+
 import type { AeronArchive } from '@aeron/archive';
 import { CLUSTER_SCHEMA, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { latestSnapshots, type SnapshotEntries } from '../../backup/snapshot-sets.ts';
 import type { NewTerm } from '../../files/recording-log.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { readRecording } from '../read-recording.ts';
 import type { ClusterToolCall } from '../tool-call.ts';
-
-const SCHEMA_ID_OFFSET = 4;
 
 export interface BackupContents {
   readonly logRecordingId: number;
