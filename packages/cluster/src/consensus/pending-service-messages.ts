@@ -100,6 +100,14 @@ export class PendingServiceMessages {
     this.#queue.splice(0, count === -1 ? this.#queue.length : count);
   }
 
+  /** A former leader has read only the last fragments of its own entry. They do not hold the id, so the position identifies the message. */
+  onRestLogged(logPosition: number): void {
+    const [first] = this.#queue;
+    if (first?.logPosition === logPosition) {
+      this.onLogged(first.clusterSessionId);
+    }
+  }
+
   /** The leadership has ended: what was appended after `commitPosition` has to be appended again, by whoever leads next. */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);

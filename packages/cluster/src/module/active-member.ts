@@ -97,6 +97,7 @@ export class ActiveMember {
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();
     const entries = logEntryHandlers({ ...services, state, view: this.view, nowMs, submit });
+    const onRest = (logPosition: number): void => state.onRestLogged(logPosition);
     const onCatchupFailed = (memberId: number): void => submit({ type: 'catchupReplayFailed', memberId });
     this.#context = {
       ...services,
@@ -112,7 +113,7 @@ export class ActiveMember {
         subscription: undefined,
         destinations: new LogDestinations(platform.clock),
       },
-      reader: new LogReader(entries, config.logFragmentLimit, services.extension?.onLogFragment),
+      reader: new LogReader(entries, onRest, config.logFragmentLimit, services.extension?.onLogFragment),
       catchupReplays: new CatchupReplays(services, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };

@@ -40,6 +40,13 @@ export class ReplicatedState {
     }
   }
 
+  /** The log has the last fragment of an entry that this member appended before a roll-back. */
+  onRestLogged(logPosition: number): void {
+    for (const messages of this.serviceMessages) {
+      messages.onRestLogged(logPosition);
+    }
+  }
+
   /** Forgets what was appended after the position. @returns sessions that are gone with it. */
   rollBack(commitPosition: number): readonly ClientSession[] {
     this.timers.rollBack(commitPosition);

@@ -12,6 +12,7 @@ import {
   ImageControlledFragmentAssembler,
 } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { DATA_HEADER_END_FLAG } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { isForeignMessage } from '../extension/foreign-message.ts';
 
@@ -24,24 +25,35 @@ export class LogReader {
   readonly #fragmentLimit: number;
   readonly #onFragment: ControlledFragmentHandler;
 
-  /** @param toExtension gets each fragment, too. Entries of other schemas are left to it. */
-  constructor(handlers: LogEntryHandlers, fragmentLimit: number, toExtension?: FragmentHandler) {
+  /**
+   * @param onRest gets the end of an entry whose first fragments were not read, because this member was the leader that appended them.
+   * @param toExtension gets each fragment, too. Entries of other schemas are left to it.
+   */
+  constructor(
+    handlers: LogEntryHandlers,
+    onRest: (logPosition: number) => void,
+    fragmentLimit: number,
+    toExtension?: FragmentHandler,
+  ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
+    let isWhole = false;
     // One for all images: the commit position, where the next image begins, may lie between the fragments of an entry.
-    const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
-      toExtension !== undefined && isForeignMessage(buffer, offset, length)
+    const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
+      isWhole = true;
+      return toExtension !== undefined && isForeignMessage(buffer, offset, length)
         ? ControlledAction.CONTINUE
-        : (router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE),
-    );
+        : (router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE);
+    });
     this.#fragmentLimit = fragmentLimit;
-    this.#onFragment =
-      toExtension === undefined
-        ? onFragment
-        : (buffer, offset, length, header) => {
-            const action = onFragment(buffer, offset, length, header);
-            toExtension(buffer, offset, length, header);
-            return action;
-          };
+    this.#onFragment = (buffer, offset, length, header) => {
+      isWhole = false;
+      const action = onFragment(buffer, offset, length, header);
+      if (!isWhole && (header.flags & DATA_HEADER_END_FLAG) !== 0) {
+        onRest(header.position);
+      }
+      toExtension?.(buffer, offset, length, header);
+      return action;
+    };
   }
 
   /** Reads no entry that begins at `limitPosition` or later. @returns how many fragments were read. */
