@@ -99,6 +99,26 @@ describe('a named consumer', () => {
     expect(await consume(2)).toEqual(['a', 'b']);
   });
 
+  it('reports recordings that came and went while it was stopped', async () => {
+    await open();
+    const onError = jest.fn();
+    const record = async (text: string): Promise<void> => {
+      const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+      await publish(recorded, text);
+      recorded.publication.close();
+      while ((await stage.settle(archive.getStopPosition(recorded.recording.recordingId))) === -1) {
+        await stage.advance(100);
+      }
+    };
+    await record('a');
+    await consume(1, { onError });
+    await record('b');
+    await record('c');
+    await stage.settle(archive.purgeRecording(1));
+    expect(await consume(1, { onError })).toEqual(['c']);
+    expect(onError.mock.calls.join()).toContain('consumer=billing count=1 fromRecordingId=1');
+  });
+
   it('says if a recording was deleted before it was consumed', async () => {
     await open();
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));

@@ -137,6 +137,26 @@ export class Consumer implements AsyncIterable<Message> {
       }
     }
     this.#nextRecordingId = nextRecordingId;
+    await this.#reportDeleted(nextRecordingId);
+  }
+
+  /** Reports recordings that came and went while the consumer was stopped. That is no failure, because their stream is unknown. */
+  async #reportDeleted(fromRecordingId: number): Promise<void> {
+    const { name, onError } = this.#options;
+    if (onError === undefined) {
+      return;
+    }
+    let expectedId = fromRecordingId;
+    let count = 0;
+    for await (const { recordingId } of this.#client.recordings({ fromRecordingId })) {
+      count += recordingId - expectedId;
+      expectedId = recordingId + 1;
+    }
+    if (count > 0) {
+      const facts = `consumer=${name} count=${count} fromRecordingId=${fromRecordingId}`;
+      const text = `recordings were deleted before the consumer saw them: ${facts}. If they were of its stream, it has missed messages.`;
+      onError(new FollowError('RECORDING_NOT_FOUND', text));
+    }
   }
 
   #read(): Message | undefined {

@@ -160,7 +160,9 @@ export class RecordingFollower {
     const { position } = this.#stream;
     if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
       const facts = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
-      throw new FollowError('INVALID_START_POSITION', `the recording does not have this position: ${facts}`);
+      const advice =
+        'Retention, a purge or a truncation may have deleted it. Choose another position, or delete the checkpoint of a named consumer.';
+      throw new FollowError('INVALID_START_POSITION', `the recording does not have this position: ${facts}. ${advice}`);
     }
     return descriptor;
   }
