@@ -96,7 +96,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
           Committed: member.commit.value,
           State: phase === 'down' ? '–' : state.toLowerCase().replaceAll('_', ' '),
           Elections: member.elections.value,
-          Snapshots: member.snapshotCount,
+          'Snapshots since start': member.snapshotCount,
         }}
       />
       <small title={driverText(driver)}>

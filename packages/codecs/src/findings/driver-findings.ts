@@ -16,7 +16,8 @@ const ERROR_CLASSES = /^([\w.]+(Error|Exception|Event)( \[\w+\])?: )+/;
 const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => string; readonly advice: string }>> = {
   SHORT_SENDS: {
     text: (count) => `Sockets have refused ${countText(count, 'datagram')}.`,
-    advice: 'The send buffer is full, or the address is unreachable. Raise so-sndbuf and net.core.wmem_max.',
+    advice:
+      'Check that the receiving drivers run and are reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
   },
   CLIENT_TIMEOUTS: {
     text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,

@@ -4,6 +4,8 @@ import type { DriverState } from '@aeron/codecs/findings';
 import { HOUR_MS, phaseOf, type Span } from '../snapshot/snapshot.ts';
 
 const SPANS_MAX = 5000;
+/** Samples are rare while nobody watches. A change between samples this far apart leaves a blank, because its time is unknown. */
+const UNOBSERVED_MS = 10_000;
 
 type OpenSpan = Span & { toMs: number };
 
@@ -23,6 +25,13 @@ export class Timeline {
         const key = `${driver.id} ${clusterId} ${memberId}`;
         const phase = phaseOf(driver, member);
         let span = this.#open.get(key);
+        if (
+          span !== undefined &&
+          timeMs - span.toMs > UNOBSERVED_MS &&
+          (span.phase !== phase || member.elections.rate > 0)
+        ) {
+          span = undefined;
+        }
         if (span !== undefined && span.phase !== 'election' && phase !== 'election' && member.elections.rate > 0) {
           // A whole election has passed between two samples.
           this.#spans.push({ ...span, phase: 'election', fromMs: span.toMs, toMs: timeMs });
