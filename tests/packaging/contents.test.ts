@@ -7,7 +7,7 @@ import { MINUTE_MS, PACKAGES, type Packed, pack, root, temporaryFolder } from '.
 
 /** By the folder of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
-  archive: ['high-throughput-archive', 'standard-archive'],
+  archive: ['high-throughput-archive', 'lightweight-archive', 'standard-archive'],
   driver: ['fan-out', 'low-latency-shared', 'low-latency', 'throughput'],
 };
 /** The largest package is codecs, with every message of archive and cluster in two module formats. */
