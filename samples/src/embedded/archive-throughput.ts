@@ -32,7 +32,11 @@ export function runArchiveThroughput(name: string, description: string, measure:
       await using driver = await launchEmbedded(given);
       const { aeronDirectoryName } = driver;
       const options = { ...given, aeronDirectoryName };
-      await using _server = await Archive.launch({ aeronDirectoryName, archiveDirectoryName });
+      await using _server = await Archive.launch({
+        aeronDirectoryName,
+        archiveDirectoryName,
+        controlChannelEnabled: false,
+      });
       await using session = await connect(options, interruption);
       await using archive = await ArchiveClient.connect({ aeron: session.aeron, signal: session.stopping });
       await measure(archive, options, session.stopping);
