@@ -70,12 +70,12 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
 
   it('receivers get all data although they lose more than can be resent at a time', async () => {
     const near = await scene.peer(0);
-    const losing = { 'aeron.debug.receive.data.loss.rate': '0.2' };
+    const losing = { 'aeron.ReceiveChannelEndpoint.supplier': 'debug', 'aeron.debug.receive.data.loss.rate': '0.2' };
     const peers = [await scene.peer(1, losing), await scene.peer(2, losing)];
     const view = scene.stage.view(near.directory);
     const flow = new Flow(scene);
     const channel = `aeron:udp?endpoint=${DATA_GROUP}:${await freePort()}|interface=localhost`;
-    const subscriptions = await Promise.all(peers.map((peer) => flow.subscription(peer, channel)));
+    const subscriptions = await Promise.all(peers.map((peer) => flow.subscription(peer, `${channel}|rcv-wnd=16k`)));
     const publication = await flow.publication(near, `${channel}|fc=min,g:/2|max-resend=1`);
     await flow.connected([publication], subscriptions);
     do {
