@@ -37,6 +37,7 @@ describe('a loss report that is full', () => {
     near = await scene.peer(0);
     far = await scene.peer(1, {
       'aeron.loss.report.buffer.length': String(REPORT_LENGTH),
+      'aeron.ReceiveChannelEndpoint.supplier': 'debug',
       'aeron.debug.receive.data.loss.rate': '0.1',
     });
     view = scene.stage.view(far.directory);
@@ -48,7 +49,7 @@ describe('a loss report that is full', () => {
     await scene.close();
   });
 
-  const channelAtFar = async (): Promise<string> => `aeron:udp?endpoint=${far.address}:${await freePort()}`;
+  const channelAtFar = async (): Promise<string> => `aeron:udp?endpoint=${far.address}:${await freePort()}|rcv-wnd=16k`;
   const lengthened = (channel: string): string => `${channel}|alias=`.padEnd(LONG_CHANNEL_LENGTH, 'a');
 
   async function losses(): Promise<readonly StreamLoss[]> {
