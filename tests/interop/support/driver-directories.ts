@@ -10,7 +10,7 @@ const parent = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 /** Followed by the process id of the run, a hyphen and a number. */
 export const DIRECTORY_PREFIX: string = join(parent, NAME_PREFIX);
 /** Workers of jest have a channel to their parent, which is the process of the run. */
-const runPid = process.send === undefined ? process.pid : process.ppid;
+const runPid = process.connected ? process.ppid : process.pid;
 
 /** A directory that no other test uses. Its name says which test has left it behind. */
 export function freshDirectory(): string {

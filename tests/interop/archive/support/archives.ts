@@ -104,6 +104,7 @@ async function startReferenceArchive(
   const close = async (): Promise<void> => {
     await peer.stop();
     await ownHost?.kill();
+    rmSync(aeronDirectory, { recursive: true, force: true }); // the shared process may have been killed already
   };
   try {
     const [archiveId = ''] = await peer.call('archive', aeronDirectory, archiveDirectory, ...properties);
@@ -118,7 +119,6 @@ async function startReferenceArchive(
     };
   } catch (error) {
     await close();
-    rmSync(aeronDirectory, { recursive: true, force: true });
     throw error;
   }
 }
