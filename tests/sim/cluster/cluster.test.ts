@@ -22,6 +22,10 @@ it('agrees on one log and goes on serving clients, whatever crashes or is cut of
   }
 });
 
+it('keeps the promise of a vote after its own later candidacy has failed', async () => {
+  await expect(runSeed('cluster', 6244)).resolves.toBeDefined();
+});
+
 it('lives the same life again for the same seed', async () => {
   expect(await runSeed('cluster', 7)).toEqual(await runSeed('cluster', 7));
 });

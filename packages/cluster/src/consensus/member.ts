@@ -48,6 +48,8 @@ export class Member {
 
   /** Last term in which this member voted or stood. On disk. */
   votedTermId: number;
+  /** Last term in which it voted for another member. The disk does not say who got a vote, so after a start each vote counts. */
+  promisedTermId: number;
   /** For whom; -1 after a restart. */
   votedMemberId = NULL_VALUE;
   /** Latest term that anybody has mentioned. */
@@ -116,6 +118,7 @@ export class Member {
     this.appendPosition = recovered.appendPosition;
     this.commitPosition = recovered.commitPosition;
     this.votedTermId = Math.max(recovered.candidateTermId, this.terms.lastTermId);
+    this.promisedTermId = this.votedTermId;
     this.latestTermId = this.votedTermId;
     this.isRejoining = recovered.isRejoining ?? false;
     this.isFirstCanvass = recovered.hasAwaitedMembers !== true;

@@ -202,6 +202,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
   member.latestTermId = Math.max(member.latestTermId, candidateTermId);
   if (vote && !isRepeated) {
     member.storeVote(candidateTermId, candidateMemberId);
+    member.promisedTermId = candidateTermId;
   }
   member.send(candidateMemberId, {
     type: 'Vote',

@@ -46,10 +46,10 @@ export function meetLeader(member: Member, message: NewLeadershipTerm): void {
   }
 }
 
-/** The earliest term that the member may take part in. Its vote for itself binds it only as long as it may win. */
+/** The earliest term that the member may take part in. Its vote for itself binds it only as long as it may win. A vote for another binds it for good. */
 function earliestTerm(member: Member): number {
   const hasGivenUp = member.votedMemberId === member.memberId && member.electionState !== 'CANDIDATE_BALLOT';
-  return Math.max(member.terms.lastTermId, hasGivenUp ? NULL_VALUE : member.votedTermId);
+  return Math.max(member.terms.lastTermId, hasGivenUp ? member.promisedTermId : member.votedTermId);
 }
 
 function follow(member: Member, message: NewLeadershipTerm): void {
