@@ -242,6 +242,8 @@ export class MemberProcess {
     this.#isReading = false;
     this.replayedTo.clear();
     this.#stage.close(this.publication, 'ended');
+    // While a slow member cuts its log, a later leader may commit the same entries with a quorum of others. Nothing is lost then.
+    const appliedPosition = this.#stage.checks.applied.endPosition;
     this.#operation = this.#delayed(() => {
       this.#isRecording = false;
       this.#image = undefined;
@@ -253,7 +255,10 @@ export class MemberProcess {
         const removed = disk.truncate(truncatePosition, truncateTermId);
         // One of the reference may have recorded entries that it has not confirmed, and then forget their term.
         if (!this.#stage.referenceMemberIds.includes(memberId)) {
-          this.#stage.checks.onTruncated(memberId, removed);
+          this.#stage.checks.onTruncated(
+            memberId,
+            removed.filter(({ startPosition }) => startPosition < appliedPosition),
+          );
         }
       }
       return { type: 'logClosed', appendPosition: disk.log.endPosition };
