@@ -28,6 +28,12 @@ describe('constants of a bundle', () => {
     expect(withConstants(code)).toBe(code);
   });
 
+  it('copies what is imported from other packages of Aeron, on the last line of the import', () => {
+    expect(withConstants('import {\n  a,\n  b as c\n} from "@aeron/core";\nimport { d } from "fs";\n')).toBe(
+      'import {\n  a as a$,\n  b as c$\n} from "@aeron/core"; const a = a$, c = c$;\nimport { d } from "fs";\n',
+    );
+  });
+
   it('exports constants through other names, on the line of the export', () => {
     expect(withConstants('var A = 1;\nvar b = 2;\nb = 3;\nexport {\n  A,\n  b,\n  A as C\n};\n')).toBe(
       'const A=1;\nvar b = 2;\nb = 3;\nconst $A = A; export {\n  $A as A,\n  b,\n  $A as C\n};\n',

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Restores the constants of a module after bundling. esbuild turns each top-level `const` into `var`, and V8 reads an exported variable again at
- * each use. If a `const` is not exported, V8 compiles its value into the code instead, and calls a function in it without a check.
+ * Restores the constants of a module after bundling. esbuild turns each top-level `const` into `var`, and V8 reads an imported or exported name
+ * again at each use. For a `const` that is neither, V8 compiles its value into the code instead, and calls a function in it without a check.
  *
+ *     import { align } from './a.js';    import { align as align$ } from './a.js'; const align = align$;
  *     var HEADER_LENGTH = 32;            const HEADER_LENGTH=32;
  *     export { HEADER_LENGTH };          const $HEADER_LENGTH = HEADER_LENGTH; export { $HEADER_LENGTH as HEADER_LENGTH };
  *
- * Lines and columns before the export at the end stay the same, so source maps stay valid.
+ * Lines and columns outside of imports and exports stay the same, so source maps stay valid.
  */
 import ts from 'typescript';
 
 const EXPORTED = '$';
+const IMPORTED = '$';
+/** These export no variables that change, and import each other without cycles. So a copy of an import stays right. */
+const OWN_MODULE = /^(@aeron\/|\.)/;
 const EQUALS = ' = ';
 
 /** @returns the module with `const` for each `var` that is only set in its declaration. */
@@ -22,7 +26,17 @@ export function withConstants(code: string): string {
   let end = 0;
   for (const statement of module.statements) {
     const declaration = constantOf(statement, assigned);
-    if (declaration !== undefined) {
+    const imports = ownImportsOf(statement);
+    if (imports.length > 0) {
+      for (const { name, propertyName } of imports) {
+        result += `${code.slice(end, name.end)}${propertyName === undefined ? ` as ${name.text}` : ''}${IMPORTED}`;
+        end = name.end;
+        names.add(name.text);
+      }
+      const copies = imports.map(({ name }) => `${name.text} = ${name.text}${IMPORTED}`);
+      result += `${code.slice(end, statement.end)} const ${copies.join(', ')};`;
+      end = statement.end;
+    } else if (declaration !== undefined) {
       const start = statement.getStart(module);
       const name = code.slice(declaration.name.getStart(module), declaration.name.end);
       // `const` is two characters longer than `var`, so two spaces are removed.
@@ -34,6 +48,14 @@ export function withConstants(code: string): string {
     }
   }
   return exportedApart(result + code.slice(end), names);
+}
+
+function ownImportsOf(statement: ts.Statement): readonly ts.ImportSpecifier[] {
+  if (!ts.isImportDeclaration(statement) || !OWN_MODULE.test((statement.moduleSpecifier as ts.StringLiteral).text)) {
+    return [];
+  }
+  const bindings = statement.importClause?.namedBindings;
+  return bindings !== undefined && ts.isNamedImports(bindings) ? bindings.elements : [];
 }
 
 /** The declaration of a statement `var … = …` whose names are set nowhere else. */
