@@ -86,7 +86,7 @@ export class AeronCluster {
     this.#listener = listener;
     this.#egress = new EgressStream(session.subscription, clusterSessionId, listener, {
       onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
-      onNewLeader: (leader, image) => this.#onNewLeader(leader, image),
+      onNewLeader: (leader, image) => this.onNewLeader(leader, image),
     });
     this.#newLeaderTimeoutNs =
       config.settings.newLeaderTimeoutNs ??
@@ -291,7 +291,8 @@ export class AeronCluster {
     this.#listener.onSessionEvent?.({ code, detail, ...event });
   }
 
-  #onNewLeader(leader: NewLeader, image: Image): void {
+  /** Follows a new leader. Only for those who read `egressSubscription` themselves. @param image has brought the NewLeaderEvent of this session. */
+  onNewLeader(leader: NewLeader, image: Image): void {
     // Each leader has its own image, so the word of an earlier one can come late.
     if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;

@@ -186,6 +186,7 @@ export class ActiveMember {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
       this.submit(TICK);
     }
+    this.#clients.sendNews();
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     if (this.#status.showCommitPosition()) {
       serviceLink.wake(this.view.role === 'LEADER');

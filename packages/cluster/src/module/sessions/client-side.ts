@@ -46,6 +46,11 @@ export class ClientSide {
     return this.#open.poll(nowNs);
   }
 
+  /** See `OpenClients.sendNews`. */
+  sendNews(): void {
+    this.#open.sendNews();
+  }
+
   /** @returns whether the message was sent to the client. */
   sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
     return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;

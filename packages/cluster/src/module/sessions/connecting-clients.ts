@@ -93,7 +93,7 @@ export class ConnectingClients {
       stream.close();
       return true;
     }
-    if (!stream.isConnected) {
+    if (!stream.reachesNewClient(nowNs)) {
       return false;
     }
     if (client.refusal === undefined && client.principal === undefined && !client.isAwaitingResponse) {

@@ -31,7 +31,7 @@ interface OpenClient {
   readonly clientInfo?: string;
   /** Undefined until something was heard of the client. */
   ingressSessionId: number | undefined;
-  news: News;
+  readonly news: News;
 }
 
 interface Farewell {
@@ -44,6 +44,8 @@ interface Farewell {
 export class OpenClients {
   readonly #context: SessionContext;
   readonly #clients = new Map<number, OpenClient>();
+  /** The clients that have news. */
+  readonly #untold = new Map<number, OpenClient>();
   #farewells: Farewell[] = [];
   #firstTermId: number | undefined;
 
@@ -55,7 +57,7 @@ export class OpenClients {
   add({ sessionId, stream, principal = NO_PRINCIPAL, request }: ConnectingClient): void {
     const { clientInfo, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
-    this.#clients.set(sessionId, { stream, principal, counter, clientInfo, ingressSessionId, news: 'OPENED' });
+    this.#add(sessionId, { stream, principal, counter, clientInfo, ingressSessionId, news: 'OPENED' });
   }
 
   /** The member leads or follows. */
@@ -78,7 +80,7 @@ export class OpenClients {
         const news: News = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
         const client = { stream, principal, counter, ingressSessionId: undefined, news };
-        this.#clients.set(clusterSessionId, client);
+        this.#add(clusterSessionId, client);
       }
     }
   }
@@ -117,20 +119,29 @@ export class OpenClients {
   /** Sends news, and closes sessions. Only while the leader may append to the log. @returns how much was done. */
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
-    let workCount = 0;
-    for (const [clusterSessionId, client] of this.#clients) {
-      client.stream.poll(nowNs);
-      client.counter.link(client.stream.publicationId);
-      if (client.news !== undefined && this.#tell(clusterSessionId, client)) {
-        client.news = undefined;
-        workCount++;
-      }
+    for (const { counter, stream } of this.#clients.values()) {
+      stream.poll(nowNs);
+      counter.link(stream.publicationId);
     }
+    this.sendNews();
+    let workCount = 0;
     for (const session of this.#context.state.sessions.closing(nowMs)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
     }
     this.#sayFarewell(nowNs);
     return workCount;
+  }
+
+  /** A client ignores all that comes before the news of its session. So call this before the services see a new commit position. */
+  sendNews(): void {
+    if (this.#untold.size === 0) {
+      return;
+    }
+    for (const [clusterSessionId, client] of this.#untold) {
+      if (this.#tell(clusterSessionId, client)) {
+        this.#untold.delete(clusterSessionId);
+      }
+    }
   }
 
   /** The member does not lead any more. Clients hear of the new leader from that one. */
@@ -140,8 +151,16 @@ export class OpenClients {
       stream.close();
     }
     this.#clients.clear();
+    this.#untold.clear();
     for (const { stream } of this.#farewells.splice(0)) {
       stream.close();
+    }
+  }
+
+  #add(clusterSessionId: number, client: OpenClient): void {
+    this.#clients.set(clusterSessionId, client);
+    if (client.news !== undefined) {
+      this.#untold.set(clusterSessionId, client);
     }
   }
 
@@ -166,12 +185,15 @@ export class OpenClients {
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#context, event));
     }
-    return stream.send('NewLeaderEvent', {
-      leadershipTermId: view.leadershipTermId,
-      clusterSessionId,
-      leaderMemberId: config.clusterMemberId,
-      ingressEndpoints: formatIngressEndpoints(config.members),
-    });
+    return (
+      stream.isConnected &&
+      stream.send('NewLeaderEvent', {
+        leadershipTermId: view.leadershipTermId,
+        clusterSessionId,
+        leaderMemberId: config.clusterMemberId,
+        ingressEndpoints: formatIngressEndpoints(config.members),
+      })
+    );
   }
 
   #close(session: ClientSession, nowMs: number): boolean {

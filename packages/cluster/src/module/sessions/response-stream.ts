@@ -1,12 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The publication by which the leader answers a client. It is added without waiting, because clients may give names that do not resolve. */
-import { addPublication, type PendingResource } from '@aeron/archive/internal';
-import { ADMIN_ACTION, type ExclusivePublication } from '@aeron/client';
+/**
+ * The publication by which the leader answers a client. It is added without waiting, because clients may give names that do not resolve.
+ *
+ * The services share it, and so do all sessions with the same channel. So a client has one image: it gets events and messages in order, and notices any loss.
+ */
+import type { PendingResource } from '@aeron/archive/internal';
+import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
+import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
+
+/** An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat, and misses what is sent before. */
+const JOIN_DELAY_NS = 250_000_000;
 
 const writer = new MessageWriter();
 
@@ -14,16 +22,17 @@ export class ResponseStream {
   /** The client's channel with the parameters of `egressChannel`. Services get it through the log. */
   readonly channel: string;
   readonly #services: ModuleServices;
-  #pending: PendingResource<ExclusivePublication> | undefined;
-  #publication: ExclusivePublication | undefined;
+  #pending: PendingResource<Publication> | undefined;
+  #publication: Publication | undefined;
   #hasFailed = false;
+  #joinedAtNs = Number.POSITIVE_INFINITY;
 
   constructor(services: ModuleServices, channel: string, streamId: number) {
     this.#services = services;
     this.channel = channel;
     try {
       this.channel = responseChannel(services.config, channel);
-      this.#pending = addPublication(services.aeron, this.channel, streamId);
+      this.#pending = addConcurrentPublication(services.aeron, this.channel, streamId);
     } catch (error) {
       this.#fail(error); // a channel that is no URI
     }
@@ -32,6 +41,11 @@ export class ResponseStream {
   /** Whether the client receives. */
   get isConnected(): boolean {
     return this.#publication?.isConnected === true;
+  }
+
+  /** Whether a client that has only just subscribed receives. */
+  reachesNewClient(nowNs: number): boolean {
+    return this.isConnected && nowNs >= this.#joinedAtNs;
   }
 
   /** Registration id of the publication; undefined until the media driver has added it. */
@@ -51,6 +65,7 @@ export class ResponseStream {
     try {
       this.#publication = this.#pending.poll(nowNs);
       if (this.#publication !== undefined) {
+        this.#joinedAtNs = this.#publication.isOriginal ? nowNs : nowNs + JOIN_DELAY_NS;
         this.#pending = undefined;
       }
     } catch (error) {
