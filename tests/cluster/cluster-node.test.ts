@@ -27,7 +27,9 @@ it('goes on committing while its service blocks, and ends with the error of its 
   await answer;
 
   await client.offerAsync('throw=out of stock');
-  const stderr = expect.stringContaining('service 0 has failed in onSessionMessage: out of stock');
+  const stderr = expect.stringMatching(
+    /service 0 has failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+/s,
+  );
   expect(await nodes.expectEnd(0)).toMatchObject({ code: 1, stderr });
 });
 

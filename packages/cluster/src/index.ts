@@ -52,6 +52,7 @@ export type {
   ConsensusModuleExtension,
 } from './module/extension/consensus-module-extension.ts';
 export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
+export type { ClaimWriter } from './service/claims.ts';
 export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
 export type {
   ClusteredService,

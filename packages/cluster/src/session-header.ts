@@ -3,6 +3,7 @@
 import type { MessageBytes, MessageParts, MessageRange, Publication } from '@aeron/client';
 import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { copyOf } from './service/copy-of.ts';
 
 /** Bytes that precede each application message. After `tryClaim`, write the message behind them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
@@ -27,6 +28,9 @@ export function offerBehind(
   offset?: number,
   length?: number,
 ): number {
+  if (offset !== undefined && (length === undefined || typeof message === 'string')) {
+    return publication.offer([buffer, copyOf(message, offset, length)]);
+  }
   if (length !== undefined) {
     return publication.offer(buffer, 0, SESSION_HEADER_LENGTH, message as MessageRange, offset ?? 0, length);
   }

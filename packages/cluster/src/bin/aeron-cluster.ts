@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
 import { formatClusterMembers } from '../config/cluster-members.ts';
+import { consoleText } from '../console-text.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { answerProbes, runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
@@ -94,7 +95,7 @@ async function runNode({
     sources: { properties, environment: { ...sources.environment } },
     serviceModules: services.map((service) => resolve(service)),
     serviceThreadModule: new URL('./service-thread.js', import.meta.url).href,
-    onError: (error) => console.error(error.message),
+    onError: (error) => console.error(consoleText(error)),
   });
   console.log(`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);

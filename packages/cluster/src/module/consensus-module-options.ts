@@ -15,6 +15,7 @@ import {
   type ConsensusModuleSettingsOptions,
   resolveConsensusModuleConfig,
 } from '../config/consensus-module-config.ts';
+import { consoleText } from '../console-text.ts';
 import type { ConsensusModuleExtension } from './extension/consensus-module-extension.ts';
 
 /** The options that are code, not data. */
@@ -107,7 +108,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     wakeServices,
     signal,
     extension: await resolveExtension(config, extension),
-    onError: errorHandler ?? ((error) => notice(`consensus module: ${error.message}`)),
+    onError: errorHandler ?? ((error) => notice(`consensus module: ${consoleText(error)}`)),
     authenticator:
       authenticator ??
       AUTHENTICATORS.get(authenticatorSupplier) ??

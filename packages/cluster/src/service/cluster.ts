@@ -3,6 +3,7 @@
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { CancelTimerFlyweight, ScheduleTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
+import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ClusterTimeUnitName } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
@@ -122,6 +123,15 @@ export class Cluster {
     this.#callbacks.requireEntry('offer');
     this.#observed?.onOutput('offer', -1, message, offset, length);
     this.#link.offer(message, offset, length);
+  }
+
+  /** As `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again. */
+  claim(length: number, write: ClaimWriter): void {
+    this.#callbacks.requireEntry('claim');
+    const unsent = this.#link.claim(length, write, this.#observed === undefined);
+    if (unsent !== undefined) {
+      this.offer(unsent, 0, length);
+    }
   }
 
   /**

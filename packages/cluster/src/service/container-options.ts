@@ -3,6 +3,7 @@
 import type { ClientWiring } from '@aeron/client';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import { consoleText } from '../console-text.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import {
   type ContainerConfig,
@@ -75,7 +76,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     callingThread,
     driverAgentInvoker,
     signal,
-    onError: errorHandler ?? ((error) => notice(`${config.serviceName}: ${error.message}`)),
+    onError: errorHandler ?? ((error) => notice(`${config.serviceName}: ${consoleText(error)}`)),
     service: service ?? (await createService(config)),
   };
 }

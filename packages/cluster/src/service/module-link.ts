@@ -11,7 +11,8 @@ import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { MessageWriter } from '../module/message-writer.ts';
-import { newSessionHeader, offerBehind } from '../session-header.ts';
+import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { Claims, type ClaimWriter } from './claims.ts';
 import { copyOf } from './copy-of.ts';
 
 /** Holds every message of this stream that has no variable-length fields. */
@@ -23,6 +24,8 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 }
 
 export class ModuleLink {
+  /** For all messages of the service, also those to clients. */
+  readonly claims = new Claims();
   readonly #serviceId: number;
   readonly #publication: Publication;
   readonly #header = newSessionHeader();
@@ -43,11 +46,25 @@ export class ModuleLink {
 
   /** Sends a message of the service to the log. The consensus module adds leadership term and time. */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
+    this.claims.checkNotWriting();
     if (this.isClear && this.#isTaken(offerBehind(this.#header, this.#publication, message, offset, length))) {
       return;
     }
     const copy = copyOf(message, offset, length);
+    const maxMessageLength = this.#publication.maxMessageLength - SESSION_HEADER_LENGTH;
+    if (copy.length > maxMessageLength) {
+      // Members without back pressure throw at this point, too.
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `message is too long: length=${copy.length} maxMessageLength=${maxMessageLength}`,
+      );
+    }
     this.#waiting.push(() => offerBehind(this.#header, this.#publication, copy));
+  }
+
+  /** @returns as `Claims.write`. */
+  claim(length: number, write: ClaimWriter, maySend: boolean): AtomicBuffer | undefined {
+    return this.claims.write(maySend && this.isClear ? this.#publication : undefined, this.#header, length, write);
   }
 
   /** Sends a request without variable-length fields. */

@@ -56,7 +56,7 @@ export class ServiceAgent implements Agent {
       workCount += link.flush();
       this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs);
-      if (service.doBackgroundWork !== undefined) {
+      if (service.doBackgroundWork !== undefined && this.#life.hasStarted) {
         workCount += callbacks.run('doBackgroundWork', () => service.doBackgroundWork?.(nowNs)) ?? 0;
       }
       this.#idleCycles = workCount > 0 ? 0 : this.#idleCycles + 1;

@@ -3,7 +3,7 @@
  * Knows in which callback of the service the program is. Only an entry of the log may change the replicated state, because only there all
  * members do the same.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import type { ClusteredService } from './clustered-service.ts';
 
 /** Whether each callback handles an entry of the log. */
@@ -38,7 +38,7 @@ export class ServiceCallbacks {
   /**
    * Calls the service.
    *
-   * @throws AeronError CLUSTER with the service's own text, if it throws, or returns a promise where it must not wait.
+   * @throws AgentTerminationError with the service's own text, if it throws, or returns a promise where it must not wait.
    */
   run<T>(name: CallbackName, call: () => T): T {
     const outer = this.#current;
@@ -60,7 +60,7 @@ export class ServiceCallbacks {
   /** What is reported if the service fails in a callback. */
   failure(name: CallbackName, cause: unknown): AeronError {
     const text = cause instanceof Error ? cause.message : String(cause);
-    return new AeronError('CLUSTER', `service ${this.#serviceId} has failed in ${name}: ${text}`, { cause });
+    return new AgentTerminationError(`service ${this.#serviceId} has failed in ${name}: ${text}`, { cause });
   }
 
   /** @throws AeronError CLUSTER unless the service handles an entry of the log. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import type { Header } from '@aeron/client';
+import { FragmentAssembler, type Header } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
+import { SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { ScriptedModule } from '../testing/scripted-module.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
@@ -170,6 +171,77 @@ describe('a service container', () => {
     module.commit();
     await module.awaitAck(2);
     expect(service.list).toEqual([long]);
+  });
+
+  it.each(['catches up', 'changes its role'])('applies nothing after an error while it %s', async (moment) => {
+    const service = new ListService();
+    const module = await joined(service);
+    module.message(1, 'one');
+    module.message(1, 'two');
+    await stage.advance(50);
+    module.loseLog();
+    await stage.until(() => service.events.includes('role FOLLOWER'));
+    service[moment === 'catches up' ? 'onText' : 'onRoleChange'] = () => {
+      throw new Error('a bug');
+    };
+    await module.openLog();
+    module.commit();
+    await module.until(() => service.events.includes('terminate'));
+    expect(service.list).toEqual(moment === 'catches up' ? ['one'] : ['one', 'two']);
+  });
+
+  it('does no background work before the service has started', async () => {
+    const doBackgroundWork = jest.fn(() => 0);
+    await launch({ onSessionMessage: () => undefined, doBackgroundWork });
+    await stage.advance(10);
+    expect(doBackgroundWork).not.toHaveBeenCalled();
+  });
+
+  it('offers the same bytes, and refuses the same messages, with and without back pressure', async () => {
+    const service = new ListService();
+    const module = await joined(service);
+    service.onText = () => {
+      for (let i = 0; i < 40; i++) {
+        service.cluster?.offer(Buffer.from('skipped rest'), 8);
+        service.cluster?.claim(5, (buffer, offset) => buffer.bytes.set(Buffer.from('claim'), offset));
+        service.cluster?.offer('x'.repeat(5000));
+        expect(() => service.cluster?.offer(new Uint8Array(20_000))).toThrow('maxMessageLength');
+        expect(() => service.cluster?.claim(1, () => service.cluster?.offer('inner'))).toThrow('inside of a claim');
+      }
+    };
+    module.commit(module.message(1, 'go'));
+    await module.until(() => module.requests.length === 120);
+    expect(module.requests.map((text) => text.slice(0, 5)).join('')).toBe('restclaimxxxxx'.repeat(40));
+  });
+
+  it('sends claimed messages in order, whether they wait, fit a frame or fail', async () => {
+    const service = new ListService();
+    const module = await joined(service);
+    module.openSession(3, 'aeron:ipc');
+    service.onText = (text) => {
+      const session = service.cluster?.session(3);
+      expect(() => session?.claim(8, () => session.send('inner'))).toThrow('inside of a claim');
+      session?.claim(text.length + 1, (buffer, offset) => buffer.bytes.set(Buffer.from(text), offset));
+    };
+    const texts = ['waits', 'waits too', 'w', 'in place', 'x'.repeat(1900)];
+    for (const text of texts.slice(0, 3)) {
+      module.commit(module.message(3, text));
+    }
+    await module.until(() => service.list.length === 3);
+    const cluster = service.cluster as Cluster;
+    const egress = await stage.settle(
+      cluster.aeron.addSubscription('aeron:ipc', cluster.session(3)?.responseStreamId ?? 0),
+    );
+    const received: string[] = [];
+    const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
+      received.push(buffer.getAscii(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH));
+    });
+    await module.until(() => egress.poll(onFragment, 10) === 0 && received.length === 3);
+    for (const text of texts.slice(3)) {
+      module.commit(module.message(3, text));
+    }
+    await module.until(() => egress.poll(onFragment, 10) === 0 && received.length === texts.length);
+    expect(received).toEqual(texts.map((text) => `${text}\0`));
   });
 
   it('joins a log that comes late', async () => {

@@ -71,6 +71,8 @@ export class ServiceLife {
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
   commitPosition: ReadableCounter | undefined;
+  /** Whether `onStart` has succeeded. */
+  hasStarted = false;
   readonly #parts: ServiceParts;
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
@@ -90,6 +92,7 @@ export class ServiceLife {
     );
     this.commitPosition = new ReadableCounter(counters, counterId);
     yield* this.#recover();
+    this.hasStarted = true;
     for (;;) {
       if (requests.join === undefined) {
         yield* this.#attend();

@@ -69,7 +69,7 @@ export class LogEntries {
   /**
    * Handles one entry.
    *
-   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol, CLUSTER if the service fails.
+   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the service fails.
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     const { header: sbe, id } = CLUSTER_SCHEMA;

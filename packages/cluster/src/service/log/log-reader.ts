@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 import { ControlledAction, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
-import type { Clock } from '@aeron/core/internal';
+import { AgentTerminationError, type Clock, toError } from '@aeron/core/internal';
 import type { ModuleLink } from '../module-link.ts';
 import type { LogEntries } from './log-entries.ts';
 
@@ -32,12 +32,15 @@ export class LogReader {
     });
   }
 
-  /** @returns how many fragments were read. @throws what handling an entry has thrown. */
+  /** @returns how many fragments were read. @throws AgentTerminationError if an entry fails: no later one may be applied. */
   poll(image: Image, limitPosition: number): number {
     this.#endNs = this.#clock.nanoTime() + LONGEST_POLL_NS;
     const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
     if (this.#failure !== undefined) {
-      throw this.#failure.error;
+      const { error: cause } = this.#failure;
+      throw cause instanceof AgentTerminationError
+        ? cause
+        : new AgentTerminationError(toError(cause).message, { cause });
     }
     return fragments;
   }

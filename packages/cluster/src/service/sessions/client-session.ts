@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A client of the cluster, as a service sees it. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
+import type { ClaimWriter } from '../claims.ts';
 import type { SessionEgress } from './session-egress.ts';
 
 /** What the log says about a client. */
@@ -42,6 +43,14 @@ export class ClientSession {
    */
   send(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#egress.send(message, offset, length);
+  }
+
+  /**
+   * As `send`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again.
+   * `write` is called once on every member. The message is copied only if it has to wait, or is longer than a frame.
+   */
+  claim(length: number, write: ClaimWriter): void {
+    this.#egress.claim(length, write);
   }
 
   /** A short description for logs. */

@@ -20,11 +20,12 @@ export class ClientSessions {
   /** Those that have something to do. */
   readonly #busy = new Set<SessionEgress>();
 
-  constructor(link: ModuleLink, services: Omit<EgressServices, 'giveUp' | 'busy'>) {
+  constructor(link: ModuleLink, services: Omit<EgressServices, 'giveUp' | 'busy' | 'claims'>) {
     this.#link = link;
     this.#egressServices = {
       ...services,
       busy: this.#busy,
+      claims: link.claims,
       giveUp: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
     };
   }

@@ -12,6 +12,7 @@ import {
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
+import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../cluster.ts';
 import { copyOf } from '../copy-of.ts';
 import type { ObservedService } from '../observe/observed-service.ts';
@@ -21,6 +22,7 @@ import type { ClientSessionFacts } from './client-session.ts';
 export interface EgressServices {
   readonly aeron: Aeron;
   readonly state: LogState;
+  readonly claims: Claims;
   readonly observed: ObservedService | undefined;
   /** Bytes that may wait for one client. */
   readonly maxWaitingLength: number;
@@ -70,6 +72,7 @@ export class SessionEgress {
   }
 
   send(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
+    this.#services.claims.checkNotWriting();
     this.#services.observed?.onOutput('send', this.#facts.clusterSessionId, message, offset, length);
     if (this.#pending === undefined) {
       return;
@@ -88,6 +91,16 @@ export class SessionEgress {
     } else {
       this.#waiting.push({ bytes, leadershipTermId, timestamp });
       this.#services.busy.add(this);
+    }
+  }
+
+  claim(length: number, write: ClaimWriter): void {
+    const { claims, observed, state } = this.#services;
+    const maySend = observed === undefined && this.#waiting.length === 0;
+    this.#stamp(state.leadershipTermId, state.time);
+    const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, write);
+    if (unsent !== undefined) {
+      this.send(unsent, 0, length);
     }
   }
 
@@ -121,11 +134,9 @@ export class SessionEgress {
     try {
       return this.#pending?.poll(nowNs);
     } catch (error) {
-      this.disconnect();
-      const { clusterSessionId, responseChannel } = this.#facts;
-      const facts = `clusterSessionId=${clusterSessionId} responseChannel=${responseChannel}`;
-      this.#services.onError(
-        new AeronError('CLUSTER', `no way to a client: ${toError(error).message}: ${facts}`, { cause: error }),
+      this.#giveUp(
+        "a client can't be reached",
+        `responseChannel=${this.#facts.responseChannel} ${toError(error).message}`,
       );
       return undefined;
     }
@@ -149,9 +160,7 @@ export class SessionEgress {
 
   #isDone(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      this.disconnect();
-      const facts = `clusterSessionId=${this.#facts.clusterSessionId} result=${errorString(result)}`;
-      this.#services.onError(new AeronError('CLUSTER', `no more messages to a client: ${facts}`));
+      this.#giveUp('the stream to a client has ended', `result=${errorString(result)}`);
       return true;
     }
     return result > 0;

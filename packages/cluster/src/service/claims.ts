@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lets a service write a message in place. Whether there is room differs between the members, so the service must not notice it. */
+import { BufferClaim, type Publication } from '@aeron/client';
+import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { AeronError, AtomicBuffer } from '@aeron/core';
+import { SESSION_HEADER_LENGTH } from '../session-header.ts';
+
+/** Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. It must touch no others, and must not send anything. */
+export type ClaimWriter = (buffer: AtomicBuffer, offset: number) => void;
+
+export class Claims {
+  readonly #claim = new BufferClaim();
+  #scratch = AtomicBuffer.allocate(0);
+  #isWriting = false;
+
+  /** A message from inside of a claim would come before the claimed one on some members, and behind it on others. */
+  checkNotWriting(): void {
+    if (this.#isWriting) {
+      throw new AeronError('CLUSTER', "a service can't send inside of a claim");
+    }
+  }
+
+  /**
+   * Calls `write` once.
+   *
+   * @param publication undefined if the message must not be sent directly.
+   * @returns undefined if the message is sent. Otherwise a buffer that begins with it, and is valid until the next claim.
+   */
+  write(
+    publication: Publication | undefined,
+    header: SessionMessageHeaderFlyweight,
+    length: number,
+    write: ClaimWriter,
+  ): AtomicBuffer | undefined {
+    this.checkNotWriting();
+    if (!Number.isInteger(length) || length < 0) {
+      throw new AeronError('INVALID_ARGUMENT', `the length of a claim must be an integer, 0 or more: length=${length}`);
+    }
+    const claim = this.#claim;
+    const fullLength = SESSION_HEADER_LENGTH + length;
+    this.#isWriting = true;
+    try {
+      if (
+        publication !== undefined &&
+        fullLength <= publication.maxPayloadLength &&
+        publication.tryClaim(fullLength, claim) > 0
+      ) {
+        claim.putBytes(header.buffer, 0, SESSION_HEADER_LENGTH);
+        write(claim.buffer, claim.offset + SESSION_HEADER_LENGTH);
+        claim.commit();
+        return undefined;
+      }
+      if (length > this.#scratch.capacity) {
+        this.#scratch = AtomicBuffer.allocate(length);
+      }
+      this.#scratch.bytes.fill(0, 0, length);
+      write(this.#scratch, 0);
+      return this.#scratch;
+    } finally {
+      this.#isWriting = false;
+      if (claim.isActive) {
+        claim.abort();
+      }
+    }
+  }
+}
