@@ -9,13 +9,15 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 /** Entries with an API for users, besides the main one. */
 const FURTHER_DOORS = ['metrics', 'sbe'];
+/** The testing entry of core is for this repository alone. */
+const TEST_KIT = 'packages/cluster/testing';
 
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
   name: 'Aeron in TypeScript',
   entryPoints: published.flatMap(({ folder, doors }) =>
     doors
-      .filter((door) => door === 'index' || FURTHER_DOORS.includes(door))
+      .filter((door) => door === 'index' || FURTHER_DOORS.includes(door) || `${folder}/${door}` === TEST_KIT)
       .map((door) => join(root, folder, 'src', `${door}.ts`)),
   ),
   basePath: join(root, 'packages'),

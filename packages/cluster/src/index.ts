@@ -36,6 +36,7 @@ export type {
 } from './client/egress/egress-listener.ts';
 export type { ClusterSessionFacts } from './client/exchange.ts';
 export type { SessionLossCause } from './client/session-loss.ts';
+export type { AppVersionValidator } from './config/app-version.ts';
 export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,
@@ -55,6 +56,7 @@ export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
 export type { ClaimWriter } from './service/claims.ts';
 export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
 export type {
+  BackgroundSnapshot,
   ClusteredService,
   ClusterTimeUnitName,
   LeadershipTerm,

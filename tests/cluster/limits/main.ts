@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes a real cluster of three to its limits. It needs minutes and several GiB, so it is not a test. Build the packages first:
+ * Takes real clusters to their limits. It needs minutes and several GiB, so it is not a test. Build the packages first:
  *
- *     npx tsx tests/cluster/limits/main.ts [sessions] [message] [snapshot] [hang]
+ *     npx tsx tests/cluster/limits/main.ts [sessions] [shared-sessions] [members] [services] [message] [snapshot] [background-snapshot] [hang] [disks]
+ *
+ * `disks` mounts small volumes, so put `unshare -rm` in front of the command.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Aeron } from '@aeron/client';
 import { AeronCluster, type ClusterClient, SESSION_HEADER_LENGTH } from '@aeron/cluster';
@@ -20,7 +25,17 @@ const CONNECTS_AT_ONCE = 50;
 const MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 const SNAPSHOT_MIB = 1024;
 
-const TRIALS = { sessions, message, snapshot, hang };
+const TRIALS = {
+  sessions: () => sessions(false),
+  'shared-sessions': () => sessions(true),
+  members,
+  services,
+  message,
+  snapshot: () => snapshot('foreground'),
+  'background-snapshot': () => snapshot('background'),
+  hang,
+  disks,
+};
 
 const chosen = process.argv.slice(2);
 for (const [name, trial] of Object.entries(TRIALS)) {
@@ -39,8 +54,8 @@ function echo(client: ClusterClient, bytes: Buffer): Promise<unknown> {
   return client.request(bytes, ({ data }) => data.equals(bytes), REQUEST);
 }
 
-/** Each session has its own streams in both directions, and survives the leader. */
-async function sessions(): Promise<void> {
+/** All sessions survive the leader. They share one stream in each direction, or each has its own. */
+async function sessions(isShared: boolean): Promise<void> {
   const properties = { 'aeron.cluster.max.sessions': String(SESSION_COUNT) };
   // The heartbeats of all streams come in bursts.
   const environment = { AERON_SOCKET_SO_RCVBUF: '4m' };
@@ -52,17 +67,25 @@ async function sessions(): Promise<void> {
     ingressEndpoints: `${leaderId}=${nodes.endpoints[leaderId]?.[0]}`,
     ingressChannel: 'aeron:udp?term-length=64k',
     egressChannel: `aeron:udp?endpoint=localhost:${await freePort()}|term-length=64k`,
+    isIngressExclusive: !isShared,
     messageTimeoutNs: '60s',
     newLeaderTimeoutNs: '60s',
   };
   const clients: AeronCluster[] = [];
   const answered = new Set<number>();
-  const connect = (egressStreamId: number) =>
-    AeronCluster.connect({ onMessage: () => void answered.add(egressStreamId) }, { ...options, egressStreamId });
+  const connect = async (id: number) =>
+    clients.push(
+      await AeronCluster.connect(
+        { onMessage: () => void answered.add(id) },
+        { ...options, egressStreamId: isShared ? 102 : id },
+      ),
+    );
   const pollUntil = (condition: () => boolean, what: string) =>
     nodes.until(() => {
       for (const client of clients) {
-        client.pollEgress();
+        while (client.pollEgress() > 0) {
+          // On a shared stream, a client that lags holds up all others.
+        }
         assert.ifError(client.closeReason);
       }
       return condition();
@@ -78,7 +101,7 @@ async function sessions(): Promise<void> {
   await timed(`connected ${SESSION_COUNT} sessions`, async () => {
     while (clients.length < SESSION_COUNT) {
       const streamIds = Array.from({ length: CONNECTS_AT_ONCE }, (_, i) => 1000 + clients.length + i);
-      clients.push(...(await Promise.all(streamIds.map(connect))));
+      await Promise.all(streamIds.map(connect));
       await echoAll();
     }
   });
@@ -104,19 +127,26 @@ async function message(): Promise<void> {
 }
 
 /** The service checks every byte when it loads the snapshot. */
-async function snapshot(): Promise<void> {
+async function snapshot(mode: 'foreground' | 'background'): Promise<void> {
   const properties = { 'aeron.archive.segment.file.length': '128m' };
   await using nodes = await ClusterNodes.start({
     service,
     properties,
-    environment: { SNAPSHOT_MIB: String(SNAPSHOT_MIB) },
+    environment: { SNAPSHOT_MIB: String(SNAPSHOT_MIB), SNAPSHOT_MODE: mode },
   });
   const client = await nodes.connect();
   const termId = nodes.status(0)?.leadershipTermId;
   await client.requestSnapshot();
-  await timed(`each member has written ${SNAPSHOT_MIB} MiB`, () =>
-    nodes.until(() => nodes.memberIds.every((id) => nodes.status(id)?.snapshotCount === 1), 'the snapshots'),
-  );
+  let longestMs = 0;
+  await timed(`each member has written and read back ${SNAPSHOT_MIB} MiB in the ${mode}`, async () => {
+    while (!nodes.memberIds.every((id) => nodes.status(id)?.snapshotCount === 1)) {
+      const startMs = Date.now();
+      await echo(client, randomBytes(32));
+      longestMs = Math.max(longestMs, Date.now() - startMs);
+      await setTimeout(10);
+    }
+  });
+  console.log(`the longest answer meanwhile: ${longestMs} ms`);
   assert.equal(nodes.status(0)?.leadershipTermId, termId, 'there was an election');
   await Promise.all(nodes.memberIds.map((id) => nodes.kill(id)));
   await nodes.startAll();
@@ -134,4 +164,75 @@ async function hang(): Promise<void> {
   const { code, stderr } = await ended;
   assert.equal(code, 1);
   console.log(`the former leader has ended:\n${stderr}`);
+}
+
+/** Five and seven members lose as many leaders as they can bear. */
+async function members(): Promise<void> {
+  for (const count of [5, 7]) {
+    await using nodes = await ClusterNodes.start({ service, count });
+    const client = await nodes.connect();
+    await timed(`${count} members have answered without ${count >> 1} leaders, and are complete again`, async () => {
+      for (let lost = 0; lost < count >> 1; lost++) {
+        await nodes.kill(await nodes.untilLeader());
+        await echo(client, randomBytes(32));
+      }
+      await nodes.startAll();
+      await nodes.untilLeader();
+    });
+  }
+}
+
+/** Ten services, each in its thread, restart from their snapshots. */
+async function services(): Promise<void> {
+  await using nodes = await ClusterNodes.plan({ service, count: 1, environment: { SNAPSHOT_MIB: '1' } });
+  const start = () => nodes.startNode(0, {}, Array<string>(9).fill(service));
+  await start();
+  await (await nodes.connect()).requestSnapshot();
+  await nodes.until(() => nodes.status(0)?.snapshotCount === 1, 'the snapshots');
+  await nodes.kill(0);
+  await timed('ten services have loaded their snapshots', async () => {
+    await start();
+    const client = await nodes.connect();
+    for (let id = 0; id < 10; id++) {
+      await client.request('describe', (answer) => answer.text() === `serviceId=${id} loadedMiB=1`, REQUEST);
+    }
+  });
+}
+
+/** All disks fill up under load. The default reserve stops the intake, and the members still elect a leader. */
+async function disks(): Promise<void> {
+  await using nodes = await ClusterNodes.plan({
+    service,
+    properties: { 'aeron.archive.low.storage.space.threshold': '4m' },
+  });
+  const volumes = nodes.memberIds.map((id) => nodes.directory(id, 'archive'));
+  for (const volume of volumes) {
+    mkdirSync(volume, { recursive: true });
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=48m', 'tmpfs', volume]);
+    writeFileSync(join(volume, 'ballast'), Buffer.alloc(24 * 2 ** 20));
+  }
+  try {
+    await nodes.startAll();
+    const client = await nodes.connect();
+    const leaderId = await nodes.untilLeader();
+    await timed('the leader has stopped its intake', () =>
+      nodes.until(() => {
+        client.offer(randomBytes(30_000));
+        return nodes.node(leaderId).stderr.includes('nearly full');
+      }, 'full disks'),
+    );
+    await nodes.kill(leaderId);
+    await nodes.startAll();
+    await timed('the full members have a leader again', () => nodes.untilLeader());
+    await assert.rejects(
+      client.request('hello', (answer) => answer.text() === 'hello', { ...REQUEST, timeoutMs: 2000 }),
+      { code: 'TIMEOUT' },
+    );
+    for (const volume of volumes) {
+      rmSync(join(volume, 'ballast'));
+    }
+    await timed('answered after space was freed', () => echo(client, randomBytes(32)));
+  } finally {
+    execFileSync('umount', ['--lazy', ...volumes]);
+  }
 }

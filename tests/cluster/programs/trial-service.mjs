@@ -8,6 +8,12 @@ const word = new Int32Array(new SharedArrayBuffer(4));
 
 const chunkAt = (index) => Buffer.alloc(CHUNK_LENGTH, `${index},`);
 
+async function* chunks() {
+  for (let i = 0; i < Number(process.env.SNAPSHOT_MIB ?? 0) * CHUNKS_PER_MIB; i++) {
+    yield chunkAt(i);
+  }
+}
+
 /** Creates the file, and blocks the thread until somebody deletes it. */
 function block(path) {
   writeFileSync(path, '');
@@ -43,10 +49,6 @@ export function createService() {
         session.send(buffer, offset, length);
       }
     },
-    async *onTakeSnapshot() {
-      for (let i = 0; i < Number(process.env.SNAPSHOT_MIB ?? 0) * CHUNKS_PER_MIB; i++) {
-        yield chunkAt(i);
-      }
-    },
+    onTakeSnapshot: () => (process.env.SNAPSHOT_MODE === 'background' ? { inBackground: chunks() } : chunks()),
   };
 }

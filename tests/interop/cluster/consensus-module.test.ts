@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member in every combination of consensus module, service and client. Each goes on with the files of the one before. */
+
+import { join } from 'node:path';
+import { ClusterClient } from '@aeron/cluster';
 import { until } from '../../support/until.ts';
 import { ReferencePeer } from '../support/reference-peer.ts';
 import { ClusterStage, type NodeKind, type StageNode } from './support/cluster-stage.ts';
@@ -48,4 +51,44 @@ it.each<[string, NodeKind[]]>([
     }
   },
   300 * SECONDS,
+);
+
+it(
+  "our module challenges the reference's client",
+  async () => {
+    stage = await ClusterStage.start(['ours'], {
+      'aeron.cluster.authenticator.supplier': join(__dirname, '../archive/support/node-security.mjs'),
+    });
+    const target = ['client', (await stage.level()).aeronDirectory, stage.ingressEndpoints];
+    await expect(java.call('cluster-connect', ...target, 'guess')).rejects.toThrow('session failed authentication');
+    await java.call('cluster-connect', ...target, 'answer');
+    expect(await java.call('cluster-ask', 'client', 'hello')).toEqual(['1:hello']);
+    await java.call('cluster-close', 'client');
+  },
+  120 * SECONDS,
+);
+
+it(
+  "the reference's module challenges our client",
+  async () => {
+    stage = await ClusterStage.start(['reference'], {
+      'aeron.cluster.authenticator.supplier': 'interop.ArchiveAuthenticator',
+    });
+    const { aeronDirectory: aeronDirectoryName } = await stage.level();
+    const { ingressEndpoints } = stage;
+    const connect = (response: string) =>
+      ClusterClient.connect({
+        aeronDirectoryName,
+        ingressEndpoints,
+        messageTimeoutNs: '30s',
+        credentialsSupplier: {
+          encodedCredentials: () => Buffer.from('admin:challenge'),
+          onChallenge: (challenge) => Buffer.from(Buffer.from(challenge).toString() === 'question' ? response : ''),
+        },
+      });
+    await expect(connect('guess')).rejects.toMatchObject({ code: 'AUTHENTICATION_REJECTED' });
+    await using client = await connect('answer');
+    expect((await client.request('hello', () => true, { timeoutMs: 30 * SECONDS })).text()).toBe('1:hello');
+  },
+  120 * SECONDS,
 );

@@ -118,6 +118,7 @@ it('talks to clients, survives an error in ingress, and ends with one in the log
     expect(answers).toEqual(['hello']);
     expect(hasReported(node, 'must begin with an SBE header')).toBe(true);
     expect([control.principalOf(1)?.length, control.principalOf(2)]).toEqual([0, undefined]);
+    expect(await control.archive.getRecordingPosition(0)).toBeGreaterThan(0);
     control.closeSession(1);
     await cluster.until(() => calls.has('opened 1') && calls.has('closed 1 SERVICE_ACTION'));
     control.append(encode('fatal'));

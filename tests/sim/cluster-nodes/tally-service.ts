@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots. */
-import type { ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
+import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 
 const TIMER_DELAY_MS = 300;
@@ -48,6 +48,7 @@ class TallyService implements ClusteredService {
       session.send(`${first} ${state.messages}`);
       if (state.messages % 5 === 0) {
         state.timers.push(state.messages);
+        this.#cluster.scheduleTimer(state.messages, time + 1000 * TIMER_DELAY_MS); // is moved at once
         this.#cluster.scheduleTimer(state.messages, time + TIMER_DELAY_MS);
       }
     }
@@ -60,8 +61,10 @@ class TallyService implements ClusteredService {
     this.state.timers = this.state.timers.filter((id) => id !== correlationId);
   }
 
-  onTakeSnapshot(): string[] {
-    return [JSON.stringify(this.state)];
+  /** Some are written in the background. Empty messages make those last for a while. */
+  onTakeSnapshot(): string[] | BackgroundSnapshot {
+    const text = JSON.stringify(this.state);
+    return this.state.offered % 2 === 0 ? [text] : { inBackground: [...Array<string>(500).fill('{}'), text] };
   }
 
   /** Whether all its timers and messages have come back. */

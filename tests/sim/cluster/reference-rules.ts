@@ -36,6 +36,9 @@ interface OtherMember {
 const ELECTING: readonly ElectionState[] = ['CANVASS', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT'];
 
 export class ReferenceRules implements ConsensusView {
+  /** These two only feed counters, which the model does not have. */
+  readonly recordedPosition = 0;
+  readonly leaderPosition = undefined;
   role: Role = 'FOLLOWER';
   electionState: ElectionState = 'INIT';
   readonly moduleState: ModuleState = 'ACTIVE';

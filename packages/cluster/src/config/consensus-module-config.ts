@@ -17,6 +17,7 @@ import {
   type SettingsRule,
   type SettingsSources,
 } from '@aeron/core/internal';
+import type { AppVersionValidator } from './app-version.ts';
 import { channelSettings } from './channel-settings.ts';
 import { type ClusterMember, formatClusterMembers, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
@@ -42,6 +43,8 @@ type Settings = SettingsConfig<typeof consensusModuleSettings>;
 
 /** Settings that are unset in the table and follow from others. */
 export interface DerivedModuleSettings {
+  /** Undefined if major versions must be equal. */
+  readonly appVersionValidator?: AppVersionValidator | undefined;
   /** Absolute path. */
   readonly aeronDirectoryName: string;
   /** Absolute path. */

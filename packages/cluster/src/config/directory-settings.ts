@@ -39,8 +39,12 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.storage.reserve',
       default: '0',
       doc:
-        'With less free space at the cluster directory, a leader takes no messages until there is more. It stays leader. Keep the archive on the same ' +
-        'volume, and leave room for its low storage threshold, two segments and a snapshot. 0: no reserve.',
+        'With less free space, a leader takes no messages until there is more. It stays leader. At twice as much it warns, and takes a snapshot if retention is on. ' +
+        '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
+    }),
+    storageDirectoryName: text({
+      property: 'aeron.cluster.storage.dir',
+      doc: 'Where free space is measured. Unset: the archive directory if `aeron-cluster` runs the archive too, otherwise the cluster directory.',
     }),
     deleteClusterOnStart: boolean({
       default: false,
@@ -73,7 +77,11 @@ export const directorySettings = settingsTable(
       default: 1,
       min: 1,
       max: 0xffffff,
-      doc: 'Semantic version of the services, as major * 65536 + minor * 256 + patch. Members with another major version can’t share a log.',
+      doc: 'Semantic version of the services, as major * 65536 + minor * 256 + patch. By default, members with another major version can’t share a log.',
+    }),
+    appVersionValidatorModule: text({
+      property: 'aeron.cluster.app.version.validator',
+      doc: 'A module, as URL, path or package name, whose export `createAppVersionValidator` returns an AppVersionValidator. Unset: major versions must be equal.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

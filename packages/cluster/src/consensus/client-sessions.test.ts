@@ -100,3 +100,16 @@ describe('client sessions', () => {
     expect(restarted.takeId()).toBe(4);
   });
 });
+
+it('keeps the sessions of a snapshot through an election, also in a log that begins anew', () => {
+  const sessions = new ClientSessions({ maxConcurrentSessions: 1, sessionTimeoutMs: 1000 });
+  const session = {
+    clusterSessionId: 1,
+    correlationId: 1,
+    responseStreamId: 1,
+    responseChannel: '',
+    openedLogPosition: 640,
+  };
+  sessions.load({ nextSessionId: 2, sessions: [{ ...session, closeReason: undefined, lastActivityMs: -1 }] }, 0, 0);
+  expect(sessions.rollBack(0)).toEqual([]);
+});

@@ -215,11 +215,12 @@ export class ClientSessions {
     return { nextSessionId: this.#committedNextId, sessions };
   }
 
-  load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number): void {
+  /** @param logPosition of the snapshot. In a log that begins anew it is below the positions of the sessions, which are committed all the same. */
+  load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number, logPosition = Infinity): void {
     this.#nextId = nextSessionId;
     this.#committedNextId = nextSessionId;
     for (const session of sessions) {
-      this.onOpened(session, nowMs);
+      this.onOpened({ ...session, openedLogPosition: Math.min(session.openedLogPosition, logPosition) }, nowMs);
       if (session.closeReason !== undefined) {
         this.close(session.clusterSessionId, session.closeReason);
       }

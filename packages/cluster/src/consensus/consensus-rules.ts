@@ -72,6 +72,10 @@ export interface ConsensusView {
   readonly leadershipTermId: number;
   /** A quorum has the log up to here. Services read no further. Never goes back. */
   readonly commitPosition: number;
+  /** End of this member's log. */
+  readonly recordedPosition: number;
+  /** End of the leader's log, as far as it has said; undefined without a leader. */
+  readonly leaderPosition: number | undefined;
   /** Position up to which the module may read the log, as a follower and in a replay. */
   readonly pollLimit: number;
   /** Whether clients' requests, timers and service messages may be appended to the log. */
@@ -135,6 +139,15 @@ class ConsensusRules implements ConsensusView {
 
   get commitPosition(): number {
     return this.#member.commitPosition;
+  }
+
+  get recordedPosition(): number {
+    return this.#member.appendPosition;
+  }
+
+  get leaderPosition(): number | undefined {
+    const { appendPosition, leader, role } = this.#member;
+    return role === 'LEADER' ? appendPosition : leader?.logPosition;
   }
 
   get pollLimit(): number {

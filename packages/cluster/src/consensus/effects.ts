@@ -171,6 +171,8 @@ export interface AppendClusterAction {
 /** All services have written their snapshots: write the module's own, verify the set and add it to recording.log. Ends with `snapshotEnded`. */
 export interface TakeSnapshot {
   readonly type: 'takeSnapshot';
+  /** The member ends after it, so it must not be left to the background. */
+  readonly isLast: boolean;
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly snapshotRecordingIds: readonly number[];

@@ -110,7 +110,8 @@ function servicesAcknowledged(member: Member, { logPosition, snapshotRecordingId
       endSnapshot(member, 'a service failed to take its snapshot');
     } else {
       const leadershipTermId = module.snapshotTermId;
-      member.effects.push({ type: 'takeSnapshot', leadershipTermId, logPosition, snapshotRecordingIds });
+      const isLast = module.terminationPosition !== NULL_VALUE;
+      member.effects.push({ type: 'takeSnapshot', isLast, leadershipTermId, logPosition, snapshotRecordingIds });
     }
   }
 }

@@ -52,6 +52,16 @@ export class PendingServiceMessages {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
   }
 
+  /** Messages of this service in the log, since it began. */
+  get loggedCount(): number {
+    return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#loggedId));
+  }
+
+  /** Counts on as if the service had sent the missing messages. */
+  skipMissing(): void {
+    this.#nextId += BigInt(this.missingCount);
+  }
+
   /** The service has sent a message. Copies the payload, unless the log already has the message. */
   enqueue(payload: Uint8Array): void {
     const clusterSessionId = this.#nextId++;

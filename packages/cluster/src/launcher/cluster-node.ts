@@ -22,7 +22,7 @@ import { resolveConsensusModuleConfig } from '../config/consensus-module-config.
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { Doorbell } from './doorbell.ts';
 import { NodeAgent } from './node-agent.ts';
-import { type NodeSources, withDefaults, withoutSpinning } from './node-defaults.ts';
+import { type NodeSources, withDefaults, withoutSpinning, withStorageReserve } from './node-defaults.ts';
 import { NodeIdleStrategy } from './node-idle.ts';
 import { startServiceThread } from './service-thread.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
@@ -154,6 +154,7 @@ class NodeParts {
   async #startModule(): Promise<Part> {
     const module = await ConsensusModule.launch({
       ...this.#common,
+      ...(this.#has('archive') && withStorageReserve(this.#sources)),
       platform: this.#platform,
       callingThread: 'invoked',
       ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
-import { environmentNameOf } from '@aeron/core/internal';
+
+import { archiveSettings } from '@aeron/archive/internal';
+import { environmentNameOf, resolveSettings } from '@aeron/core/internal';
 
 /** The settings of all parts of a node. */
 export interface NodeSources {
@@ -10,6 +12,8 @@ export interface NodeSources {
 
 const IDLE_STRATEGY = 'aeron.cluster.idle.strategy';
 
+/** Two for the log, and one each for the snapshots of module and service. */
+const RESERVED_SEGMENTS = 4;
 const PARK_AT_ONCE = '0-0-1ms-1ms';
 
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
@@ -20,4 +24,16 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 export function withoutSpinning(sources: NodeSources): NodeSources {
   const chosen = sources.environment[environmentNameOf(IDLE_STRATEGY)] ?? sources.properties[IDLE_STRATEGY];
   return chosen === undefined ? withDefaults(sources, { [`${IDLE_STRATEGY}.init.args`]: PARK_AT_ONCE }) : sources;
+}
+
+/** The leader stops its intake while the archive still accepts recordings, which elections and snapshots need. */
+export function withStorageReserve(sources: NodeSources): NodeSources {
+  const { archiveDirectoryName, lowStorageSpaceThreshold, segmentFileLength } = resolveSettings(
+    archiveSettings,
+    sources,
+  );
+  return withDefaults(sources, {
+    'aeron.cluster.storage.dir': archiveDirectoryName,
+    'aeron.cluster.storage.reserve': String(lowStorageSpaceThreshold + RESERVED_SEGMENTS * segmentFileLength),
+  });
 }

@@ -137,7 +137,7 @@ export class ActiveMember {
       ServiceDigest: (digest) => parts.digests.onPeerDigest(digest.toObject(), this.#links),
     });
     this.#leaderWork = new LeaderWork(sessionContext);
-    this.#reserve = new StorageReserve(services);
+    this.#reserve = new StorageReserve(services, () => this.#toggle.tryRequest('SNAPSHOT'));
     this.#status = new StatusDisplay(services, this.view);
     this.#nodeControl = new NodeControl(services, archive);
     this.#actions = new EffectActions(this.#context, {
@@ -159,6 +159,7 @@ export class ActiveMember {
       electionState === 'CLOSED' &&
       this.#context.extension === undefined &&
       this.maintenance.isIdle &&
+      this.#actions.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#nowNs - this.#progressAtNs > DORMANT_AFTER_NS &&
       !(isAppending && this.#parts.state.timers.size > 0)
@@ -232,6 +233,7 @@ export class ActiveMember {
     }
     this.#context.extension?.slowWork(nowNs);
     this.#status.showStates();
+    this.#status.showSessionCount(this.#parts.state.sessions.size);
   }
 
   /**

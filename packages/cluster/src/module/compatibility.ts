@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Whether a log, a snapshot or another member means its entries as this member understands them. */
 import { ClusterTimeUnit } from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { formatVersion } from '@aeron/codecs/internal';
 import { AgentTerminationError } from '@aeron/core';
+import { acceptsAppVersion } from '../config/app-version.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { enumNames } from '../enum-names.ts';
 
-export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'timeUnit'>;
+export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
 
 /** As messages have it. */
 interface FoundFormat {
@@ -21,8 +22,8 @@ export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: Fou
   if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
     return `another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
   }
-  if (majorVersion(appVersion) !== majorVersion(own.appVersion)) {
-    return `another major version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
+  if (!acceptsAppVersion(own, appVersion)) {
+    return `an incompatible version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
   }
   return undefined;
 }

@@ -10,6 +10,7 @@ import {
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import {
   type ConsensusModuleConfig,
   type ConsensusModuleSettingsOptions,
@@ -37,6 +38,8 @@ export interface ConsensusModuleWiring {
   readonly authorisationService?: AuthorisationService;
   /** Runs inside the module in place of services. Replaces the setting `extensionModule`. */
   readonly extension?: ConsensusModuleExtension;
+  /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
+  readonly appVersionValidator?: AppVersionValidator;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
@@ -92,6 +95,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     authenticator,
     authorisationService,
     extension,
+    appVersionValidator,
     properties = {},
     signal,
     platform = nodePlatform(),
@@ -101,7 +105,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
   const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
   const { authenticatorSupplier, authorisationServiceSupplier } = config;
   return {
-    config,
+    config: await withAppVersionValidator(config, appVersionValidator),
     platform,
     notice,
     callingThread,

@@ -29,22 +29,39 @@ const NAMES: ReadonlyMap<number, ControlAction> = new Map(
 export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
+  #isHeld = false;
+
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
   }
 
   /** What is asked for. It stays until `reset`. */
   get requested(): ControlAction | undefined {
-    return NAMES.get(this.#counter.get());
+    return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
   /** From now on the member takes requests, or the last one is done. */
   reset(): void {
-    this.#counter.set(NEUTRAL);
+    if (!this.#isHeld) {
+      this.#counter.set(NEUTRAL);
+    }
+  }
+
+  /** A request for a snapshot stays in the counter until `release`, so that tools see when the snapshot really ends. */
+  hold(): void {
+    this.#isHeld = this.#counter.get() === ACTIONS.SNAPSHOT;
+  }
+
+  release(): void {
+    if (this.#isHeld) {
+      this.#isHeld = false;
+      this.reset();
+    }
   }
 
   /** The member does not lead. */
   deactivate(): void {
+    this.#isHeld = false;
     this.#counter.set(INACTIVE);
   }
 

@@ -15,7 +15,13 @@ it('a snapshot ends although the member joins the live log meanwhile', () => {
   };
   const targets = { state: { sessions: { refresh: () => undefined } } };
   const actions = new EffectActions(context as unknown as LogContext, targets as unknown as EffectTargets);
-  actions.carryOut({ type: 'takeSnapshot', leadershipTermId: 3, logPosition: 640, snapshotRecordingIds: [7] });
+  actions.carryOut({
+    type: 'takeSnapshot',
+    isLast: false,
+    leadershipTermId: 3,
+    logPosition: 640,
+    snapshotRecordingIds: [7],
+  });
   actions.carryOut({ type: 'addLiveLog' });
   actions.poll();
   expect(inputs).toEqual([{ type: 'snapshotEnded' }]);

@@ -2,7 +2,7 @@
 /** Carries out what the consensus rules want, each effect by the part of the module that it concerns. */
 import type { Task } from '@aeron/archive/internal';
 import { AgentTerminationError } from '@aeron/core';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { AppendClusterAction, Effect, ElectionCompleted, TakeSnapshot, Terminate } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
@@ -14,6 +14,7 @@ import type { MemberLinks } from './members/member-links.ts';
 import type { NodeControl } from './node-control.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { ReplicatedState } from './replicated-state.ts';
+import { repairServiceMessages } from './services/repair-service-messages.ts';
 import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshot } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
@@ -33,12 +34,16 @@ export class EffectActions {
   readonly #targets: EffectTargets;
   readonly #operations: LogOperations;
   /** What runs besides a log operation. None of them ends another. */
-  readonly #tasks = new Map<'addLiveLog' | 'takeSnapshot' | 'terminate', Task<void>>();
+  readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminate', Task<void>>();
 
   constructor(context: LogContext, targets: EffectTargets) {
     this.#context = context;
     this.#targets = targets;
     this.#operations = new LogOperations(context);
+  }
+
+  get isIdle(): boolean {
+    return this.#tasks.size === 0;
   }
 
   /** Goes on with what takes longer. @returns the end of a log operation. */
@@ -106,7 +111,7 @@ export class EffectActions {
         this.#appendAction(effect);
         break;
       case 'takeSnapshot':
-        this.#tasks.set('takeSnapshot', this.#takeSnapshot(effect));
+        this.#tasks.set(effect, this.#takeSnapshot(effect));
         break;
       case 'stepDownFailed':
         this.#targets.maintenance.onStepDownFailed(effect.reason);
@@ -148,6 +153,7 @@ export class EffectActions {
     nodeControl.activate();
     this.#targets.maintenance.onElectionCompleted();
     if (isLeader) {
+      repairServiceMessages(this.#context, this.#targets.state);
       toggle.reset();
     }
   }
@@ -173,14 +179,25 @@ export class EffectActions {
   }
 
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
-    const { archive, onError, submit } = this.#context;
-    const { state } = this.#targets;
+    const { onError, submit } = this.#context;
+    const { state, toggle } = this.#targets;
+    let isInBackground = false;
     try {
-      yield* takeSnapshot(this.#context, archive, state, effect);
-    } catch (error) {
-      onError(toError(error));
+      yield* takeSnapshot(this.#context, state, effect, () => {
+        if (!effect.isLast) {
+          isInBackground = true;
+          toggle.hold();
+          submit({ type: 'snapshotEnded' });
+        }
+      });
+    } catch (cause) {
+      onError(new AeronError('CLUSTER', `there is no snapshot: ${toError(cause).message}`, { cause }));
     }
-    submit({ type: 'snapshotEnded' });
+    if (isInBackground) {
+      toggle.release();
+    } else {
+      submit({ type: 'snapshotEnded' });
+    }
   }
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {

@@ -22,10 +22,10 @@ export class LeaderWork {
     return count;
   }
 
-  readonly #appendTimer = (correlationId: bigint): number | undefined => {
-    const { clusterClock, publisher, view } = this.#context;
+  readonly #appendTimer = (correlationId: bigint, timestamp: number): number | undefined => {
+    const { publisher, view } = this.#context;
     const { leadershipTermId } = view;
-    return publisher.appendTimer({ leadershipTermId, correlationId, timestamp: clusterClock.time() });
+    return publisher.appendTimer({ leadershipTermId, correlationId, timestamp });
   };
 
   readonly #appendMessage = ({ clusterSessionId, payload }: PendingServiceMessage): number | undefined => {

@@ -25,6 +25,7 @@ export class ReplicatedState {
             (config.wheelTickResolutionNs / NS_PER_MS) * UNITS_PER_MS[config.timeUnit],
             config.ticksPerWheel,
           ),
+      serviceCount,
     );
     this.serviceMessages = Array.from(
       { length: serviceCount },

@@ -6,11 +6,17 @@ import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import type { ModuleServices } from './module-services.ts';
 
+/** Shares of the limit of sessions: from the first the leader warns, and below the second it is ready to warn again. */
+const NEARLY_FULL = 0.9;
+const RELAXED = 0.8;
+
 export class StatusDisplay {
   readonly #services: ModuleServices;
   readonly #view: ConsensusView;
   #commitPosition = -1;
   #snapshotStartNs = 0;
+  #catchupPosition: number | undefined;
+  #hasWarnedOfSessions = false;
 
   constructor(services: ModuleServices, view: ConsensusView) {
     this.#services = services;
@@ -33,6 +39,31 @@ export class StatusDisplay {
     const { counters } = this.#services;
     counters.role.set(ROLES[this.#view.role]);
     counters.leadershipTermId.set(this.#view.leadershipTermId);
+    this.#showCatchup();
+  }
+
+  showSessionCount(sessionCount: number): void {
+    const { config, counters, onError } = this.#services;
+    const share = sessionCount / config.maxConcurrentSessions;
+    counters.openSessions.set(sessionCount);
+    this.#hasWarnedOfSessions &&= share >= RELAXED;
+    if (share >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
+      this.#hasWarnedOfSessions = true;
+      const facts = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
+      onError(new AeronError('CLUSTER', `the cluster is near its limit of sessions: ${facts}`, { category: 'WARN' }));
+    }
+  }
+
+  #showCatchup(): void {
+    const { catchupDistance, catchupLength } = this.#services.counters;
+    const { electionState, recordedPosition, leaderPosition } = this.#view;
+    if (leaderPosition !== undefined) {
+      catchupDistance.set(Math.max(0, leaderPosition - recordedPosition));
+    }
+    if (this.#catchupPosition !== undefined && recordedPosition > this.#catchupPosition) {
+      catchupLength.set(catchupLength.get() + recordedPosition - this.#catchupPosition);
+    }
+    this.#catchupPosition = electionState.startsWith('FOLLOWER') ? recordedPosition : undefined;
   }
 
   onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {

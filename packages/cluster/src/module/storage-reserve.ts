@@ -7,6 +7,8 @@ import { AeronError } from '@aeron/core/internal';
 import type { ModuleServices } from './module-services.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
+/** The member warns when the free space is less than this many reserves. */
+const WARNING_FACTOR = 2;
 
 export class StorageReserve {
   /** While true, a leader appends no messages and no timers. */
@@ -14,7 +16,13 @@ export class StorageReserve {
   readonly #services: ModuleServices;
   #checkAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ModuleServices) {
+  readonly #trySnapshot: () => boolean;
+  #isNear = false;
+  #wantsSnapshot = false;
+
+  /** @param trySnapshot returns false if the member does not lead, or is busy. */
+  constructor(services: ModuleServices, trySnapshot: () => boolean) {
+    this.#trySnapshot = trySnapshot;
     this.#services = services;
   }
 
@@ -24,19 +32,22 @@ export class StorageReserve {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
-    const usableSpace = platform.files.usableSpace(config.clusterDirectoryName);
-    const wasReached = this.isReached;
-    this.isReached = usableSpace < config.storageReserveLength;
-    if (this.isReached && !wasReached) {
+    const usableSpace = platform.files.usableSpace(config.storageDirectoryName ?? config.clusterDirectoryName);
+    const isReached = usableSpace < config.storageReserveLength;
+    const isNear = usableSpace < WARNING_FACTOR * config.storageReserveLength;
+    if ((isReached && !this.isReached) || (isNear && !this.#isNear)) {
+      const problem = isReached
+        ? 'the disk is nearly full, so this member takes no messages while it leads'
+        : 'the disk is filling up';
       const facts = `usableSpace=${usableSpace} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
-      onError(
-        new AeronError(
-          'STORAGE_SPACE',
-          `the disk is nearly full, so this member takes no messages while it leads: ${facts}`,
-        ),
-      );
-    } else if (wasReached && !this.isReached) {
+      onError(new AeronError('STORAGE_SPACE', `${problem}: ${facts}`, { category: isReached ? 'ERROR' : 'WARN' }));
+      // Retention can delete only the log before a snapshot.
+      this.#wantsSnapshot = config.retentionSnapshotCount > 0;
+    } else if (this.isReached && !isReached) {
       notice(`member ${config.clusterMemberId} has disk space again: usableSpace=${usableSpace}`);
     }
+    this.isReached = isReached;
+    this.#isNear = isNear;
+    this.#wantsSnapshot &&= isNear && !this.#trySnapshot();
   }
 }

@@ -3,6 +3,7 @@
 import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
 import { type Task, until } from '@aeron/archive/internal';
 import type { Aeron } from '@aeron/client';
+import { polling } from '../module/start/polling.ts';
 
 /**
  * Connects to the archive, runs a task, and ends the session with the archive, also if the task fails or is given up. After a success it waits for answers that
@@ -29,21 +30,7 @@ export function* withArchive<Result>(
   }
 }
 
-function* polling<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
-  try {
-    for (let step = task.next(); ; step = task.next()) {
-      if (step.done) {
-        return step.value;
-      }
-      yield step.value;
-      archive.poll();
-    }
-  } finally {
-    task.return(undefined as Result);
-  }
-}
-
-/** Waits for a promise of the application. @throws what it rejects with. */
+/** Waits for a promise. @throws what it rejects with. */
 export function* settledPromise<T>(step: string, promise: PromiseLike<T>): Task<T> {
   let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
   promise.then(

@@ -109,7 +109,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     maxWaitingLength: config.egressQueueLength,
     onError,
   });
-  const entries = new LogEntries({ service, callbacks, state, sessions, config, onError });
+  const entries = new LogEntries({ service, link, callbacks, state, sessions, config, onError });
   const parts = {
     aeron,
     clock: platform.clock,
@@ -121,8 +121,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     state,
     sessions,
     link,
-    // The consensus module counts one acknowledgement for each request.
-    requests: new ModuleRequests(subscription, ({ logPosition }) => link.acknowledge(logPosition, state.time)),
+    requests: new ModuleRequests(subscription, link, state),
     entries,
     reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
     cycleTracker: counters.cycles,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
-import { CancelTimerFlyweight, ScheduleTimerFlyweight } from '@aeron/codecs/cluster';
+import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
@@ -136,6 +136,7 @@ export class Cluster {
 
   /**
    * Schedules a timer, or moves it if there is one with this id. It comes to `onTimerEvent`, through the log.
+   * An event that the leader has already appended still comes after a move or a cancellation.
    *
    * @param correlationId any integer of 64 bits.
    * @param deadline cluster time, in the unit `timeUnit`.
@@ -144,7 +145,7 @@ export class Cluster {
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');
     this.#observed?.onOutput('scheduleTimer', correlationId, String(deadline));
-    this.#link.post(new ScheduleTimerFlyweight(), { correlationId, deadline });
+    this.#link.scheduleTimer(correlationId, deadline, this.#state.logPosition);
   }
 
   /** Cancels a timer. No error if there is none. @throws as `scheduleTimer`. */

@@ -34,6 +34,12 @@ export type SnapshotContents =
   | AsyncIterable<MessageBytes | MessageParts>
   | undefined;
 
+/** A snapshot that is written while the service goes on with the log, so that clients do not wait for it. */
+export interface BackgroundSnapshot {
+  /** Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that. */
+  readonly inBackground: NonNullable<SnapshotContents>;
+}
+
 /**
  * A replicated service. All members call it with the same entries of the log in the same order, so it must be deterministic: it must not use
  * clocks, random numbers, files or the network, and must not wait. `Cluster` has a time and random numbers that are the same everywhere.
@@ -73,12 +79,16 @@ export interface ClusteredService {
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** A leader begins its term. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;
-  /** Writes a snapshot. @returns the state. The log waits until all of it is stored, so it does not change meanwhile. */
-  onTakeSnapshot?(): SnapshotContents;
+  /** Writes a snapshot. @returns the state. The log waits until all of it is stored, except for a {@link BackgroundSnapshot}. */
+  onTakeSnapshot?(): SnapshotContents | BackgroundSnapshot;
   /** This member has another role. The replicated state must not depend on it. */
   onRoleChange?(role: ClusterRole): void;
   /** The node ends. */
   onTerminate?(cluster: Cluster): void;
   /** Called all the time, for work that does not change the replicated state. @returns how much was done; 0 lets the node rest. */
   doBackgroundWork?(nowNs: number): number;
+}
+
+export function isBackgroundSnapshot(snapshot: SnapshotContents | BackgroundSnapshot): snapshot is BackgroundSnapshot {
+  return snapshot !== undefined && 'inBackground' in snapshot;
 }

@@ -3,6 +3,7 @@
 import type { ClientWiring } from '@aeron/client';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import { consoleText } from '../console-text.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import {
@@ -27,6 +28,8 @@ export interface ContainerWiring {
   readonly callingThread?: ThreadUse | 'invoked';
   /** The invoker of a media driver in the same thread that is in INVOKER mode. */
   readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];
+  /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
+  readonly appVersionValidator?: AppVersionValidator;
   /** Settings from a properties file. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Replaces the environment of the process. */
@@ -62,6 +65,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     notice = (text) => console.error(text),
     callingThread = 'guest',
     driverAgentInvoker,
+    appVersionValidator,
     properties = {},
     signal,
     platform = nodePlatform(),
@@ -70,7 +74,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   } = options;
   const config = resolveContainerConfig({ options: settings, environment, properties }, platform);
   return {
-    config,
+    config: await withAppVersionValidator(config, appVersionValidator),
     platform,
     notice,
     callingThread,

@@ -6,7 +6,12 @@
  * @source aeron-cluster/ConsensusModuleProxy
  */
 import { errorString, isRetryable, type MessageBytes, type MessageParts, type Publication } from '@aeron/client';
-import { ServiceAckFlyweight } from '@aeron/codecs/cluster';
+import {
+  ScheduleTimerAtFlyweight,
+  ScheduleTimerFlyweight,
+  ServiceAckFlyweight,
+  ServicePositionFlyweight,
+} from '@aeron/codecs/cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
@@ -17,6 +22,7 @@ import { copyOf } from './copy-of.ts';
 
 /** Holds every message of this stream that has no variable-length fields. */
 const FIXED_LENGTH = 128;
+const TIMER_EVENTS_PER_POSITION = 64;
 
 interface FixedMessage<Fields> extends SbeFlyweight {
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
@@ -26,12 +32,15 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 export class ModuleLink {
   /** For all messages of the service, also those to clients. */
   readonly claims = new Claims();
+  /** Whether the module takes the messages that the reference does not have. See ADR 85. */
+  isGreeted = false;
   readonly #serviceId: number;
   readonly #publication: Publication;
   readonly #header = newSessionHeader();
   readonly #buffer = AtomicBuffer.allocate(FIXED_LENGTH);
   readonly #waiting: (() => number)[] = [];
   #nextAckId = 0;
+  #timerEventCount = 0;
 
   constructor(publication: Publication, serviceId: number) {
     this.#publication = publication;
@@ -85,6 +94,25 @@ export class ModuleLink {
   acknowledge(logPosition: number, timestamp: number, relevantId = -1): void {
     const fields = { logPosition, timestamp, ackId: this.#nextAckId++, relevantId, serviceId: this.#serviceId };
     this.post(new ServiceAckFlyweight(), fields);
+  }
+
+  postPosition(logPosition: number): void {
+    this.post(new ServicePositionFlyweight(), { logPosition, serviceId: this.#serviceId });
+  }
+
+  scheduleTimer(correlationId: number | bigint, deadline: number | bigint, logPosition: number): void {
+    if (this.isGreeted) {
+      this.post(new ScheduleTimerAtFlyweight(), { correlationId, deadline, logPosition });
+    } else {
+      this.post(new ScheduleTimerFlyweight(), { correlationId, deadline });
+    }
+  }
+
+  /** The module remembers each TimerEvent until it knows that the services have reached it. */
+  onTimerEvent(logPosition: number): void {
+    if (this.isGreeted && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
+      this.postPosition(logPosition);
+    }
   }
 
   /** Hands over the hashes of a snapshot, for comparison with the other members. */

@@ -7,6 +7,8 @@
 import { ControlledAction, ControlledFragmentAssembler, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
+import type { LogState } from './cluster.ts';
+import type { ModuleLink } from './module-link.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -23,18 +25,21 @@ export class ModuleRequests {
   readonly #assembler: ControlledFragmentAssembler;
   #failure: { readonly error: unknown } | undefined;
 
-  /** @param onReplaced told of a request to join a log that another one has replaced before the service was there. */
-  constructor(subscription: Subscription, onReplaced: (request: JoinRequest) => void) {
+  constructor(subscription: Subscription, link: ModuleLink, state: LogState) {
     this.#subscription = subscription;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       JoinLog: (request) => {
         if (this.join !== undefined) {
-          onReplaced(this.join);
+          // The consensus module counts one acknowledgement for each request.
+          link.acknowledge(this.join.logPosition, state.time);
         }
         this.join = request.toObject();
       },
       ServiceTerminationPosition: ({ logPosition, ackRequired }) => {
         this.termination = { logPosition, ackRequired };
+      },
+      ModuleGreeting: () => {
+        link.isGreeted = true;
       },
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;

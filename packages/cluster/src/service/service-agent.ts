@@ -32,13 +32,14 @@ export class ServiceAgent implements Agent {
   /** Whether all further work comes from the consensus module. */
   get isDormant(): boolean {
     const { service, sessions, link } = this.#parts;
-    const isWaiting = this.#step === 'READ_LOG' && this.#idleCycles > CYCLES_UNTIL_DORMANT;
+    const isWaiting =
+      this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && this.#idleCycles > CYCLES_UNTIL_DORMANT;
     return isWaiting && link.isClear && !sessions.isBusy && service.doBackgroundWork === undefined;
   }
 
   /** A service may use promises to load and to write snapshots. */
   get needsEventLoop(): boolean {
-    return this.#step === 'START_SERVICE' || this.#step === 'AWAIT_SERVICE';
+    return this.#step === 'START_SERVICE' || this.#life.snapshots.needsEventLoop;
   }
 
   onStart(): void {
@@ -55,7 +56,7 @@ export class ServiceAgent implements Agent {
       let workCount = nowNs >= this.#nextTickNs ? this.#tick(nowNs) : 0;
       workCount += link.flush();
       this.#step = this.#task.next().value;
-      workCount += this.#life.workCount + sessions.poll(nowNs);
+      workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       if (service.doBackgroundWork !== undefined && this.#life.hasStarted) {
         workCount += callbacks.run('doBackgroundWork', () => service.doBackgroundWork?.(nowNs)) ?? 0;
       }
@@ -68,6 +69,7 @@ export class ServiceAgent implements Agent {
 
   onClose(): void {
     this.#task.return(undefined as never);
+    this.#life.snapshots.close();
     this.#life.terminate();
     const { sessions, link, requests, aeron } = this.#parts;
     if (!aeron.isClosed) {

@@ -29,7 +29,7 @@ import type { JoinRequest, ModuleRequests } from './module-requests.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
 import { loadSnapshot } from './snapshot/load-snapshot.ts';
-import { takeSnapshot } from './snapshot/take-snapshot.ts';
+import { ServiceSnapshots } from './snapshot/service-snapshots.ts';
 
 const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;
@@ -73,6 +73,7 @@ export class ServiceLife {
   commitPosition: ReadableCounter | undefined;
   /** Whether `onStart` has succeeded. */
   hasStarted = false;
+  readonly snapshots: ServiceSnapshots;
   readonly #parts: ServiceParts;
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
@@ -81,6 +82,7 @@ export class ServiceLife {
 
   constructor(parts: ServiceParts) {
     this.#parts = parts;
+    this.snapshots = new ServiceSnapshots(parts);
   }
 
   /** @throws AgentTerminationError at the end. */
@@ -126,6 +128,7 @@ export class ServiceLife {
     } catch (error) {
       failure = toError(error);
     }
+    link.postPosition(logPosition);
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isClear || undefined);
@@ -306,34 +309,10 @@ export class ServiceLife {
       const { flags } = entries.snapshotRequest;
       entries.snapshotRequest = undefined;
       if (flags === 0 || (this.#isStandby && (flags & STANDBY_SNAPSHOT_FLAG) !== 0)) {
-        yield* this.#takeSnapshot();
+        yield* this.snapshots.take();
       }
     }
     return fragments;
-  }
-
-  *#takeSnapshot(): Task<void> {
-    const { aeron, archiveConfig, clock, config, link, service, callbacks, state, sessions } = this.#parts;
-    const startNs = clock.nanoTime();
-    let recordingId = -1;
-    try {
-      recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
-        takeSnapshot(archive, {
-          channel: config.snapshotChannel,
-          streamId: config.snapshotStreamId,
-          appVersion: config.appVersion,
-          state,
-          sessions: sessions.values(),
-          onWritten: () => this.workCount++,
-          contents: () => callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.()),
-        }),
-      );
-    } catch (error) {
-      const { message } = toError(error);
-      this.#parts.onError(new AeronError('CLUSTER', `there is no snapshot: ${message}`, { cause: error }));
-    }
-    this.#parts.snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
-    link.acknowledge(state.logPosition, state.time, recordingId);
   }
 
   /** Does what the consensus module wants at a position, once the service is there. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The counters of a cluster: one row each. Type ids, labels and keys are those of the reference. */
+/** The counters of a cluster: one row each. Type ids, labels and keys are those of the reference, which has none from 10,000 on. */
 import type { CounterKind, CounterUnit } from '@aeron/codecs';
 
 interface ClusterCounterRow {
@@ -216,6 +216,36 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     owner: 'module',
     doc: 'One for each client. The value is the session id. The reference id is that of the response publication.',
+  },
+  OPEN_SESSIONS: {
+    typeId: 10_200,
+    label: 'Cluster open sessions',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Sessions of clients. The leader warns at 90 % of `aeron.cluster.max.sessions`.',
+  },
+  CATCHUP_DISTANCE: {
+    typeId: 10_201,
+    label: 'Cluster catch-up distance',
+    kind: 'gauge',
+    unit: 'bytes',
+    owner: 'module',
+    doc: 'Log that the leader has announced, and that this member has not recorded yet.',
+  },
+  CATCHUP_LENGTH: {
+    typeId: 10_202,
+    label: 'Cluster catch-up bytes',
+    kind: 'count',
+    unit: 'bytes',
+    owner: 'module',
+    doc: 'Log that the member has recorded while it caught up. Its rate is the speed of catching up.',
+  },
+  SKIPPED_SERVICE_MESSAGES: {
+    typeId: 10_203,
+    label: 'Cluster skipped service messages',
+    kind: 'count',
+    owner: 'module',
+    doc: 'Messages that a service has offered on the leader, but not on this member. Above 0, the service is not deterministic.',
   },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 

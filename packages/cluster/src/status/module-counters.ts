@@ -23,6 +23,10 @@ export interface ModuleCounters {
   readonly electionCount: Counter;
   readonly leadershipTermId: Counter;
   readonly errors: Counter;
+  readonly openSessions: Counter;
+  readonly catchupDistance: Counter;
+  readonly catchupLength: Counter;
+  readonly skippedServiceMessages: Counter;
   readonly clientTimeouts: Counter;
   readonly maxCycleTime: Counter;
   readonly cycleTimeThresholdExceeded: Counter;
@@ -49,6 +53,10 @@ const NAMES = {
   cycleTimeThresholdExceeded: 'CYCLE_TIME_THRESHOLD_EXCEEDED',
   maxSnapshotDuration: 'TOTAL_MAX_SNAPSHOT_DURATION',
   snapshotDurationThresholdExceeded: 'TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED',
+  openSessions: 'OPEN_SESSIONS',
+  catchupDistance: 'CATCHUP_DISTANCE',
+  catchupLength: 'CATCHUP_LENGTH',
+  skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
   // Last: services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<keyof ModuleCounters, keyof typeof CLUSTER_COUNTERS>;

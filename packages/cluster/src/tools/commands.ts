@@ -14,6 +14,7 @@ import { withNode } from './live-node.ts';
 import { awaitMark, NO_MARK_FILE, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
 import { purge, stepDown } from './operator-commands.ts';
+import { reconfigure } from './reconfigure.ts';
 import {
   invalidateLatestSnapshot,
   printRecordingLog,
@@ -97,6 +98,10 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'seed-recording-log-from-snapshot': {
     doc: 'Drops the log, and keeps only the newest snapshot.',
     run: seedRecordingLog,
+  },
+  reconfigure: {
+    doc: 'On each member: shuts the cluster down, and prepares a new log with another term length or MTU.',
+    run: withMark(reconfigure),
   },
   backup: {
     usage: '<consensus-endpoints>',

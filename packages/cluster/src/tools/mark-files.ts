@@ -49,6 +49,13 @@ export function readServiceMarks(call: ClusterToolCall, module: Mark | undefined
   return [...new Set(ids)].map((id) => readMark(call, markPath({ ...call, directory }, 'CONTAINER', Number(id))));
 }
 
+/** Whether no node uses the directory. */
+export function isStopped(call: ClusterToolCall): boolean {
+  const unlock = lockUnusedMarkFile(call.platform, markPath(call), existingLayout);
+  unlock?.();
+  return unlock !== undefined;
+}
+
 /** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */
 export async function whileStopped<Result>(
   call: ClusterToolCall,

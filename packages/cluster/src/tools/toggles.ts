@@ -64,6 +64,8 @@ async function toggle(
   if (counter === undefined) {
     return 'Failed to find control toggle';
   }
+  const snapshotCounter = action === 'SNAPSHOT' ? nodeCounter(node, 'SNAPSHOT_COUNT') : undefined;
+  const snapshotCount = snapshotCounter?.get();
   // SUSPEND stays in the counter for as long as the cluster is suspended.
   const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
   if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
@@ -71,5 +73,8 @@ async function toggle(
   }
   const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
   const isDone = await waitFor(call, timeoutMs, () => !isAwaited || counter.get() === VALUES.NEUTRAL || undefined);
+  if (isDone && snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount) {
+    return 'SNAPSHOT has failed. The command errors says why.';
+  }
   return isDone ? undefined : `Timed out after ${timeoutMs}ms waiting for ${action} to complete.`;
 }

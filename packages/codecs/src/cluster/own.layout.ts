@@ -3,9 +3,9 @@
  * Layout tables of messages that the reference does not have. Their template ids begin at 1000. The reference skips unknown template ids of the
  * cluster's schema, so the sender must not rely on an answer. See ADR 62.
  */
-import { ascii, boolean32, group, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
+import { ascii, boolean32, exact64, group, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
 import { SNAPSHOT } from './backup.layout.ts';
-import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
+import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
 const SENDER = i32.about('The sender.');
@@ -77,4 +77,40 @@ export const operatorResponse = message(
   'OperatorResponse',
   { correlationId: CORRELATION_ID.at(0), isDone: boolean32.at(8), text: ascii.about('What was done, or why not.') },
   { doc: 'Answers a StepDownRequest or a PurgeRequest.' },
+);
+
+export const servicePosition = message(
+  cluster,
+  1006,
+  'ServicePosition',
+  { logPosition: i64.at(0), serviceId: SENDER.at(8) },
+  { doc: 'A service has applied the log up to here. The first one comes before its first acknowledgement.' },
+);
+
+export const moduleGreeting = message(
+  cluster,
+  1007,
+  'ModuleGreeting',
+  { memberId: SENDER.at(0) },
+  { doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress.' },
+);
+
+export const scheduleTimerAt = message(
+  cluster,
+  1008,
+  'ScheduleTimerAt',
+  {
+    correlationId: exact64.at(0),
+    deadline: TIMESTAMP.at(8),
+    logPosition: i64.at(16).about('End of the entry that the service handles.'),
+  },
+  { doc: 'As ScheduleTimer. The position tells whether the timer has already expired further on in the log.' },
+);
+
+export const snapshotProgress = message(
+  cluster,
+  1009,
+  'SnapshotProgress',
+  { recordingId: i64.at(0), hasEnded: boolean32.at(8), hasFailed: boolean32.at(12) },
+  { doc: 'A service goes on writing a snapshot after it has acknowledged it. Sent before that, and at the end.' },
 );

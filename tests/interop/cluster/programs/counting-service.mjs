@@ -12,6 +12,7 @@ export function createService() {
       count++;
       session?.send(`${count}:${buffer.getAscii(offset, length)}`);
     },
-    onTakeSnapshot: () => [String(count)],
+    // Under a module of the reference, the container must write it before it acknowledges.
+    onTakeSnapshot: () => ({ inBackground: [String(count)] }),
   };
 }

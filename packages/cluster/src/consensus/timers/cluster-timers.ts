@@ -3,21 +3,26 @@
  * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is gone on all members. If the entry is never
  * committed, the timer comes back.
  */
+
+import { Expiries, type Expiry, ends } from './expiries.ts';
 import { compareTimers } from './timer-heap.ts';
 import type { Timer, TimerService } from './timer-service.ts';
 
-interface LoggedTimer {
-  readonly timer: Timer;
-  readonly logPosition: number;
+interface UncommittedExpiry extends Expiry {
+  /** What comes back if the entry is lost. */
+  timer: Timer | undefined;
 }
 
 export class ClusterTimers {
+  readonly expiries: Expiries;
   readonly #service: TimerService;
-  #uncommitted: LoggedTimer[] = [];
-  /** Timers that have expired in the log before this member's own, slower service has scheduled them; and how often. */
+  /** By the id of the timer, from old to new. */
+  readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
+  /** For services of the reference: timers that have expired in the log before the service has scheduled them, and how often. */
   readonly #expiredEarly = new Map<bigint, number>();
 
-  constructor(service: TimerService) {
+  constructor(service: TimerService, serviceCount = 1) {
+    this.expiries = new Expiries(serviceCount);
     this.#service = service;
   }
 
@@ -25,9 +30,24 @@ export class ClusterTimers {
     return this.#service.size;
   }
 
-  /** A service schedules a timer. */
+  /** A service schedules a timer while it handles the entry that ends at `logPosition`. */
+  scheduleAt(timer: Timer, logPosition: number): void {
+    this.cancel(timer.correlationId);
+    if (this.expiries.hasEnded(timer, logPosition)) {
+      return;
+    }
+    const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => ends(each, timer, logPosition));
+    if (expiry === undefined) {
+      this.#service.schedule(timer);
+    } else {
+      expiry.timer = timer;
+    }
+  }
+
+  /** A timer of a snapshot, or of a service that does not tell its position. */
   schedule(timer: Timer): void {
     const { correlationId } = timer;
+    this.cancel(correlationId);
     const count = this.#expiredEarly.get(correlationId) ?? 0;
     if (count > 1) {
       this.#expiredEarly.set(correlationId, count - 1);
@@ -41,48 +61,65 @@ export class ClusterTimers {
   /** A service cancels a timer. */
   cancel(correlationId: bigint): void {
     this.#service.cancel(correlationId);
-    this.#uncommitted = this.#uncommitted.filter(({ timer }) => timer.correlationId !== correlationId);
+    for (const expiry of this.#uncommitted.get(correlationId) ?? []) {
+      expiry.timer = undefined;
+    }
   }
 
   /**
    * On the leader: appends the timers that are due.
    *
-   * @param append returns the end of the entry, or undefined if there is no room now.
+   * @param append writes `now` into the entry. It returns the end of the entry, or undefined if there is no room now.
    * @returns how many.
    */
-  poll(now: number, append: (correlationId: bigint) => number | undefined): number {
+  poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
     return this.#service.poll(now, (timer) => {
-      const logPosition = append(timer.correlationId);
+      const { correlationId } = timer;
+      const logPosition = append(correlationId, now);
       if (logPosition === undefined) {
         return false;
       }
-      this.#uncommitted.push({ timer, logPosition });
+      const earlier = this.#uncommitted.get(correlationId) ?? [];
+      this.#uncommitted.set(correlationId, [...earlier, { correlationId, logPosition, timestamp: now, timer }]);
       return true;
     });
   }
 
   /** A member that does not lead has read a TimerEvent. */
-  onTimerEvent(correlationId: bigint): void {
-    if (!this.#service.cancel(correlationId)) {
+  onTimerEvent(expiry: Expiry): void {
+    const { correlationId } = expiry;
+    if (this.expiries.knowsPositions) {
+      const timer = this.#service.get(correlationId);
+      if (timer !== undefined && ends(expiry, timer)) {
+        this.#service.cancel(correlationId);
+      }
+      this.expiries.add(expiry);
+    } else if (!this.#service.cancel(correlationId)) {
       this.#expiredEarly.set(correlationId, (this.#expiredEarly.get(correlationId) ?? 0) + 1);
     }
   }
 
   onCommit(commitPosition: number): void {
-    if (this.#uncommitted.length > 0) {
-      this.#uncommitted = this.#uncommitted.filter(({ logPosition }) => logPosition > commitPosition);
+    for (const [correlationId, expiries] of this.#uncommitted) {
+      while (expiries[0] !== undefined && expiries[0].logPosition <= commitPosition) {
+        this.expiries.add(expiries[0]);
+        expiries.shift();
+      }
+      if (expiries.length === 0) {
+        this.#uncommitted.delete(correlationId);
+      }
     }
   }
 
   /** The leadership has ended: what was appended after `commitPosition` may never have happened. */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
-    const scheduledAgain = new Set([...this.#service.timers()].map(({ correlationId }) => correlationId));
-    for (const { timer } of this.#uncommitted.splice(0)) {
-      if (!scheduledAgain.has(timer.correlationId)) {
+    for (const { timer } of [...this.#uncommitted.values()].flat()) {
+      if (timer !== undefined) {
         this.#service.schedule(timer);
       }
     }
+    this.#uncommitted.clear();
   }
 
   /** For a snapshot; in an order that is the same on all members. */

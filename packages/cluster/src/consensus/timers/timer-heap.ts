@@ -18,6 +18,10 @@ export class TimerHeap implements TimerService {
     return this.#byId.size;
   }
 
+  get(correlationId: bigint): Timer | undefined {
+    return this.#byId.get(correlationId);
+  }
+
   schedule(timer: Timer): void {
     this.#byId.set(timer.correlationId, timer);
     this.#push(timer);

@@ -17,6 +17,7 @@ export const TIMER_POLL_LIMIT = 20;
 
 export interface TimerService {
   readonly size: number;
+  get(correlationId: bigint): Timer | undefined;
   /** A timer with the same id is replaced. */
   schedule(timer: Timer): void;
   /** @returns whether there was such a timer. */

@@ -27,6 +27,10 @@ export class TimerWheel implements TimerService {
     return this.#spokeById.size;
   }
 
+  get(correlationId: bigint): Timer | undefined {
+    return this.#spokeById.get(correlationId)?.get(correlationId);
+  }
+
   schedule(timer: Timer): void {
     this.cancel(timer.correlationId);
     const spoke = this.#spoke(Math.max(this.#tick, this.#tickOf(Number(timer.deadline))));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SeededRandom } from '@aeron/core/testing';
 import { ClusterTimers } from './cluster-timers.ts';
+import type { Expiry } from './expiries.ts';
 import { TimerHeap } from './timer-heap.ts';
 import { TIMER_POLL_LIMIT, type Timer, type TimerService } from './timer-service.ts';
 import { TimerWheel } from './timer-wheel.ts';
@@ -94,11 +95,69 @@ describe('timers and the log', () => {
 
   it('skip a timer that has expired in the log before the slower service scheduled it', () => {
     const timers = new ClusterTimers(new TimerHeap());
-    timers.onTimerEvent(7n);
+    timers.onTimerEvent({ correlationId: 7n, logPosition: 64, timestamp: 10 });
     timers.schedule(timer(7n, 10n));
     expect(timers.snapshot()).toEqual([]);
     timers.schedule(timer(7n, 20n));
     expect(timers.snapshot()).toEqual([timer(7n, 20n)]);
+  });
+
+  it('are the same on a leader and on followers, however far their services are behind', () => {
+    for (let seed = 1; seed <= 200; seed++) {
+      const random = new SeededRandom(seed);
+      // Each entry makes the service schedule or cancel a timer. Its position is its index plus one.
+      const log: { expiry?: Expiry; request: Timer; cancels: boolean }[] = [];
+      const append = (now: number, expiry?: Expiry): number =>
+        log.push({
+          ...(expiry && { expiry }),
+          request: timer(BigInt(random.nextInt(3)), BigInt(now + random.nextBetween(-2, 6))),
+          cancels: random.chance(0.2),
+        });
+      const member = () => {
+        const timers = new ClusterTimers(new TimerHeap());
+        let position = 0;
+        timers.expiries.onServicePosition(0, 0);
+        const applyUpTo = (limit: number): void => {
+          for (const { cancels, request } of log.slice(position, limit)) {
+            timers.expiries.onServicePosition(0, ++position);
+            if (cancels) {
+              timers.cancel(request.correlationId);
+            } else {
+              timers.scheduleAt(request, position);
+            }
+          }
+        };
+        return { timers, applyUpTo };
+      };
+      const leader = member();
+      let commitPosition = 0;
+      for (let now = 0; now < 30; now++) {
+        append(now);
+        leader.timers.poll(now, (correlationId) =>
+          append(now, { correlationId, logPosition: log.length + 1, timestamp: now }),
+        );
+        commitPosition = random.nextBetween(commitPosition, log.length);
+        leader.timers.onCommit(random.nextBetween(0, commitPosition));
+        leader.applyUpTo(random.nextBetween(0, commitPosition));
+      }
+      leader.timers.rollBack(commitPosition);
+      leader.applyUpTo(commitPosition);
+      for (const lag of [0, 3, 1000]) {
+        const follower = member();
+        for (const [index, { expiry }] of log.slice(0, commitPosition).entries()) {
+          follower.applyUpTo(Math.max(0, index - lag));
+          if (expiry !== undefined) {
+            follower.timers.onTimerEvent(expiry);
+          }
+        }
+        follower.applyUpTo(commitPosition);
+        expect([seed, follower.timers.snapshot(), follower.timers.expiries.size]).toEqual([
+          seed,
+          leader.timers.snapshot(),
+          0,
+        ]);
+      }
+    }
   });
 
   it('have the same snapshot whatever the order in which they were scheduled', () => {

@@ -92,7 +92,7 @@ export class BackupRequests {
       const isDone =
         stream.hasFailed ||
         this.#nowMs >= client.deadlineMs ||
-        (stream.isConnected && this.#guard(client, () => this.#advance(request)));
+        (stream.reachesNewClient(nowNs) && this.#guard(client, () => this.#advance(request)));
       if (isDone) {
         stream.close();
       }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an application implements to run inside the consensus module, and what it may call there. */
+
+import type { AeronArchive } from '@aeron/archive';
 import type { Aeron, AuthorisationService, Header } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -53,6 +55,8 @@ export interface ConsensusModuleControl {
   readonly config: ConsensusModuleConfig;
   /** The module's client of the media driver. */
   readonly aeron: Aeron;
+  /** The extension's own client of this member's archive. The module closes it. */
+  readonly archive: AeronArchive;
   readonly authorisationService: AuthorisationService;
   readonly commitPositionCounterId: number;
   /** The clock of this member, in the cluster's time unit. Put it into a message before the replicated state depends on it. */

@@ -8,7 +8,10 @@ import type { SessionContext } from '../sessions/session-context.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
 
 /** What an extension may do with its module. */
-export function extensionControl(context: SessionContext, clients: ClientSide): ConsensusModuleControl {
+export function extensionControl(
+  context: SessionContext,
+  clients: ClientSide,
+): Omit<ConsensusModuleControl, 'archive'> {
   const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = context;
   const { sessions } = state;
   return {

@@ -4,6 +4,8 @@
  *
  * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so there the host subscribes to it.
  */
+
+import { AeronArchive, type ArchiveSession } from '@aeron/archive';
 import { addSubscription, type PendingResource, type Task, until } from '@aeron/archive/internal';
 import {
   ControlledAction,
@@ -20,6 +22,7 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
 import { enumNames } from '../../enum-names.ts';
+import { settledPromise } from '../../service/archive-tasks.ts';
 import type { ServiceLog } from '../log/join-services.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
@@ -39,6 +42,7 @@ export class ExtensionHost {
   readonly #services: HostServices;
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
+  #archive: AeronArchive | undefined;
   /** Where a snapshot or the termination waits for the services. */
   #ackPosition: number | undefined;
 
@@ -69,8 +73,26 @@ export class ExtensionHost {
     }).onFragment;
   }
 
-  start(control: ConsensusModuleControl): void {
-    this.#extension.onStart?.(control, this.loadedSnapshot);
+  /** Opens the extension's session, on the response stream that a service would have. @param own the module's session. */
+  *connectArchive(own: ArchiveSession): Task<void> {
+    const { aeron, config, onError, platform } = this.#services;
+    const { clientName, controlResponseStreamId } = own.config.settings;
+    const connecting = AeronArchive.connect({
+      aeron,
+      platform,
+      errorHandler: onError,
+      controlRequestChannel: config.archiveControlChannel,
+      controlRequestStreamId: config.archiveControlStreamId,
+      controlResponseChannel: config.archiveControlChannel,
+      controlResponseStreamId: controlResponseStreamId + 1,
+      clientName: `${clientName} extension`,
+    });
+    this.#archive = yield* settledPromise('CONNECT_EXTENSION', connecting);
+  }
+
+  start(control: Omit<ConsensusModuleControl, 'archive'>): void {
+    assert(this.#archive !== undefined, 'the extension has no archive client');
+    this.#extension.onStart?.({ ...control, archive: this.#archive }, this.loadedSnapshot);
     this.loadedSnapshot = undefined;
   }
 
@@ -153,7 +175,11 @@ export class ExtensionHost {
   }
 
   close(): void {
-    this.#extension.close?.();
+    try {
+      this.#extension.close?.();
+    } finally {
+      this.#archive?.close().catch(this.#services.onError);
+    }
   }
 
   #readOwnLog(commitPosition: number): number {

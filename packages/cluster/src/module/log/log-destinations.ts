@@ -3,6 +3,7 @@
 import { type Task, until } from '@aeron/archive/internal';
 import type { Subscription } from '@aeron/client';
 import type { Clock } from '@aeron/core/internal';
+import { settledPromise } from '../../service/archive-tasks.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the last log is closed in the background, and has the same port. */
@@ -23,7 +24,7 @@ export class LogDestinations {
     const limitNs = this.#clock.nanoTime() + RETRY_LIMIT_NS;
     for (;;) {
       try {
-        yield* fulfilled('ADD_LOG_DESTINATION', subscription.addDestination(channel));
+        yield* settledPromise('ADD_LOG_DESTINATION', subscription.addDestination(channel));
         this.#channels.push(channel);
         return;
       } catch (error) {
@@ -49,22 +50,4 @@ export class LogDestinations {
       this.close(channel);
     }
   }
-}
-
-/** Waits for a promise. @throws what it rejects with. */
-function* fulfilled<Result>(step: string, promise: Promise<Result>): Task<Result> {
-  let outcome: { readonly result: Result } | { readonly error: unknown } | undefined;
-  promise.then(
-    (result) => {
-      outcome = { result };
-    },
-    (error: unknown) => {
-      outcome = { error };
-    },
-  );
-  const settled = yield* until(step, () => outcome);
-  if ('error' in settled) {
-    throw settled.error;
-  }
-  return settled.result;
 }

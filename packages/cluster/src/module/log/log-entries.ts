@@ -40,9 +40,9 @@ export function logEntryHandlers(targets: LogEntryTargets): LogEntryHandlers {
         serviceMessages[serviceIdOf(id)]?.onLogged(id);
       }
     },
-    TimerEvent: ({ correlationIdExact, timestamp }) => {
+    TimerEvent: ({ correlationIdExact: correlationId, timestamp }, logPosition) => {
       clusterClock.advanceTo(timestamp);
-      timers.onTimerEvent(correlationIdExact);
+      timers.onTimerEvent({ correlationId, logPosition, timestamp });
     },
     SessionOpenEvent: (event, openedLogPosition) => {
       const { clusterSessionId, correlationId, responseStreamId, responseChannel, timestamp } = event;

@@ -10,7 +10,7 @@ import { formatDifference } from '../compatibility.ts';
 
 export type StampedSettings = Pick<
   ConsensusModuleConfig,
-  'appVersion' | 'clusterId' | 'members' | 'membersCheck' | 'timeUnit'
+  'appVersion' | 'appVersionValidator' | 'clusterId' | 'members' | 'membersCheck' | 'timeUnit'
 >;
 
 /** All fields are int32. The marker fills two, so that no field of a message looks like it. */

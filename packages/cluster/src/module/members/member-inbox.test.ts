@@ -80,7 +80,7 @@ describe('the inbox', () => {
     ['other ids', encode('CommitPosition', COMMIT, { members: members.slice(0, 2), membersCheck: 'ids' })],
     ['other consensus endpoints', encode('CommitPosition', COMMIT, { members: planMembers(['a', 'b', 'd']) })],
     ['another time unit', encode('CommitPosition', COMMIT, { timeUnit: 'NANOS' })],
-    ['another major version', encode('CommitPosition', COMMIT, { appVersion: 1 << 16 })],
+    ['an incompatible version', encode('CommitPosition', COMMIT, { appVersion: 1 << 16 })],
     ['another protocol version', encode('RequestVote', { ...VOTE_REQUEST, protocolVersion: 2 << 16 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 7 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 0 })],

@@ -23,6 +23,8 @@ export interface CommonAck {
 }
 
 export class ServiceAcks {
+  /** Snapshots that were acknowledged before they were written, by recording id. */
+  readonly backgroundSnapshots = new Map<number, { readonly hasEnded: boolean; readonly hasFailed: boolean }>();
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
   /** What was asked for, and is not of interest any more. */

@@ -22,7 +22,15 @@ const SESSION_HEADER_LENGTH = 32;
 
 export type ServiceRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
-  'CloseSession' | 'ScheduleTimer' | 'CancelTimer' | 'ServiceAck' | 'ServiceDigest' | 'ClusterMembersQuery'
+  | 'CloseSession'
+  | 'ScheduleTimer'
+  | 'CancelTimer'
+  | 'ServiceAck'
+  | 'ServiceDigest'
+  | 'ScheduleTimerAt'
+  | 'ServicePosition'
+  | 'SnapshotProgress'
+  | 'ClusterMembersQuery'
 > & {
   /** A service sends a message to the cluster. */
   readonly onServiceMessage: (serviceId: number, buffer: AtomicBuffer, offset: number, length: number) => void;

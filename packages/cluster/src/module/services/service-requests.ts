@@ -26,6 +26,10 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
     CloseSession: ({ clusterSessionId }) => void state.sessions.close(clusterSessionId, 'SERVICE_ACTION'),
     ScheduleTimer: (timer) =>
       state.timers.schedule({ correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
+    ScheduleTimerAt: ({ correlationIdExact: correlationId, deadlineExact: deadline, logPosition }) =>
+      state.timers.scheduleAt({ correlationId, deadline }, logPosition),
+    ServicePosition: ({ serviceId, logPosition }) => state.timers.expiries.onServicePosition(serviceId, logPosition),
+    SnapshotProgress: (progress) => void serviceAcks.backgroundSnapshots.set(progress.recordingId, progress.toObject()),
     CancelTimer: ({ correlationIdExact }) => state.timers.cancel(correlationIdExact),
     ServiceAck: ({ serviceId, ackId, logPosition, relevantId, timestamp }) => {
       logEvent(targets, 'SERVICE_ACK', { serviceId, ackId, logPosition, relevantId, timestamp });

@@ -69,7 +69,12 @@ export function* loadModuleSnapshot(
   archive: ArchiveSession,
   recordingId: number,
   { replayChannel, replayStreamId }: { readonly replayChannel: string; readonly replayStreamId: number },
-  target: { readonly state: ReplicatedState; readonly format: EntryFormat; readonly nowMs: number },
+  target: {
+    readonly state: ReplicatedState;
+    readonly format: EntryFormat;
+    readonly nowMs: number;
+    readonly logPosition: number;
+  },
 ): Task<readonly Buffer[]> {
   const { relevantId: stopPosition } = yield* settled(
     'LOAD_SNAPSHOT',
@@ -97,7 +102,7 @@ export function* loadModuleSnapshot(
   } finally {
     replay.close();
   }
-  loader.moveInto(target.state, target.nowMs);
+  loader.moveInto(target.state, target.nowMs, target.logPosition);
   return loader.trailing;
 }
 
@@ -165,8 +170,8 @@ class SnapshotLoader {
     return this.#router.route(buffer, offset, length, offset + length) ?? ControlledAction.CONTINUE;
   }
 
-  moveInto(state: ReplicatedState, nowMs: number): void {
-    state.sessions.load({ nextSessionId: this.#nextSessionId, sessions: this.#sessions }, nowMs);
+  moveInto(state: ReplicatedState, nowMs: number, logPosition: number): void {
+    state.sessions.load({ nextSessionId: this.#nextSessionId, sessions: this.#sessions }, nowMs, logPosition);
     for (const timer of this.#timers) {
       state.timers.schedule(timer);
     }

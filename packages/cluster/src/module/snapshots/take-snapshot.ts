@@ -1,27 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ArchiveSession } from '@aeron/archive';
-import type { Task } from '@aeron/archive/internal';
-import { AeronError, assert, type ErrorHandler } from '@aeron/core/internal';
+import { type Task, until } from '@aeron/archive/internal';
+import { AeronError, assert } from '@aeron/core/internal';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { LogContext } from '../log/log-context.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
+import { repairServiceMessages } from '../services/repair-service-messages.ts';
+import type { ServiceAcks } from '../services/service-acks.ts';
 import { writeModuleSnapshot } from './module-snapshot.ts';
+import { readBack } from './read-back.ts';
 import { recordSnapshot } from './record-snapshot.ts';
 
-/** Writes the snapshot of the module, and makes it and those of the services known. They only count together. */
+/**
+ * Writes the snapshot of the module, and makes it and those of the services known. They only count together, and only if all can be read.
+ *
+ * @param onBackground called if services are still writing when the state of the module is stored. The log can go on then.
+ */
 export function* takeSnapshot(
-  { clusterClock, config, counters, extension, onError, recordingLog }: ModuleServices,
-  archive: ArchiveSession,
+  context: LogContext,
   state: ReplicatedState,
   { leadershipTermId, logPosition, snapshotRecordingIds }: TakeSnapshot,
+  onBackground: () => void,
 ): Task<void> {
+  const { archive, clusterClock, config, counters, extension, recordingLog, serviceAcks } = context;
   const term = recordingLog.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
   assert(
     term !== undefined,
     `the recording log does not have the term of the snapshot: leadershipTermId=${leadershipTermId}`,
   );
-  reportMissingMessages(state, onError);
+  state.onCommit(logPosition);
+  repairServiceMessages(context, state);
   const target = { channel: config.snapshotChannel, streamId: config.snapshotStreamId };
   const facts = { leadershipTermId, logPosition, appVersion: config.appVersion, timeUnit: config.timeUnit };
   const moduleRecordingId = yield* recordSnapshot(
@@ -32,6 +40,13 @@ export function* takeSnapshot(
   );
   const { termBaseLogPosition } = term;
   const common = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
+  if (snapshotRecordingIds.some((id) => serviceAcks.backgroundSnapshots.has(id))) {
+    onBackground();
+    yield* awaitWritten(serviceAcks, snapshotRecordingIds);
+  }
+  for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
+    yield* readBack(archive, config, recordingId, logPosition);
+  }
   for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...common, serviceId, recordingId });
   }
@@ -41,13 +56,16 @@ export function* takeSnapshot(
   counters.snapshotCount.increment();
 }
 
-/** At a snapshot the services have applied the whole log, so they must have sent every message that it has of them. */
-function reportMissingMessages({ serviceMessages }: ReplicatedState, onError: ErrorHandler): void {
-  for (const { serviceId, missingCount } of serviceMessages) {
-    if (missingCount > 0) {
-      const facts = `serviceId=${serviceId} missingCount=${missingCount}`;
-      const advice = 'it must call cluster.offer in the same way on all members; fix it, and restart this member';
-      onError(new AeronError('CLUSTER', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`));
-    }
+function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: readonly number[]): Task<void> {
+  yield* until(
+    'AWAIT_SERVICES',
+    () => recordingIds.every((id) => backgroundSnapshots.get(id)?.hasEnded !== false) || undefined,
+  );
+  const serviceId = recordingIds.findIndex((id) => backgroundSnapshots.get(id)?.hasFailed);
+  for (const id of recordingIds) {
+    backgroundSnapshots.delete(id);
+  }
+  if (serviceId !== -1) {
+    throw new AeronError('CLUSTER', `a service has failed to write its part: serviceId=${serviceId}`);
   }
 }

@@ -70,7 +70,7 @@ function explainOtherFormat({ config, notice }: ModuleServices, { termBufferLeng
     if (wanted !== undefined && parseSize(wanted) !== recorded) {
       notice(
         `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
-          'to change it, shut the cluster down, and run cluster-tool seed-recording-log-from-snapshot on each member',
+          'to change it, run cluster-tool reconfigure on each member',
       );
     }
   }

@@ -15,6 +15,7 @@ import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
+import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
 import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
@@ -42,10 +43,12 @@ export function* startMember(
     consensusSubscription,
     state,
     serviceAcks,
+    serviceLink,
   }: {
     readonly consensusSubscription: Subscription;
     readonly state: ReplicatedState;
     readonly serviceAcks: ServiceAcks;
+    readonly serviceLink: ServiceLink;
   },
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
@@ -67,13 +70,20 @@ export function* startMember(
   const recovered = { ...plan.recovered, hasAwaitedMembers, isRejoining: config.rejoinEnabled && rejoinFile.exists };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
-    const target = { state, format: config, nowMs: platform.clock.nanoTime() / NS_PER_MS };
+    services.clusterClock.advanceTo(snapshotTime(services, plan));
+    const target = {
+      state,
+      format: config,
+      logPosition: snapshots.logPosition,
+      nowMs: platform.clock.nanoTime() / NS_PER_MS,
+    };
     const trailing = yield* polling(archive, loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target));
     if (services.extension !== undefined) {
       services.extension.loadedSnapshot = trailing;
     }
   }
   if (services.extension !== undefined) {
+    yield* polling(archive, services.extension.connectArchive(archive));
     return {
       archive,
       recording,
@@ -91,6 +101,9 @@ export function* startMember(
       throw new AeronError('AERON', `the services have loaded a state of another position: ${facts}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
+    if (state.timers.expiries.knowsPositions) {
+      serviceLink.post('ModuleGreeting', { memberId: config.clusterMemberId });
+    }
     // A single member has no successor.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
@@ -110,20 +123,24 @@ function removeLostTerms({ recordingLog }: ModuleServices, { terms, appendPositi
 }
 
 /** Tells the services what to load. It exists until they have done so. */
-function* addRecoveryCounter(
-  { aeron, config, recordingLog }: ModuleServices,
-  { snapshots, recovered }: RecoveryPlan,
-): Task<Counter> {
-  const moduleSnapshot = recordingLog.entries.find(
-    ({ type, recordingId }) => type === 'SNAPSHOT' && recordingId === snapshots?.moduleRecordingId,
-  );
+function* addRecoveryCounter(services: ModuleServices, plan: RecoveryPlan): Task<Counter> {
+  const { aeron, config } = services;
+  const { snapshots, recovered } = plan;
   const details = recoveryCounter(config.clusterId, {
     leadershipTermId: snapshots?.leadershipTermId ?? NONE,
     logPosition: recovered.commitPosition,
-    timestamp: moduleSnapshot?.timestamp ?? 0,
+    timestamp: snapshotTime(services, plan),
     snapshotRecordingIds: snapshots?.serviceRecordingIds ?? [],
     serviceCount: config.serviceCount,
   });
   const id = aeron.asyncAddCounter(details.typeId, details);
   return yield* until('ADD_RECOVERY_COUNTER', () => aeron.getCounter(id));
+}
+
+/** The cluster time of the snapshots to load; 0 without any. */
+function snapshotTime({ recordingLog }: ModuleServices, { snapshots }: RecoveryPlan): number {
+  const entry = recordingLog.entries.find(
+    ({ type, recordingId }) => type === 'SNAPSHOT' && recordingId === snapshots?.moduleRecordingId,
+  );
+  return entry?.timestamp ?? 0;
 }

@@ -8,6 +8,7 @@ import {
   type SettingsOptions,
   type SettingsSources,
 } from '@aeron/core/internal';
+import type { AppVersionValidator } from '../../config/app-version.ts';
 import { type ContainerSettings, containerSettings } from './container-settings.ts';
 
 /** What a user may set. Each setting has the property and the environment variable of the reference as well. */
@@ -15,6 +16,8 @@ export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>
 
 /** Settings that are unset in the table and follow from others. */
 export interface DerivedContainerSettings {
+  /** Undefined if major versions must be equal. */
+  readonly appVersionValidator?: AppVersionValidator | undefined;
   readonly serviceName: string;
   /** Absolute path, as the next two. */
   readonly aeronDirectoryName: string;

@@ -43,6 +43,7 @@ const identity = settingsTable(
         '`service`.',
     }),
     appVersion: directorySettings.rows.appVersion,
+    appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',

@@ -16,13 +16,15 @@ import {
   SessionMessageHeaderFlyweight,
   type SessionOpenEventFlyweight,
 } from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { formatVersion } from '@aeron/codecs/internal';
 import { exactValue, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer, type ErrorHandler } from '@aeron/core/internal';
+import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import type { LogState } from '../cluster.ts';
 import type { ClusteredService } from '../clustered-service.ts';
+import type { ModuleLink } from '../module-link.ts';
 import type { ServiceCallbacks } from '../service-callbacks.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
 
@@ -39,8 +41,9 @@ export interface LogEntriesParts {
   readonly service: ClusteredService;
   readonly callbacks: ServiceCallbacks;
   readonly state: LogState;
+  readonly link: ModuleLink;
   readonly sessions: ClientSessions;
-  readonly config: { readonly appVersion: number; readonly isRespondingService: boolean };
+  readonly config: AppVersionRule & { readonly isRespondingService: boolean };
   readonly onError: ErrorHandler;
 }
 
@@ -57,6 +60,7 @@ export class LogEntries {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: ({ correlationIdExact, timestamp }, header) => {
         this.#advance(header, timestamp);
+        parts.link.onTimerEvent(header.position);
         callbacks.run('onTimerEvent', () => service.onTimerEvent?.(exactValue(correlationIdExact), timestamp));
       },
       SessionOpenEvent: (event, header) => this.#onSessionOpen(event, header),
@@ -138,9 +142,9 @@ export class LogEntries {
   #onNewLeadershipTerm(event: NewLeadershipTermEventFlyweight, header: Header): void {
     const { service, callbacks, state, config } = this.#parts;
     const { leadershipTermId, timestamp, appVersion } = event;
-    if (majorVersion(appVersion) !== majorVersion(config.appVersion)) {
+    if (!acceptsAppVersion(config, appVersion)) {
       const versions = `appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
-      throw new AeronError('CLUSTER', `the leader runs another major version of the service: ${versions}`);
+      throw new AeronError('CLUSTER', `the leader runs an incompatible version of the service: ${versions}`);
     }
     this.#advance(header, timestamp);
     const timeUnit = timeUnitName(event.timeUnit) ?? 'MILLIS';

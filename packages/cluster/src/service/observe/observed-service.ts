@@ -3,12 +3,14 @@
 import type { Header, MessageBytes, MessageParts } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import type { Cluster, ClusterRole, LogState } from '../cluster.ts';
-import type {
-  ClusteredService,
-  LeadershipTerm,
-  SessionCloseReason,
-  SnapshotContents,
-  SnapshotMessages,
+import {
+  type BackgroundSnapshot,
+  type ClusteredService,
+  isBackgroundSnapshot,
+  type LeadershipTerm,
+  type SessionCloseReason,
+  type SnapshotContents,
+  type SnapshotMessages,
 } from '../clustered-service.ts';
 import { copyOf } from '../copy-of.ts';
 import type { CallbackName } from '../service-callbacks.ts';
@@ -79,10 +81,13 @@ export class ObservedService implements Required<ClusteredService> {
     );
   }
 
-  onTakeSnapshot(): SnapshotContents {
+  onTakeSnapshot(): SnapshotContents | BackgroundSnapshot {
     this.#tell((observer) => observer.onSnapshotBegin());
-    const contents = this.#service.onTakeSnapshot?.() ?? [];
-    return Symbol.iterator in contents ? this.#snapshot(contents) : this.#asyncSnapshot(contents);
+    const { logPosition } = this.#state;
+    const observe = (contents: NonNullable<SnapshotContents>) =>
+      Symbol.iterator in contents ? this.#snapshot(contents, logPosition) : this.#asyncSnapshot(contents, logPosition);
+    const snapshot = this.#service.onTakeSnapshot?.() ?? [];
+    return isBackgroundSnapshot(snapshot) ? { inBackground: observe(snapshot.inBackground) } : observe(snapshot);
   }
 
   onRoleChange(role: ClusterRole): void {
@@ -111,18 +116,18 @@ export class ObservedService implements Required<ClusteredService> {
     }
   }
 
-  *#snapshot(contents: Iterable<AnyMessage>): Generator<AnyMessage> {
+  *#snapshot(contents: Iterable<AnyMessage>, logPosition: number): Generator<AnyMessage> {
     for (const message of contents) {
       yield this.#snapshotMessage(message);
     }
-    this.#tell((observer) => observer.onSnapshotEnd(this.#state.logPosition));
+    this.#tell((observer) => observer.onSnapshotEnd(logPosition));
   }
 
-  async *#asyncSnapshot(contents: AsyncIterable<AnyMessage>): AsyncGenerator<AnyMessage> {
+  async *#asyncSnapshot(contents: AsyncIterable<AnyMessage>, logPosition: number): AsyncGenerator<AnyMessage> {
     for await (const message of contents) {
       yield this.#snapshotMessage(message);
     }
-    this.#tell((observer) => observer.onSnapshotEnd(this.#state.logPosition));
+    this.#tell((observer) => observer.onSnapshotEnd(logPosition));
   }
 
   #snapshotMessage(message: AnyMessage): AnyMessage {

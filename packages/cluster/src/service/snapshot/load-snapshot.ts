@@ -14,9 +14,10 @@ import {
   SnapshotMark,
   type SnapshotMarkerFlyweight,
 } from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError } from '@aeron/core/internal';
+import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
 import type { ClusterTimeUnitName, SnapshotMessages } from '../clustered-service.ts';
 import type { ClientSessionFacts } from '../sessions/client-session.ts';
@@ -26,12 +27,10 @@ const FRAGMENT_LIMIT = 10;
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 /** Where a snapshot is, and what it must be. */
-export interface SnapshotPlace {
+export interface SnapshotPlace extends AppVersionRule {
   readonly recordingId: number;
   readonly replayChannel: string;
   readonly replayStreamId: number;
-  /** Of this service. The major version must be that of the snapshot. */
-  readonly appVersion: number;
 }
 
 export interface LoadedSnapshot {
@@ -60,9 +59,9 @@ export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Ta
       }
       head.check();
     }
-    if (majorVersion(head.appVersion) !== majorVersion(appVersion)) {
+    if (!acceptsAppVersion(place, head.appVersion)) {
       const versions = `appVersion=${formatVersion(appVersion)} snapshot=${formatVersion(head.appVersion)}`;
-      throw new AeronError('CLUSTER', `the snapshot is of another major version of the service: ${versions}`);
+      throw new AeronError('CLUSTER', `the snapshot is of an incompatible version of the service: ${versions}`);
     }
     return {
       sessions: head.sessions,

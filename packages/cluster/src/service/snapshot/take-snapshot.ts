@@ -4,8 +4,6 @@
  *
  *     begin marker │ one message for each client session │ end marker │ messages of the service
  *
- * The service handles no entry of the log meanwhile, so its state does not change.
- *
  * @source aeron-cluster/ServiceSnapshotTaker
  */
 import { type ArchiveSession, RecordingPos } from '@aeron/archive';
@@ -31,6 +29,8 @@ import type { ClientSession } from '../sessions/client-session.ts';
 export const SERVICE_SNAPSHOT_TYPE_ID = 2;
 /** Messages that are written in a duty cycle. */
 const MESSAGES_PER_STEP = 64;
+/** Bytes of them. During a snapshot in the background, entries of the log wait for that long. */
+const LENGTH_PER_STEP = 256 * 1024;
 
 /** What goes into the snapshot, and where it goes. */
 export interface SnapshotSource {
@@ -39,7 +39,7 @@ export interface SnapshotSource {
   readonly state: Pick<LogState, 'logPosition' | 'leadershipTermId' | 'timeUnit'>;
   readonly appVersion: number;
   readonly sessions: Iterable<ClientSession>;
-  readonly contents: () => SnapshotContents;
+  readonly contents: (recordingId: number) => SnapshotContents;
   /** Called for each message, so that the thread does not idle between them. */
   readonly onWritten: () => void;
 }
@@ -57,7 +57,7 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
       yield* writer.session(session);
     }
     yield* writer.mark('END', source);
-    yield* writer.contents(source.contents());
+    yield* writer.contents(source.contents(recording.recordingId));
     yield* until('AWAIT_RECORDED', () => recording.hasReached(publication.position) || undefined);
     return recording.recordingId;
   } finally {
@@ -118,6 +118,7 @@ class SnapshotWriter {
   readonly #recording: ActiveRecording;
   readonly #onWritten: () => void;
   #count = 0;
+  #stepPosition = 0;
 
   constructor(publication: ExclusivePublication, recording: ActiveRecording, onWritten: () => void) {
     this.#onWritten = onWritten;
@@ -170,7 +171,8 @@ class SnapshotWriter {
   }
 
   *#write(message: MessageBytes | MessageParts): Task<void> {
-    if (++this.#count % MESSAGES_PER_STEP === 0) {
+    if (++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP) {
+      this.#stepPosition = this.#publication.position;
       yield 'WRITE'; // lets the member send its signs of life
     }
     yield* until('WRITE', () => {

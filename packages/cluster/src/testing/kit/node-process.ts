@@ -67,7 +67,7 @@ export class NodeProcess {
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform, properties, errorHandler, notice };
     const modulePlan = await planConsensusModule({ ...common, ...this.#plan.module });
-    const { member, aeronDirectoryName } = modulePlan.config;
+    const { member, aeronDirectoryName, appVersionValidator } = modulePlan.config;
     this.#add('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' }));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
@@ -76,7 +76,12 @@ export class NodeProcess {
     this.#add('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' }));
     this.#add('module', invokeServer(await assembleModule(modulePlan)));
     for (const [serviceId, { service, observer }] of services.entries()) {
-      const plan = await planContainer({ ...common, service, serviceId });
+      const plan = await planContainer({
+        ...common,
+        service,
+        serviceId,
+        ...(appVersionValidator && { appVersionValidator }),
+      });
       this.#add('service', invokeServer(await assembleContainer({ ...plan, observer })));
     }
   }

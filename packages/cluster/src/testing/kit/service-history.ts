@@ -45,6 +45,7 @@ export class ServiceHistory {
     let logPosition = 0;
     let entry = '';
     let lines: string[] = [];
+    let snapshotLines: string[] = [];
     this.#appliedCounts.delete(memberId);
     return {
       onStart: (position) => {
@@ -59,10 +60,10 @@ export class ServiceHistory {
       onOutput: (kind, id, payload) => lines.push(describeOutput(kind, id, payload)),
       onEntryEnd: () => this.#onEntry(memberId, { author, logPosition, entry, lines }),
       onSnapshotBegin: () => {
-        lines = [];
+        snapshotLines = [];
       },
-      onSnapshotMessage: (payload) => lines.push(describeBytes(payload)),
-      onSnapshotEnd: (position) => this.#onSnapshot(position, { author, lines }),
+      onSnapshotMessage: (payload) => snapshotLines.push(describeBytes(payload)),
+      onSnapshotEnd: (position) => this.#onSnapshot(position, { author, lines: snapshotLines }),
     };
   }
 

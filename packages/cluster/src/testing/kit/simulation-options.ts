@@ -11,9 +11,11 @@ export type ServiceFactory<Service extends ClusteredService = ClusteredService> 
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
   /** The service, or up to 10 of them in the order of their ids. */
   readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
-  /** Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty list. */
+  /** Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty list. The validator also holds for the services. */
   readonly module?:
-    | ((memberId: number) => Pick<ConsensusModuleWiring, 'authenticator' | 'authorisationService' | 'extension'>)
+    | ((
+        memberId: number,
+      ) => Pick<ConsensusModuleWiring, 'authenticator' | 'authorisationService' | 'extension' | 'appVersionValidator'>)
     | undefined;
   /** Number of members, from 1 to 9; default 3. */
   readonly nodes?: number;

@@ -32,6 +32,7 @@ import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
+import { ModuleGreetingFlyweight } from './module-greeting.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
 import { NewLeadershipTermFlyweight } from './new-leadership-term.ts';
 import { NewLeadershipTermEventFlyweight } from './new-leadership-term-event.ts';
@@ -42,8 +43,10 @@ import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
+import { ScheduleTimerAtFlyweight } from './schedule-timer-at.ts';
 import { ServiceAckFlyweight } from './service-ack.ts';
 import { ServiceDigestFlyweight } from './service-digest.ts';
+import { ServicePositionFlyweight } from './service-position.ts';
 import { ServiceTerminationPositionFlyweight } from './service-termination-position.ts';
 import { SessionCloseEventFlyweight } from './session-close-event.ts';
 import { SessionCloseRequestFlyweight } from './session-close-request.ts';
@@ -53,6 +56,7 @@ import { SessionKeepAliveFlyweight } from './session-keep-alive.ts';
 import { SessionMessageHeaderFlyweight } from './session-message-header.ts';
 import { SessionOpenEventFlyweight } from './session-open-event.ts';
 import { SnapshotMarkerFlyweight } from './snapshot-marker.ts';
+import { SnapshotProgressFlyweight } from './snapshot-progress.ts';
 import { SnapshotRecordingQueryFlyweight } from './snapshot-recording-query.ts';
 import { SnapshotRecordingsFlyweight } from './snapshot-recordings.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
@@ -138,6 +142,10 @@ export const CLUSTER_SCHEMA = {
     StepDownRequest: { templateId: 1003, sinceVersion: 0, Flyweight: StepDownRequestFlyweight },
     PurgeRequest: { templateId: 1004, sinceVersion: 0, Flyweight: PurgeRequestFlyweight },
     OperatorResponse: { templateId: 1005, sinceVersion: 0, Flyweight: OperatorResponseFlyweight },
+    ServicePosition: { templateId: 1006, sinceVersion: 0, Flyweight: ServicePositionFlyweight },
+    ModuleGreeting: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleGreetingFlyweight },
+    ScheduleTimerAt: { templateId: 1008, sinceVersion: 0, Flyweight: ScheduleTimerAtFlyweight },
+    SnapshotProgress: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotProgressFlyweight },
     ServiceDigest: { templateId: 1020, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -2,6 +2,7 @@
 package interop;
 
 import io.aeron.cluster.client.AeronCluster;
+import io.aeron.security.CredentialsSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,6 +23,20 @@ final class ClusterClientSide implements AutoCloseable
         AeronCluster cluster;
     }
 
+    private record Challenged(String response) implements CredentialsSupplier
+    {
+        public byte[] encodedCredentials()
+        {
+            return "admin:challenge".getBytes(StandardCharsets.US_ASCII);
+        }
+
+        public byte[] onChallenge(final byte[] challenge)
+        {
+            final boolean isExpected = "question".equals(new String(challenge, StandardCharsets.US_ASCII));
+            return (isExpected ? response : "").getBytes(StandardCharsets.US_ASCII);
+        }
+    }
+
     private final Map<String, Client> clients = new HashMap<>();
 
     void register(final Map<String, Peer.Command> commands)
@@ -35,7 +50,7 @@ final class ClusterClientSide implements AutoCloseable
         });
     }
 
-    /** name, driver directory, ingress endpoints. */
+    /** name, driver directory, ingress endpoints, and optionally the response to a challenge. */
     private String connect(final String[] a)
     {
         final Client client = new Client();
@@ -44,6 +59,7 @@ final class ClusterClientSide implements AutoCloseable
             .messageTimeoutNs(LIMIT_MS * 1_000_000)
             .ingressChannel("aeron:udp")
             .ingressEndpoints(a[2])
+            .credentialsSupplier(a.length > 3 ? new Challenged(a[3]) : null)
             .egressChannel("aeron:udp?endpoint=localhost:0")
             .egressListener((sessionId, timestamp, buffer, offset, length, header) ->
                 client.received.add(buffer.getStringWithoutLengthUtf8(offset, length))));

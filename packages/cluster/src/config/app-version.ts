@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Which versions of an application understand each other. */
+
+import { majorVersion } from '@aeron/codecs/internal';
+import { createConfigured } from '@aeron/core/internal';
+
+/**
+ * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are major * 65536 + minor * 256 + patch.
+ *
+ * @source aeron-cluster/AppVersionValidator
+ */
+export type AppVersionValidator = (ownVersion: number, foundVersion: number) => boolean;
+
+export interface AppVersionRule {
+  readonly appVersion: number;
+  readonly appVersionValidator?: AppVersionValidator | undefined;
+}
+
+export function acceptsAppVersion(
+  { appVersion, appVersionValidator = haveSameMajor }: AppVersionRule,
+  foundVersion: number,
+): boolean {
+  return appVersionValidator(appVersion, foundVersion);
+}
+
+/** Adds the validator to the settings: the given one, or that of the module which they name. */
+export async function withAppVersionValidator<
+  Config extends { readonly appVersionValidatorModule?: string | undefined },
+>(config: Config, given: AppVersionValidator | undefined): Promise<Config> {
+  const module = config.appVersionValidatorModule;
+  const appVersionValidator =
+    given !== undefined || module === undefined
+      ? given
+      : await createConfigured('aeron.cluster.app.version.validator', module, 'createAppVersionValidator');
+  return Object.freeze({ ...config, appVersionValidator });
+}
+
+function haveSameMajor(ownVersion: number, foundVersion: number): boolean {
+  return majorVersion(ownVersion) === majorVersion(foundVersion);
+}

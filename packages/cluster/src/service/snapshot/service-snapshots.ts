@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86. */
+import { type Task, until } from '@aeron/archive/internal';
+import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
+import { AeronError, toError } from '@aeron/core/internal';
+import { withArchive } from '../archive-tasks.ts';
+import { isBackgroundSnapshot, type SnapshotContents } from '../clustered-service.ts';
+import type { ServiceParts } from '../service-life.ts';
+import { takeSnapshot } from './take-snapshot.ts';
+
+const FAILED = -1;
+
+export class ServiceSnapshots {
+  readonly #parts: ServiceParts;
+  #task: Task<void> | undefined;
+  #step = '';
+  #writtenCount = 0;
+  /** The recording with which the current snapshot was acknowledged; undefined until then. */
+  #acknowledgedId: number | undefined;
+
+  constructor(parts: ServiceParts) {
+    this.#parts = parts;
+  }
+
+  get isWriting(): boolean {
+    return this.#task !== undefined;
+  }
+
+  /** Whether it waits for a promise of the service. */
+  get needsEventLoop(): boolean {
+    return this.#step === 'AWAIT_SERVICE';
+  }
+
+  /** Ends when the service may handle the next entry. */
+  *take(): Task<void> {
+    yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
+    this.#acknowledgedId = undefined;
+    this.#task = this.#write();
+    yield* until('AWAIT_SNAPSHOT', () => this.#acknowledgedId !== undefined || undefined);
+  }
+
+  /** In each duty cycle. @returns how many messages were written. */
+  poll(): number {
+    if (this.#task === undefined) {
+      return 0;
+    }
+    this.#writtenCount = 0;
+    const { done, value } = this.#task.next();
+    this.#step = done ? '' : value;
+    if (done) {
+      this.#task = undefined;
+    }
+    return this.#writtenCount;
+  }
+
+  close(): void {
+    this.#task?.return();
+  }
+
+  *#write(): Task<void> {
+    const { aeron, archiveConfig, clock, config, link, onError, sessions, snapshotTracker, state } = this.#parts;
+    const startNs = clock.nanoTime();
+    let recordingId = FAILED;
+    try {
+      recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
+        takeSnapshot(archive, {
+          channel: config.snapshotChannel,
+          streamId: config.snapshotStreamId,
+          appVersion: config.appVersion,
+          state,
+          sessions: sessions.values(),
+          onWritten: () => this.#writtenCount++,
+          contents: (id) => this.#contents(id),
+        }),
+      );
+    } catch (cause) {
+      onError(new AeronError('CLUSTER', `there is no snapshot: ${toError(cause).message}`, { cause }));
+    }
+    snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
+    if (this.#acknowledgedId === undefined) {
+      this.#acknowledge(recordingId);
+    } else {
+      const hasFailed = recordingId === FAILED;
+      link.post(new SnapshotProgressFlyweight(), { recordingId: this.#acknowledgedId, hasEnded: true, hasFailed });
+    }
+  }
+
+  #contents(recordingId: number): SnapshotContents {
+    const { callbacks, config, link, service } = this.#parts;
+    const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
+    if (!isBackgroundSnapshot(snapshot)) {
+      return snapshot;
+    }
+    // The reference takes an acknowledged snapshot for complete. The hashes of the divergence check begin anew where a snapshot ends.
+    if (link.isGreeted && !config.checksDivergence) {
+      link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
+      this.#acknowledge(recordingId);
+    }
+    return snapshot.inBackground;
+  }
+
+  #acknowledge(recordingId: number): void {
+    const { link, state } = this.#parts;
+    this.#acknowledgedId = recordingId;
+    link.acknowledge(state.logPosition, state.time, recordingId);
+  }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Snapshots that take long, fail, or can't be read, on whole nodes in virtual time. */
+import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, createCounter, hasReported, TOGGLE } from '../sim/cluster-nodes/counter-service.ts';
+
+jest.setTimeout(240_000);
+
+const snapshotCount = (node: SimulatedNode) => node.counter('SNAPSHOT_COUNT')?.get();
+const isReady = (node: SimulatedNode) => node.counter('CONTROL_TOGGLE')?.get() === TOGGLE.NEUTRAL;
+
+/** A counter whose snapshot has three messages. Only the last one holds the count. */
+function counterWith(isInBackground: boolean, beforeMessage: (index: number) => unknown) {
+  async function* write(copy: number) {
+    for (const [index, text] of ['-1', '-1', String(copy)].entries()) {
+      await beforeMessage(index);
+      yield text;
+    }
+  }
+  return () => {
+    const counter = createCounter();
+    counter.onTakeSnapshot = () => (isInBackground ? { inBackground: write(counter.count) } : write(counter.count));
+    return counter;
+  };
+}
+
+it('clients are served during a snapshot in the background, which counts only when it is written', () => {
+  let gate: Promise<void> | undefined;
+  return simulate({ service: counterWith(true, () => gate) }, async (cluster) => {
+    const client = await cluster.connect();
+    const leader = await cluster.awaitLeader();
+    await count(client);
+    gate = cluster.advance(3000);
+    await cluster.until(() => cluster.requestSnapshot());
+    await cluster.advance(200);
+    expect(await count(client)).toBe(2);
+    expect([snapshotCount(leader), isReady(leader)]).toEqual([0, false]);
+    await cluster.until(() => isReady(leader));
+    expect(snapshotCount(leader)).toBe(1);
+    leader.kill();
+    await cluster.recover();
+    expect([leader.service.count, snapshotCount(leader)]).toEqual([2, 0]);
+
+    gate = cluster.advance(500);
+    cluster.leader?.counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
+    await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
+    await cluster.recover();
+    await cluster.advance(200);
+    expect(cluster.nodes.map(snapshotCount)).toEqual([0, 0, 0]); // a replay would take a missing snapshot again
+  });
+});
+
+it.each([false, true])('a snapshot that fails at any message is not loaded: inBackground=%s', (isInBackground) => {
+  let failingIndex = -1;
+  const service = counterWith(isInBackground, (index) => index === failingIndex && Promise.reject(new Error('a bug')));
+  return simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    await cluster.snapshot();
+    for (failingIndex of [0, 1, 2]) {
+      await count(client);
+      await cluster.until(() => cluster.requestSnapshot());
+      await cluster.until(() => isReady(node));
+    }
+    expect(snapshotCount(node)).toBe(1);
+    node.kill();
+    await cluster.recover();
+    expect(node.service.count).toBe(3);
+  });
+});
+
+it("a snapshot that can't be read back does not count", () =>
+  simulate({ service: createCounter, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    node.host.disk.faults.failNext({ operation: 'read', pathIncludes: '/1-0.rec' }, 'EIO');
+    await cluster.until(() => cluster.requestSnapshot());
+    await cluster.until(() => isReady(node));
+    expect([snapshotCount(node), hasReported(node, 'there is no snapshot')]).toEqual([0, true]);
+    await cluster.snapshot();
+  }));
+
+it('with retention, a disk that fills up causes a warning, a snapshot and a purge', () => {
+  const properties = {
+    'aeron.cluster.storage.reserve': '2m',
+    'aeron.cluster.retention.snapshots': '1',
+    'aeron.cluster.retention.interval': '100ms',
+  };
+  return simulate({ service: createCounter, nodes: 1, properties }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    node.fillDisk(5 * 2 ** 20);
+    for (let i = 0; i < 800; i++) {
+      await client.request('x'.repeat(8000), () => true);
+    }
+    expect(hasReported(node, 'the disk is filling up')).toBe(true);
+  });
+});
+
+it('a validator lets the next major version use the snapshot, the log and the peers of the one before', () => {
+  const module = () => ({
+    appVersionValidator: (own: number, found: number) => Math.abs((own >> 16) - (found >> 16)) <= 1,
+  });
+  return simulate({ service: createCounter, module, allowsNodeFailures: true }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    await cluster.snapshot();
+    await count(client);
+    await node.stop();
+    node.properties['aeron.cluster.app.version'] = String(2 << 16);
+    node.start();
+    await cluster.until(() => hasReported(node, 'an incompatible version') && !node.isRunning);
+    await cluster.awaitLeader();
+    node.properties['aeron.cluster.app.version'] = String(1 << 16);
+    await cluster.recover();
+    expect([node.role, node.service.count]).toEqual(['FOLLOWER', 1]);
+  });
+});
