@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How far a named consumer has got, and where that is kept. */
-import { ConfigurationError, type Files } from '@aeron/core/internal';
+import { delay } from '@aeron/client/internal';
+import { ConfigurationError, type Files, type Platform } from '@aeron/core/internal';
+
+const SYNC_POLL_MS = 1;
 
 /** How far one recording was consumed. */
 export interface RecordingProgress {
@@ -33,8 +36,12 @@ export interface CheckpointStore {
 export class CheckpointFiles implements CheckpointStore {
   readonly #files: Files;
   readonly #directory: string;
+  readonly #scheduler: Platform['scheduler'];
+  /** What was saved last, by name. An idle consumer does not write. */
+  readonly #saved = new Map<string, string>();
 
-  constructor(files: Files, directory: string) {
+  constructor({ files, scheduler }: Platform, directory: string) {
+    this.#scheduler = scheduler;
     this.#files = files;
     this.#directory = files.canonical(directory);
   }
@@ -54,9 +61,28 @@ export class CheckpointFiles implements CheckpointStore {
 
   async save(name: string, checkpoint: Checkpoint): Promise<void> {
     const path = this.pathOf(name);
+    const text = JSON.stringify(checkpoint);
+    if (text === this.#saved.get(name)) {
+      return;
+    }
     this.#files.createDirectories(this.#directory);
-    this.#files.write(`${path}.new`, new TextEncoder().encode(JSON.stringify(checkpoint)));
+    this.#files.write(`${path}.new`, new TextEncoder().encode(text));
+    await this.#sync(`${path}.new`); // or a power failure could leave an empty checkpoint
     this.#files.rename(`${path}.new`, path);
+    this.#saved.set(name, text);
+  }
+
+  /** Does not block the event loop. */
+  async #sync(path: string): Promise<void> {
+    const file = this.#files.open(path, 'read-write');
+    const sync = file.startSync();
+    file.close();
+    while (sync.state === 'pending') {
+      await delay(this.#scheduler, SYNC_POLL_MS);
+    }
+    if (sync.error !== undefined) {
+      throw sync.error;
+    }
   }
 
   /** The file of a consumer. */
@@ -78,8 +104,8 @@ function isCheckpoint(value: unknown): value is Checkpoint {
   return (
     Number.isSafeInteger(nextRecordingId) &&
     Array.isArray(recordings) &&
-    recordings.every(({ recordingId, position, startTimestamp }: RecordingProgress) =>
-      [recordingId, position, startTimestamp].every(Number.isSafeInteger),
+    recordings.every((each: RecordingProgress | null) =>
+      [each?.recordingId, each?.position, each?.startTimestamp].every(Number.isSafeInteger),
     )
   );
 }

@@ -18,7 +18,7 @@ export class ConsumedRecording {
   #descriptor: RecordingDescriptor;
   /** Undefined while there is nothing to read. */
   #task: Task<void, FollowState> | undefined;
-  #isFinished = false;
+  #isFinished: boolean;
   #dealtWithPosition: number;
 
   /** @param position where to begin. */
@@ -28,6 +28,7 @@ export class ConsumedRecording {
     this.#descriptor = descriptor;
     this.#stream = new MessageStream(position);
     this.#dealtWithPosition = position;
+    this.#isFinished = position === descriptor.stopPosition;
   }
 
   get descriptor(): RecordingDescriptor {

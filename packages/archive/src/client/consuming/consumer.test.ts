@@ -3,7 +3,7 @@ import { SeededRandom } from '@aeron/core/testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
-import type { Checkpoint, CheckpointStore } from './checkpoint.ts';
+import { type Checkpoint, CheckpointFiles, type CheckpointStore } from './checkpoint.ts';
 import type { ConsumeOptions } from './consumer.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -117,6 +117,30 @@ describe('a named consumer', () => {
     await stage.settle(archive.purgeRecording(1));
     expect(await consume(1, { onError })).toEqual(['c']);
     expect(onError.mock.calls.join()).toContain('consumer=billing count=1 fromRecordingId=1');
+  });
+
+  it('reports a recording that lost its oldest segments while it was stopped', async () => {
+    await open();
+    const onError = jest.fn();
+    await consume(0, { onError });
+    const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    await publish(recorded, ...new Array(40).fill('x'.repeat(7000)));
+    await stage.settle(archive.purgeSegments(0, 256 * 1024));
+    await consume(1, { name: 'new', onError });
+    expect(onError).not.toHaveBeenCalled();
+    await consume(1, { onError });
+    expect(onError.mock.calls.join()).toContain('consumer=billing recordingId=0 startPosition=262144');
+  });
+
+  it('has a whole checkpoint after a power failure', async () => {
+    await open();
+    const checkpoint = { nextRecordingId: 3, recordings: [] };
+    await stage.settle(new CheckpointFiles(stage.platform(), '/consumers').save(NAME, checkpoint));
+    for (const directory of ['/', '/consumers']) {
+      stage.platform().files.syncDirectory(directory);
+    }
+    stage.losePower('lost');
+    expect(await new CheckpointFiles(stage.platform(), '/consumers').load(NAME)).toEqual(checkpoint);
   });
 
   it('says if a recording was deleted before it was consumed', async () => {

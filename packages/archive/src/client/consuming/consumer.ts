@@ -55,12 +55,18 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #client: ArchiveClient;
   readonly #options: ConsumeOptions;
   readonly #store: CheckpointStore;
-  /** From old to new. */
-  #recordings: ConsumedRecording[] = [];
+  /** By recording id, from old to new. */
+  readonly #recordings = new Map<number, ConsumedRecording>();
+  /** The recordings that are being read. The others are finished, or wait for one of these. */
+  #current: readonly ConsumedRecording[] = [];
   /** Matching recordings with this id or a higher one are new. */
   #nextRecordingId = 0;
-  /** Index of the recording that the last message came from. */
+  /** Index of the current recording that was asked for a message last. */
   #turn = 0;
+  /** Where the last message came from. */
+  #last: ConsumedRecording | undefined;
+  /** False until a new consumer has found what there is. It has not missed what was deleted before. */
+  #hasBegun = false;
   #isDiscovering = false;
   #nextDiscoveryNs = 0;
   #nextSaveNs = 0;
@@ -69,10 +75,10 @@ export class Consumer implements AsyncIterable<Message> {
 
   constructor(client: ArchiveClient, options: ConsumeOptions) {
     const { checkpoints = DEFAULT_DIRECTORY } = options;
-    const { files } = client.config.platform;
     this.#client = client;
     this.#options = options;
-    this.#store = typeof checkpoints === 'string' ? new CheckpointFiles(files, checkpoints) : checkpoints;
+    this.#store =
+      typeof checkpoints === 'string' ? new CheckpointFiles(client.config.platform, checkpoints) : checkpoints;
   }
 
   /**
@@ -87,6 +93,7 @@ export class Consumer implements AsyncIterable<Message> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     const checkpoint = await this.#store.load(this.#options.name);
     await (checkpoint === undefined ? this.#beginNew() : this.#goOn(checkpoint));
+    this.#chooseCurrent();
     const source = {
       read: () => this.#read(),
       work: () => this.#work(),
@@ -101,8 +108,8 @@ export class Consumer implements AsyncIterable<Message> {
 
   #checkpoint(isLastIncluded: boolean): Checkpoint {
     return {
-      recordings: this.#recordings.map((recording, index) =>
-        recording.progress(isLastIncluded && index === this.#turn),
+      recordings: [...this.#recordings.values()].map((recording) =>
+        recording.progress(isLastIncluded && recording === this.#last),
       ),
       nextRecordingId: this.#nextRecordingId,
     };
@@ -137,6 +144,7 @@ export class Consumer implements AsyncIterable<Message> {
       }
     }
     this.#nextRecordingId = nextRecordingId;
+    this.#hasBegun = true;
     await this.#reportDeleted(nextRecordingId);
   }
 
@@ -159,13 +167,27 @@ export class Consumer implements AsyncIterable<Message> {
     }
   }
 
+  /**
+   * Reports a new recording whose oldest segments were deleted. The catalog does not keep the first start, but a deletion always moves
+   * it to the start of a term. That is no failure, because a publisher can also choose to begin there.
+   */
+  #reportTrimmed({ recordingId, startPosition, termBufferLength }: RecordingDescriptor): void {
+    if (this.#hasBegun && startPosition > 0 && startPosition % termBufferLength === 0) {
+      const { name, onError = this.#client.config.errorHandler } = this.#options;
+      const facts = `consumer=${name} recordingId=${recordingId} startPosition=${startPosition}`;
+      const text = `the start of a recording is missing: ${facts}. Unless its publisher began there, the consumer has missed messages.`;
+      onError(new FollowError('INVALID_START_POSITION', text));
+    }
+  }
+
   #read(): Message | undefined {
-    const recordings = this.#recordings;
-    recordings[this.#turn]?.settle();
+    const recordings = this.#current;
+    this.#last?.settle();
     for (let i = 0; i < recordings.length; i++) {
       this.#turn = (this.#turn + 1) % recordings.length;
       const message = recordings[this.#turn]?.read();
       if (message !== undefined) {
+        this.#last = recordings[this.#turn];
         return message;
       }
     }
@@ -186,27 +208,35 @@ export class Consumer implements AsyncIterable<Message> {
       this.#nextSaveNs = nowNs + saveIntervalMs * NS_PER_MS;
       this.#save();
     }
-    for (const recording of this.#recordings) {
-      const isNext = this.#recordings.every((other) => other.isFinished || !recording.follows(other));
-      if (isNext) {
-        recording.work();
-      }
+    for (const recording of this.#current) {
+      recording.work();
+    }
+    if (this.#current.some(({ isFinished }) => isFinished)) {
+      this.#chooseCurrent();
     }
     return true;
   }
 
+  #chooseCurrent(): void {
+    const unfinished = [...this.#recordings.values()].filter(({ isFinished }) => !isFinished);
+    this.#current = unfinished.filter((recording) => !unfinished.some((other) => recording.follows(other)));
+  }
+
   /** Looks for new recordings, and whether old ones go on. */
   async #discover(): Promise<void> {
-    const oldestId = this.#recordings[0]?.descriptor.recordingId ?? this.#nextRecordingId;
+    const [oldestId = this.#nextRecordingId] = this.#recordings.keys();
     for await (const descriptor of this.#client.recordings(this.#filter(oldestId))) {
-      const known = this.#recordings.find((recording) => recording.descriptor.recordingId === descriptor.recordingId);
+      const known = this.#recordings.get(descriptor.recordingId);
       if (known !== undefined) {
         known.update(descriptor);
       } else if (descriptor.recordingId >= this.#nextRecordingId) {
+        this.#reportTrimmed(descriptor);
         this.#add(descriptor, descriptor.startPosition);
       }
     }
+    this.#hasBegun = true;
     this.#forgetOldest();
+    this.#chooseCurrent();
     this.#nextDiscoveryNs = this.#nowNs + DISCOVERY_INTERVAL_MS * NS_PER_MS;
     this.#isDiscovering = false;
   }
@@ -226,26 +256,32 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   #add(descriptor: RecordingDescriptor, position: number): void {
-    this.#recordings.push(new ConsumedRecording(this.#client, this.#options, descriptor, position));
+    this.#recordings.set(
+      descriptor.recordingId,
+      new ConsumedRecording(this.#client, this.#options, descriptor, position),
+    );
     this.#nextRecordingId = descriptor.recordingId + 1;
   }
 
   #forgetOldest(): void {
-    while (this.#recordings.length > MAX_REMEMBERED && this.#recordings[0]?.isFinished) {
-      this.#recordings.shift();
-      this.#turn = Math.max(this.#turn - 1, 0);
+    for (const [recordingId, { isFinished }] of this.#recordings) {
+      if (this.#recordings.size <= MAX_REMEMBERED || !isFinished) {
+        return;
+      }
+      this.#recordings.delete(recordingId);
     }
   }
 
   #save(): void {
-    const checkpoint = this.#checkpoint(false);
+    const { name, onError = this.#client.config.errorHandler } = this.#options;
+    // The checkpoint is taken when its turn comes, so a slow store skips the older ones.
     this.#saving = this.#saving
-      .then(() => this.#store.save(this.#options.name, checkpoint))
-      .catch((error) => this.#options.onError?.(toError(error)));
+      .then(() => this.#store.save(name, this.#checkpoint(false)))
+      .catch((error) => onError(toError(error)));
   }
 
   async #close(): Promise<void> {
-    for (const recording of this.#recordings) {
+    for (const recording of this.#recordings.values()) {
       recording.close();
     }
     this.#save();
