@@ -82,10 +82,16 @@ export function errorsPage(): string {
     .concat('\n');
 }
 
-function reasonsTable(rows: Readonly<Record<string, { readonly value: number; readonly doc: string }>>): string {
+function reasonsTable(
+  rows: Readonly<Record<string, { readonly value: number; readonly doc: string; readonly advice?: string }>>,
+): string {
   return markdownTable(
     ['number', 'name', 'meaning'],
-    Object.entries(rows).map(([name, { value, doc }]) => [value, `\`${name}\``, doc]),
+    Object.entries(rows).map(([name, { value, doc, advice = '' }]) => [
+      value,
+      `\`${name}\``,
+      `${doc} ${advice}`.trim(),
+    ]),
   );
 }
 

@@ -11,7 +11,12 @@ import {
   type StorageSpaceEventFlyweight,
 } from '@aeron/codecs/archive';
 import { AeronError } from '@aeron/core/internal';
-import { ArchiveError, type ArchiveErrorCode, archiveErrorCode } from '../../errors/archive-error.ts';
+import {
+  ARCHIVE_ERROR_CODES,
+  ArchiveError,
+  type ArchiveErrorCode,
+  archiveErrorCode,
+} from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import { descriptorOf } from '../recording-descriptor.ts';
 import { type RecordingSignalEvent, signalEventOf } from '../recording-signal.ts';
@@ -244,5 +249,9 @@ export class ArchiveSession {
 function errorOf(message: ControlResponseFlyweight, errorCode: ArchiveErrorCode, operation: string): ArchiveError {
   const { correlationId, errorMessage, relevantId } = message;
   const text = errorMessage === '' ? `${errorCode} ${relevantId}` : errorMessage;
-  return new ArchiveError(errorCode, `${operation}: ${text}: correlationId=${correlationId}`, { correlationId });
+  const row = ARCHIVE_ERROR_CODES[errorCode];
+  const advice = 'advice' in row ? `. ${row.advice}` : '';
+  return new ArchiveError(errorCode, `${operation}: ${text}: correlationId=${correlationId}${advice}`, {
+    correlationId,
+  });
 }
