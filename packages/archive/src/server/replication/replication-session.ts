@@ -144,6 +144,9 @@ export class ReplicationSession implements Session {
     }
     const sessionId = replaySessionIdOf(plan, recording);
     const subscription = yield* this.#record(recording.streamId, sessionId);
+    if (subscription === undefined) {
+      return 'replication channel could not be opened';
+    }
     if (plan.liveDestination !== '') {
       return yield* this.#joinLive(source, { subscription, sessionId, position: stopPosition });
     }
@@ -166,8 +169,8 @@ export class ReplicationSession implements Session {
     return yield* this.#copy(recording, subscription, stopPosition);
   }
 
-  /** Extends the recording by what arrives on the replication channel. */
-  *#record(streamId: number, sessionId: number): ReplicationTask<Subscription> {
+  /** Extends the recording by what arrives on the replication channel. @returns undefined if that failed; the client was told why. */
+  *#record(streamId: number, sessionId: number): ReplicationTask<Subscription | undefined> {
     const recording = this.#recordings.start(this.#request, {
       channel: recordingChannel(this.#plan, sessionId),
       streamId,
@@ -177,7 +180,8 @@ export class ReplicationSession implements Session {
       key: `replication-${this.#plan.replicationId}`,
     });
     this.#recording = recording;
-    return yield* until('EXTEND', () => recording.subscription);
+    yield* until('EXTEND', () => recording.subscription ?? (recording.isStopped || undefined));
+    return recording.subscription;
   }
 
   /** Waits until the source recording has ended, or for the position where the client wants to stop. */

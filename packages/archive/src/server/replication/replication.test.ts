@@ -25,8 +25,8 @@ const FAILED = 'REPLICATION_CONNECTION_FAILURE';
 const sourceLocation = SourceLocation.LOCAL;
 
 /** Two archives: the one of the stage is the destination. */
-async function openStage(options = {}) {
-  const stage = await ArchiveStage.open();
+async function openStage(options = {}, destinationOptions = {}) {
+  const stage = await ArchiveStage.open(destinationOptions);
   await stage.startOtherArchive({ controlChannel: SOURCE_CHANNEL, localControlStreamId: SOURCE_STREAM_ID, ...options });
   const destination = await RawArchiveClient.connect(stage);
   const source = await RawArchiveClient.connect(stage, { controlStreamId: SOURCE_STREAM_ID });
@@ -166,6 +166,53 @@ describe('a replication', () => {
     expect(await errorOf(destination.responseTo(replicationId))).toBe(expected);
     expect((await signalsOf(destination, replicationId)).map(({ name }) => name)).toEqual(['REPLICATE_END']);
     expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NONE);
+  });
+
+  it.each([
+    ['by default', {}],
+    ['with tags', { channelTagId: 4711n, subscriptionTagId: 4712n }],
+  ])('ends with an error if its channel can not be opened: %s', async (_name, options) => {
+    const { stage, source, destination } = await openStage({}, { replicationTimeoutNs: '500ms' });
+    const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
+    const replicationChannel = 'aeron:udp?endpoint=unknown-host:0';
+    const request = { ...REQUEST, srcRecordingId, replicationChannel, ...options };
+    await signalsOf(destination, await destination.ask('ReplicateRequest2', request));
+    expect(stage.errors.join()).toContain('unknown-host');
+  });
+
+  it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
+    // The reference ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by default.
+    const { stage, source, destination } = await openStage(
+      { sessionLivenessCheckIntervalNs: '1ms' },
+      { replicationResponseStreamId: 4321 },
+    );
+    const streamId = 1000;
+    const control = 'control=localhost:8120';
+    const channel = `aeron:udp?${control}|control-mode=dynamic|term-length=64k|fc=max|ssc=true`;
+    const publication = await stage.settle(source.aeron.addExclusivePublication(channel, streamId));
+    await source.messageFor(
+      'RecordingSignalEvent',
+      source.send('StartRecordingRequest2', { streamId, sourceLocation, channel }),
+    );
+    await publish(stage, publication, new Array(3000).fill('x'.repeat(700)));
+    const replicationId = await destination.ask('ReplicateRequest2', {
+      ...REQUEST,
+      srcRecordingId: 0,
+      fileIoMaxLength: 1408, // one message in each cycle
+      liveDestination: `aeron:udp?endpoint=localhost:0|${control}`,
+    });
+    await stage.advance(2000);
+    const { countersReader } = destination.aeron;
+    let readLength = 0;
+    countersReader.forEachMetadata((id) => {
+      readLength += /^sub-pos: \S+ \S+ 4321 /.test(countersReader.getCounterLabel(id))
+        ? countersReader.getCounterValue(id)
+        : 0;
+    });
+    expect(readLength).toBeGreaterThan(64 * 1024); // more than the response channel holds
+    const signals = await signalsOf(destination, replicationId);
+    expect(signals).toContainEqual({ name: 'MERGE', recordingId: 0, position: publication.position });
+    expect(stage.errors).toEqual([]);
   });
 
   it.each([

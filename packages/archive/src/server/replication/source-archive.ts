@@ -113,7 +113,10 @@ export function* replayFromSource(
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
-    const endpoint = uri.isUdp ? yield* until('REPLAY', () => subscription.resolvedEndpoint) : undefined;
+    const notOpened = `replication channel can't be opened: is it an address of this machine? channel=${replicationChannel}`;
+    const endpoint = uri.isUdp
+      ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, notOpened)
+      : undefined;
     const length = stopPosition === NONE ? undefined : stopPosition - position;
     const channel = replayChannel(plan, sessionId, endpoint);
     const { limitCounterId, ...fields } = replayFields(recordingId, channel, streamId, {
@@ -125,22 +128,29 @@ export function* replayFromSource(
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onLaterError });
     onRequest(request);
     yield* settled('REPLAY', request);
-    yield* awaitArrival(source, channel, hasArrived);
+    const notArrived = `replay does not arrive: can the source archive reach this channel? channel=${channel}`;
+    yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, notArrived);
   } finally {
     requestStream?.publication.close();
   }
 }
 
-function* awaitArrival({ config }: ArchiveSession, channel: string, hasArrived: () => boolean): ReplicationTask<void> {
+/** As `until`. @throws AeronError TIMEOUT with the text `problem` after the message timeout. */
+function untilTimeout<Result>(
+  { config }: ArchiveSession,
+  state: ReplicationState,
+  probe: () => Result | undefined | null,
+  problem: string,
+): ReplicationTask<Result> {
   const { clock } = config.platform;
   const deadlineNs = clock.nanoTime() + config.settings.messageTimeoutNs;
-  while (!hasArrived()) {
-    if (clock.nanoTime() > deadlineNs) {
-      const problem = 'replay does not arrive: can the source archive reach this channel?';
-      throw new AeronError('TIMEOUT', `${problem} channel=${channel}`);
+  return until(state, () => {
+    const result = probe() ?? undefined;
+    if (result === undefined && clock.nanoTime() > deadlineNs) {
+      throw new AeronError('TIMEOUT', problem);
     }
-    yield 'AWAIT_IMAGE';
-  }
+    return result;
+  });
 }
 
 /** Credentials that came with the request. They can't answer a challenge. */
