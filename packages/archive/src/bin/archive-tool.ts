@@ -23,7 +23,7 @@ const settings = settingsTable({
   checksum: text({ doc: 'Checksum that verify compares: CRC-32 or CRC-32C.' }),
   yes: boolean({ default: false, doc: 'Answer yes to all questions.' }),
   force: boolean({ default: false, doc: 'Change files even if an archive is running. This may damage recordings.' }),
-  dryRun: boolean({ default: false, doc: 'Only print what retain would delete.' }),
+  dryRun: boolean({ default: false, doc: 'Only print what retain or migrate would do.' }),
   maxAgeNs: duration({ doc: 'Longest time to keep data, such as 86400s.' }),
   maxBytes: size({ doc: 'Most recorded bytes to keep, such as 10g.' }),
   maxCount: integer({ min: 0, doc: 'Most recordings to keep.' }),
@@ -68,6 +68,10 @@ void runProgram(
       if (!isDirectory || command === undefined) {
         console.error(isDirectory ? 'ERR: Invalid command' : `ERR: Archive folder not found: ${path}`);
         console.log(USAGE);
+        return EXIT_USAGE;
+      }
+      if (options.dryRun && !command.hasDryRun) {
+        console.error(`ERR: ${name} has no dry run. Nothing was changed.`);
         return EXIT_USAGE;
       }
       const toolCall: ArchiveToolCall = {

@@ -32,11 +32,13 @@ let platform: SimulatedPlatform;
 let output: string[];
 let answer: boolean;
 let isForced: boolean;
+let onQuestion: () => void;
 
 beforeEach(() => {
   platform = new SimulatedWorld(1).platform('archive');
   output = [];
   answer = true;
+  onQuestion = () => undefined;
   isForced = false;
   platform.files.createDirectories(DIRECTORY);
   writeMarkFile(-1);
@@ -79,7 +81,10 @@ async function run(command: string, options: Partial<ArchiveToolOptions> = {}): 
     ports: platform,
     directory: DIRECTORY,
     print: (line) => void output.push(line),
-    confirm: async () => answer,
+    confirm: async () => {
+      onQuestion();
+      return answer;
+    },
     askForMore: async () => answer,
     isForced,
   };
@@ -168,6 +173,20 @@ describe('deleting', () => {
     await run('delete-orphaned-segments 0');
     expect(platform.files.list(DIRECTORY)).toEqual(['0-0.rec', 'archive-mark.dat', 'archive.catalog']);
   });
+
+  it.each(['delete-orphaned-segments', 'retain'])(
+    '%s keeps what was recorded while it waited for the yes',
+    async (command) => {
+      record(10_000);
+      const name = `0-${SEGMENT_LENGTH}.rec`;
+      onQuestion = () => {
+        platform.files.write(`${DIRECTORY}/${name}`, new Uint8Array(1));
+        new Catalog(CONFIG, platform).update(0, { stopPosition: SEGMENT_LENGTH + 64 });
+      };
+      await run(command, { maxCount: 0 }).catch(() => undefined);
+      expect(platform.files.list(DIRECTORY)).toContain(name);
+    },
+  );
 
   it('compact removes recordings that are not valid, with their files', async () => {
     record(10_000);

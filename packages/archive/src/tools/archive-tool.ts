@@ -33,6 +33,8 @@ interface CommandRow {
   readonly doc: string;
   /** Numbers of arguments that it takes, least and most. */
   readonly argumentCounts: readonly [number, number];
+  /** Whether it honours `--dry-run`. The others refuse that option, or they would change files against the user's will. */
+  readonly hasDryRun?: boolean;
   /** @returns false, or a promise of it, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
@@ -123,10 +125,11 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     run: (call) => call.print(MAX_ENTRIES_NOTICE),
   },
   migrate: {
-    usage: 'migrate',
+    usage: 'migrate [--dry-run]',
     doc: 'converts a directory of an older version',
     argumentCounts: [0, 0],
-    run: (call) => migrate(call),
+    hasDryRun: true,
+    run: (call, _args, options) => migrate(call, options),
   },
   pid: {
     usage: 'pid',
@@ -138,6 +141,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: 'retain [--max-age <time>] [--max-bytes <size>] [--max-count <n>] [--dry-run]',
     doc: 'deletes the oldest data beyond these limits',
     argumentCounts: [0, 0],
+    hasDryRun: true,
     run: (call, _args, options) => retain(call, options),
   },
   verify: {

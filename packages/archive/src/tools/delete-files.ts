@@ -2,7 +2,7 @@
 /** `compact` and `delete-orphaned-segments`: delete what no recording needs. Both ask first. */
 import { RecordingState } from '@aeron/codecs/archive';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { NULL_POSITION } from '../storage/recording-descriptor.ts';
+import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { listSegments, segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { whileStopped } from './archive-owner.ts';
@@ -36,14 +36,20 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
 
 /** Deletes segment files before the start or behind the end of their recording. */
 export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?: number): Promise<void> {
-  const { recordings } = readCatalog(call);
-  const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
+  if (recordingId !== undefined) {
+    findRecording(readCatalog(call).recordings, recordingId);
+  }
   const owner = recordingId === undefined ? '' : ` owned by the RecordingId[${recordingId}]`;
   if (!(await call.confirm(`All orphaned segment files${owner} will be deleted. Continue?`))) {
     return;
   }
   await whileStopped(call, () => {
     const segments = listSegments(call.ports.files.list(call.directory));
+    // Read only now: an archive may have run while the question was open. A damaged entry does not say which files are needed.
+    const chosen = readCatalog(call).recordings.filter(
+      (each) =>
+        (recordingId === undefined || each.recordingId === recordingId) && descriptorProblem(each) === undefined,
+    );
     for (const recording of chosen) {
       const orphaned = (segments.get(recording.recordingId) ?? []).filter((base) => isOrphaned(recording, base));
       deleteFiles(

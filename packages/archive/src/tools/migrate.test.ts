@@ -63,11 +63,11 @@ function writeDirectory(majorVersion: number, files: readonly (readonly [id: num
   }
 }
 
-function run(): Promise<void> {
+function run(isDryRun = false): Promise<void> {
   const ports = platform;
   const confirm = async () => true;
   const print = (line: string) => void output.push(line);
-  return migrate({ ports, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false });
+  return migrate({ ports, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false }, { isDryRun });
 }
 
 const contentOf = (name: string): string => new TextDecoder().decode(platform.files.read(`${DIRECTORY}/${name}`));
@@ -129,4 +129,20 @@ it('refuses a directory that another tool has begun to convert', async () => {
   await expect(run()).rejects.toThrow('another tool has begun this migration');
   expect(new AtomicBuffer(platform.files.read(MARK_FILE)).getInt32(OLD_VERSION_OFFSET)).not.toBe(0);
   expect(MARK_FILE_LAYOUT.version).not.toBe(OLD_VERSION_OFFSET);
+});
+
+it('prints the steps in a dry run, and changes nothing', async () => {
+  writeDirectory(1, [[1, 0]]);
+  const contents = () => platform.files.list(DIRECTORY).map((name) => [name, contentOf(name)]);
+  const before = contents();
+  await run(true);
+  expect(output.filter((line) => line.startsWith('Migration step'))).toHaveLength(2);
+  expect(contents()).toEqual(before);
+});
+
+it('refuses a journal that names other files than segments', async () => {
+  writeDirectory(2, []);
+  const journal = `${DIRECTORY}/migration-${composeVersion(2, 0, 0)}-to-${composeVersion(3, 0, 0)}.dat`;
+  platform.files.write(journal, new TextEncoder().encode('[["archive.catalog","../stolen"]]'));
+  await expect(run()).rejects.toThrow('another tool has begun');
 });

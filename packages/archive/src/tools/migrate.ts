@@ -12,6 +12,8 @@ import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import { existingLayout } from '../server/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { replaceFile } from '../storage/replace-file.ts';
+import { parseSegmentFileName } from '../storage/segment-files.ts';
 import { markFilePath, whileStopped } from './archive-owner.ts';
 import { readCatalog } from './catalog-view.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
@@ -41,24 +43,33 @@ const STEPS: readonly MigrationStep[] = [
 /** Old and new name of a segment file. */
 type Rename = readonly [from: string, to: string];
 
-/** Asks first. @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then. */
-export async function migrate(call: ArchiveToolCall): Promise<void> {
+/**
+ * Asks first. A dry run only prints the versions and the steps.
+ *
+ * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
+ */
+export async function migrate(
+  call: ArchiveToolCall,
+  { isDryRun = false }: { readonly isDryRun?: boolean } = {},
+): Promise<void> {
   const question = 'Old versions can not read the archive afterwards. Is there a copy of the directory? Continue?';
-  if (!(await call.confirm(question))) {
-    return;
+  if (isDryRun) {
+    forEachStep(call, () => call.print('skipped: dry run'));
+  } else if (await call.confirm(question)) {
+    await whileStopped(call, () => forEachStep(call, (from, step) => take(call, from, step)));
   }
-  await whileStopped(call, () => {
-    const version = readMarkVersion(call);
-    call.print(`MarkFile version=${describeVersion(version)}`);
-    call.print(`Catalog version=${describeVersion(readCatalog(call).version)}`);
-    call.print(`Latest version=${describeVersion(ARCHIVE_FILES_VERSION)}`);
-    let from = version;
-    for (const step of STEPS.filter((each) => each.version > version)) {
-      call.print(`Migration step to ${describeVersion(step.version)}`);
-      take(call, from, step);
-      from = step.version;
-    }
-  });
+}
+
+function forEachStep(call: ArchiveToolCall, onStep: (fromVersion: number, step: MigrationStep) => void): void {
+  let version = readMarkVersion(call);
+  call.print(`MarkFile version=${describeVersion(version)}`);
+  call.print(`Catalog version=${describeVersion(readCatalog(call).version)}`);
+  call.print(`Latest version=${describeVersion(ARCHIVE_FILES_VERSION)}`);
+  for (const step of STEPS.filter((each) => each.version > version)) {
+    call.print(`Migration step to ${describeVersion(step.version)}`);
+    onStep(version, step);
+    version = step.version;
+  }
 }
 
 function take(call: ArchiveToolCall, from: number, { version, newPosition, convertsCatalog }: MigrationStep): void {
@@ -67,7 +78,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
   const isInterrupted = ports.files.kind(journal) === 'file';
   const renames = isInterrupted ? readJournal(call, journal) : planRenames(call, newPosition);
   if (!isInterrupted) {
-    writeDurably(call, journal, new TextEncoder().encode(JSON.stringify(renames)));
+    replaceFile(ports.files, journal, new TextEncoder().encode(JSON.stringify(renames)));
   }
   for (const [source, target] of renames) {
     // The names behind it are free, so a target that exists is the renamed file.
@@ -114,7 +125,11 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
 /** @throws AeronError FILE_ACCESS for the empty journal of the reference, which does not say what is left to do. */
 function readJournal({ ports }: ArchiveToolCall, journal: string): readonly Rename[] {
   try {
-    return JSON.parse(new TextDecoder().decode(ports.files.read(journal))) as readonly Rename[];
+    const renames = JSON.parse(new TextDecoder().decode(ports.files.read(journal))) as readonly Rename[];
+    if (!renames.every(([from, to]) => parseSegmentFileName(from) && parseSegmentFileName(to))) {
+      throw new Error('not a name of a segment file');
+    }
+    return renames;
   } catch (cause) {
     const advice = 'restore the directory from a copy';
     throw new AeronError('FILE_ACCESS', `another tool has begun this migration: path=${journal}: ${advice}`, { cause });
@@ -129,21 +144,7 @@ function updateCatalog(call: ArchiveToolCall, version: number, isConverted: bool
   }
   const updated = isConverted ? convertOldCatalog(content) : content;
   updated.putInt32(CATALOG_HEADER_VERSION_OFFSET, version);
-  writeDurably(call, path, updated.bytes);
-}
-
-/** After a crash the file has either its old or its new content. */
-function writeDurably({ ports, directory }: ArchiveToolCall, path: string, content: Uint8Array): void {
-  const newPath = `${path}.updated`;
-  ports.files.write(newPath, content);
-  const file = ports.files.open(newPath, 'read-write');
-  try {
-    file.sync();
-  } finally {
-    file.close();
-  }
-  ports.files.rename(newPath, path);
-  ports.files.syncDirectory(directory);
+  replaceFile(call.ports.files, path, updated.bytes);
 }
 
 function readMarkVersion(call: ArchiveToolCall): number {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `retain`: deletes old data by age, size and number of recordings, or says what it would delete. */
 import { RecordingState } from '@aeron/codecs/archive';
+import { ArchiveError } from '../errors/archive-error.ts';
+import { descriptorProblem, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import {
   planRetention,
   type RetentionCut,
@@ -19,7 +21,8 @@ export interface RetainOptions extends RetentionLimits {
 }
 
 export async function retain(call: ArchiveToolCall, options: RetainOptions): Promise<readonly RetentionCut[]> {
-  const cuts = plan(call, options);
+  const { recordings } = readCatalog(call);
+  const cuts = plan(call, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of cuts) {
     const remains = newStartPosition === undefined ? 'all of it' : `up to position ${newStartPosition}`;
     call.print(`(recordingId=${recordingId}) ${remains} goes: ${deletedBytes} bytes`);
@@ -27,15 +30,27 @@ export async function retain(call: ArchiveToolCall, options: RetainOptions): Pro
   if (cuts.length === 0) {
     call.print('nothing to delete');
   } else if (!options.isDryRun && (await call.confirm('This data will be deleted. Continue?'))) {
-    await whileStopped(call, () => carryOut(call, cuts));
+    await whileStopped(call, () => {
+      if (JSON.stringify(readCatalog(call).recordings) !== JSON.stringify(recordings)) {
+        throw new ArchiveError(
+          'GENERIC',
+          'the recordings have changed meanwhile. Nothing was deleted. Run retain again.',
+        );
+      }
+      carryOut(call, cuts);
+    });
   }
   return cuts;
 }
 
-function plan({ ports, directory, ...call }: ArchiveToolCall, limits: RetentionLimits): readonly RetentionCut[] {
+function plan(
+  { ports, directory }: ArchiveToolCall,
+  descriptors: readonly RecordingDescriptor[],
+  limits: RetentionLimits,
+): readonly RetentionCut[] {
   const segments = listSegments(ports.files.list(directory));
-  const recordings = readCatalog({ ports, directory, ...call })
-    .recordings.filter(({ state }) => state === RecordingState.VALID)
+  const recordings = descriptors
+    .filter((each) => each.state === RecordingState.VALID && descriptorProblem(each) === undefined)
     .map((descriptor) => {
       const { recordingId } = descriptor;
       return retainedRecording(descriptor, segments.get(recordingId), (basePosition) =>
