@@ -40,6 +40,9 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
     const volume = stage.host.disk.volumeOf(ARCHIVE_DIRECTORY);
     volume.capacity = volume.used + random.nextInt(MIB);
   },
+  'read-only disk': ({ stage }) => {
+    stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+  },
   'clock jump': ({ stage, random, note }) => {
     const jumpMs = random.pick(CLOCK_JUMPS_MS);
     note('jump', `${jumpMs} ms`);

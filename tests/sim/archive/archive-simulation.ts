@@ -5,6 +5,7 @@
  *
  * - what a client reads of a recording has no gap and nothing twice;
  * - whatever the archive has confirmed is there afterwards: after a kill what was recorded, after a power failure what was durable;
+ * - every recording stops after its publisher, and becomes durable;
  * - the archive starts again by itself, and serves every client in one session.
  */
 import { ArchiveClient, type RecordingDescriptor } from '@aeron/archive';
@@ -29,6 +30,7 @@ const FAILING_START_RATE = 0.3;
 const START_CALLS = 150;
 /** When nothing fails any more, all must be well after this time. */
 const CALM_LIMIT_MS = 60_000;
+const STOP_CHECK_INTERVAL_MS = 1000;
 const CONTROL_SESSION_TYPE_ID = 113;
 const SEGMENT_FILE_LENGTH = '64k';
 
@@ -186,6 +188,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationSurroundings,
     this.isEnding = true;
     const publishers = this.#applications.filter((each) => each instanceof RecordedPublisher);
     await this.#until('publishers end', () => publishers.every(({ isDone }) => isDone));
+    await this.#awaitRecordingsStopped();
     // Recordings that the disk did not let the last start read are there again after this one.
     this.stage.killArchive();
     await this.stage.startArchive();
@@ -201,6 +204,17 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationSurroundings,
     const clientCount = readers.length + 1;
     await this.#until('each client has one session', () => sessionCount(client) === clientCount);
     await this.stage.settle(client.close());
+  }
+
+  /** A failure of the disk must not leave a recording active without a publisher. */
+  async #awaitRecordingsStopped(): Promise<void> {
+    const deadlineNs = this.world.nowNs + CALM_LIMIT_MS * NS_PER_MS;
+    while ([...(await this.#describeRecordings()).values()].some(({ stopPosition }) => stopPosition < 0)) {
+      if (this.world.nowNs > deadlineNs) {
+        throw new Error('a recording stays active without a publisher');
+      }
+      await this.#advance(STOP_CHECK_INTERVAL_MS);
+    }
   }
 
   /** Forgets a recording that only a power failure may have taken away. */
@@ -239,6 +253,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationSurroundings,
         }
       })();
       await this.stage.settle(reading, CALM_LIMIT_MS);
+      await this.stage.settle(client.awaitDurable(stream.recordingId, stream.endPosition));
       this.#readLength += results.length;
       if (!results.hasAllOf(stream)) {
         throw new Error(`recording is not complete: ${stream.name} expected=${stream.messageCount}`);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Forces all recordings of a recorder to disk in the background, and reports the durable position of each. */
 import { toError } from '@aeron/core/internal';
+import type { SyncRecordingCommand } from './recorder-commands.ts';
 import { type RecordingGeometry, RecordingSync, type SyncServices } from './recording-sync.ts';
 
 interface Tracked {
@@ -20,6 +21,8 @@ export class DurablePositions {
   readonly #services: SyncServices;
   readonly #listener: DurabilityListener;
   readonly #recordings = new Map<number, Tracked>();
+  /** Recordings whose sync has failed. Another sync could succeed although the operating system has dropped the data. */
+  readonly #failed = new Set<number>();
 
   constructor(services: SyncServices, listener: DurabilityListener) {
     this.#services = services;
@@ -33,12 +36,27 @@ export class DurablePositions {
    * @param durablePosition everything before it is on the disk already.
    */
   onStarted(recording: RecordingGeometry, position: number, durablePosition: number, nowNs: number): void {
-    const tracked = this.#recordings.get(recording.recordingId);
-    if (tracked !== undefined && tracked.sync.writtenPosition === position) {
+    const { recordingId } = recording;
+    const tracked = this.#recordings.get(recordingId);
+    this.#failed.delete(recordingId);
+    if (this.#services.config.fileSyncIntervalNs === 0) {
+      this.#recordings.delete(recordingId);
+    } else if (tracked?.sync.writtenPosition === position) {
       tracked.isStopped = false; // extended before all of it was synced
-    } else if (this.#services.config.fileSyncIntervalNs > 0) {
+    } else {
       const sync = new RecordingSync(this.#services, recording, durablePosition, nowNs);
-      this.#recordings.set(recording.recordingId, { recordingId: recording.recordingId, sync, isStopped: false });
+      sync.writtenPosition = position;
+      this.#recordings.set(recordingId, { recordingId, sync, isStopped: false });
+    }
+  }
+
+  /** Syncs the rest of a recording that has stopped, such as one that a killed archive has left. */
+  syncStopped(command: SyncRecordingCommand): void {
+    const { recordingId, durablePosition, stopPosition } = command;
+    if (!this.#recordings.has(recordingId) && !this.#failed.has(recordingId)) {
+      const sync = new RecordingSync(this.#services, command, durablePosition, 0);
+      sync.writtenPosition = stopPosition;
+      this.#recordings.set(recordingId, { recordingId, sync, isStopped: true });
     }
   }
 
@@ -72,6 +90,7 @@ export class DurablePositions {
         this.#recordings.delete(recordingId);
         const isDeleted = isStopped && (error as { readonly code?: unknown }).code === 'ENOENT';
         if (!isDeleted) {
+          this.#failed.add(recordingId);
           this.#listener.onSyncFailed(recordingId, toError(error));
         }
       }

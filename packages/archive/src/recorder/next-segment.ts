@@ -44,11 +44,11 @@ export class NextSegment {
   }
 
   /** Reserves up to `length` bytes in total. Stops if the disk has no room, or takes too long. */
-  reserve(length: number): void {
+  reserve(length: number, segmentFileLength: number): void {
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < length; steps--) {
       const startNs = this.#clock.nanoTime();
       try {
-        this.#file.allocate(this.#reservedLength + STEP_LENGTH);
+        this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength));
         this.#reservedLength += STEP_LENGTH;
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
         this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;

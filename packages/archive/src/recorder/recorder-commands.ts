@@ -6,6 +6,7 @@
 
 import type { ArchiveErrorCode } from '../errors/archive-error.ts';
 import type { CounterReference } from './guarded-counter.ts';
+import type { RecordingGeometry } from './recording-sync.ts';
 
 /** Records an image from its join position on. */
 export interface StartRecordingCommand {
@@ -33,7 +34,14 @@ export interface StopRecordingCommand {
   readonly recordingId: number;
 }
 
-export type RecorderCommand = StartRecordingCommand | StopRecordingCommand;
+/** Forces the rest of a stopped recording to disk. The recorder replies `recordingDurable`. No-op while it is doing so. */
+export interface SyncRecordingCommand extends RecordingGeometry {
+  readonly type: 'syncRecording';
+  readonly durablePosition: number;
+  readonly stopPosition: number;
+}
+
+export type RecorderCommand = StartRecordingCommand | StopRecordingCommand | SyncRecordingCommand;
 
 /** Why a recording or replay ended early. The client that requested it gets this error. */
 export interface ArchiveFailure {

@@ -102,6 +102,10 @@ export class Recorder implements Agent {
       this.#start(command);
       return;
     }
+    if (command.type === 'syncRecording') {
+      this.#durable.syncStopped(command);
+      return;
+    }
     const session = this.#sessions.get(command.recordingId);
     if (session !== undefined) {
       this.#end(session);

@@ -19,6 +19,7 @@ import {
 import { AeronError, type AtomicBuffer, type CountersReader, type FileMapper } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
+import { syncFile } from '../storage/replace-file.ts';
 import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { StartRecordingCommand } from './recorder-commands.ts';
@@ -133,8 +134,8 @@ export class RecordingSession {
   }
 
   close(): void {
-    this.#writer.close();
     this.#log.close();
+    this.#writer.close(); // last, because it throws if the disk fails
   }
 }
 
@@ -144,9 +145,7 @@ function syncSegments(services: SegmentServices, recording: RecordingGeometry, f
   const firstBase = segmentBasePosition(recording, from);
   for (let basePosition = firstBase; from < to && basePosition < to; basePosition += recording.segmentFileLength) {
     const name = segmentFileName(recording.recordingId, basePosition);
-    const file = files.open(`${config.archiveDirectoryName}/${name}`, 'read-write');
-    file.syncData();
-    file.close();
+    syncFile(files, `${config.archiveDirectoryName}/${name}`);
   }
   files.syncDirectory(config.archiveDirectoryName);
 }

@@ -155,7 +155,7 @@ export class SegmentWriter {
   #prepareNext(length: number): void {
     const { files, clock } = this.#services;
     this.#next ??= new NextSegment(files, clock, this.#pathOf(this.#basePosition + this.#recording.segmentFileLength));
-    this.#next.reserve(length);
+    this.#next.reserve(length, this.#recording.segmentFileLength);
   }
 
   #rollOver(): void {

@@ -148,11 +148,13 @@ export class ReplaySession {
   }
 
   #open(): number {
-    if (!this.#reader.open(this.#position)) {
+    this.#refreshReadLimit();
+    // The recorder creates a segment with its first frame, so there may be none at the end of an active recording.
+    const awaitsData = this.#limitCounter !== undefined && this.#position >= this.#readLimit;
+    if (!awaitsData && !this.#reader.open(this.#position)) {
       return this.#awaitUntilDeadline('recording segment file not created');
     }
     const { startPosition } = this.#command;
-    this.#refreshReadLimit();
     if (this.#position > startPosition && this.#position < this.#readLimit && !this.#isFrameHere()) {
       return this.#refusePosition();
     }

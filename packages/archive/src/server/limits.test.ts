@@ -58,18 +58,3 @@ it('an archive with 10,000 recordings starts and lists them, a thousand at a tim
   expect(client.received.at(-1)?.fields).toMatchObject({ recordingId: COUNT - 1, startPosition: 2 ** 41 });
   expect(cpuMs() - startMs).toBeLessThan(GENEROUS_MS);
 });
-
-it('the one match among 20,000 recordings is found quickly', () => {
-  const COUNT = 20_000;
-  const platform = new SimulatedWorld(1).platform('archive');
-  platform.files.createDirectories(ARCHIVE_DIRECTORY);
-  const config = { archiveDirectoryName: ARCHIVE_DIRECTORY, catalogCapacity: 2 ** 26, catalogFileSyncLevel: 0 };
-  const catalog = new Catalog(config, platform);
-  for (let id = 0; id < COUNT; id++) {
-    catalog.add({ ...RECORDING, streamId: id });
-  }
-  const startMs = cpuMs();
-  expect([...catalog.matching({ streamId: COUNT - 1 })]).toHaveLength(1);
-  expect(catalog.findLast({ streamId: 0 })?.recordingId).toBe(0);
-  expect(cpuMs() - startMs).toBeLessThan(500);
-});

@@ -16,6 +16,8 @@ const MARK_FILES_PREFIX = 'archive-mark.';
 export interface ArchiveStorage {
   readonly catalog: Catalog;
   readonly pendingChanges: PendingChanges;
+  /** Recordings that needed a repair. */
+  readonly repairCount: number;
 }
 
 /**
@@ -50,10 +52,17 @@ export function openStorage(
     for (const { recordingId, offset, reason } of catalog.problems) {
       notice(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
     }
-    for (const repair of recoverRecordings(catalog, { files, clock, config, bootId })) {
-      notice(repairText(repair));
+    const repairs = recoverRecordings(catalog, { files, clock, config, bootId, isStrict: config.strictRecovery });
+    for (const repair of repairs) {
+      const { recordingId, loss } = repair;
+      const isExcluded = catalog.find(recordingId) === undefined;
+      notice(
+        isExcluded
+          ? `a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`
+          : repairText(repair),
+      );
     }
-    return { catalog, pendingChanges };
+    return { catalog, pendingChanges, repairCount: repairs.length };
   } catch (error) {
     catalog.close();
     throw error;

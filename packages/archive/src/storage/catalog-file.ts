@@ -10,6 +10,9 @@ export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalo
 /** Takes lengths of the file in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
+/** When a change is forced to disk: as the sync level says, or regardless of that level. */
+export type CatalogSync = 'configured' | 'always' | 'never';
+
 /** Offsets are int32 in the reference. */
 const MAX_CAPACITY = 2 ** 31 - 1;
 const NEW_FILE_SUFFIX = '.new';
@@ -51,18 +54,22 @@ export class CatalogFile {
   /**
    * Changes a range in memory, then in the file.
    *
-   * @param isLazy the change may be lost in a power failure, whatever the sync level.
    * @throws Error of the file system. Then the content is as before.
    */
-  change(offset: number, length: number, apply: (content: AtomicBuffer) => void, isLazy = false): void {
+  change(
+    offset: number,
+    length: number,
+    apply: (content: AtomicBuffer) => void,
+    sync: CatalogSync = 'configured',
+  ): void {
     const content = this.#content;
     const before = content.bytes.slice(offset, offset + length);
     try {
       apply(content);
       this.#file.write(offset, content.bytes, offset, length);
-      if (!isLazy) {
+      if (sync !== 'never') {
         this.#isDurable = false;
-        this.#sync();
+        this.#sync(sync);
       }
     } catch (error) {
       content.putUint8Array(offset, before);
@@ -71,7 +78,7 @@ export class CatalogFile {
     }
   }
 
-  /** Returns once all changes that are not lazy are on the disk, whatever the sync level. */
+  /** Returns once the changes are on the disk, whatever the sync level. Those with the sync `never` may be missing. */
   makeDurable(): void {
     if (!this.#isDurable) {
       this.#file.syncData();
@@ -153,8 +160,10 @@ export class CatalogFile {
     }
   }
 
-  #sync(): void {
-    if (this.#config.catalogFileSyncLevel === 1) {
+  #sync(sync: CatalogSync): void {
+    if (sync === 'always') {
+      this.makeDurable();
+    } else if (this.#config.catalogFileSyncLevel === 1) {
       this.#file.syncData();
     } else if (this.#config.catalogFileSyncLevel > 1) {
       this.#file.sync();

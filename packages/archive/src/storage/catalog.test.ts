@@ -87,6 +87,42 @@ describe('a catalog', () => {
     expect([...catalog.matching()]).toEqual([recording]);
   });
 
+  it('finds the same as a search of all entries, after any changes', () => {
+    const catalog = open();
+    const random = new SeededRandom(1);
+    const someFacts = () => ({
+      streamId: random.nextInt(3),
+      sessionId: random.nextInt(2),
+      originalChannel: `aeron:ipc?alias=${random.nextInt(2)}`,
+    });
+    for (let step = 0; step < 100; step++) {
+      catalog.add({ ...RECORDING, ...someFacts() });
+      catalog.update(random.pick(catalog.entries).recordingId, {
+        ...someFacts(),
+        state: random.pick(Object.values(RecordingState)),
+      });
+      if (random.chance(0.1)) {
+        catalog.compact();
+      }
+      const { streamId, sessionId, originalChannel } = someFacts();
+      const filter = {
+        streamId,
+        sessionId,
+        channelFragment: originalChannel,
+        fromRecordingId: random.nextInt(step + 1),
+      };
+      const expected = catalog.entries
+        .flatMap(({ recordingId }) => catalog.describe(recordingId) ?? [])
+        .filter((each) => each.state === RecordingState.VALID && each.recordingId >= filter.fromRecordingId)
+        .filter(
+          (each) =>
+            each.streamId === streamId && each.sessionId === sessionId && each.originalChannel === originalChannel,
+        );
+      expect([...catalog.matching(filter)]).toEqual(expected);
+      expect(catalog.findLast(filter)).toEqual(expected.at(-1));
+    }
+  });
+
   it('finds recordings by stream, session and a part of the channel', () => {
     const catalog = open();
     for (const [streamId, sessionId] of [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The list of all recordings, in a file that the reference reads and writes as well. Each change reaches the file before the method
- * returns. If the file system fails, the method throws and nothing has changed.
+ * returns. If the file system fails, the method throws and nothing has changed. The one exception is `stop`.
  *
  * Used by the archive's conductor, or by a tool while no archive runs.
  *
@@ -17,7 +17,8 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../errors/archive-error.ts';
-import { type CatalogConfig, CatalogFile, type OnCatalogResize } from './catalog-file.ts';
+import { type CatalogConfig, CatalogFile, type CatalogSync, type OnCatalogResize } from './catalog-file.ts';
+import { type CatalogFilter, CatalogIndex, findById, indexFrom } from './catalog-index.ts';
 import {
   ARCHIVE_FILES_VERSION,
   CATALOG_HEADER_LENGTH,
@@ -57,16 +58,6 @@ const NOTHING_YET = {
   state: RecordingState.VALID,
 } as const;
 
-/** Which recordings are asked for. What is left out matches all. */
-export interface CatalogFilter {
-  /** The first id of interest; need not exist. */
-  readonly fromRecordingId?: number;
-  readonly streamId?: number;
-  readonly sessionId?: number;
-  /** A part of the original channel. */
-  readonly channelFragment?: string;
-}
-
 /** The fields of a recording that may change. */
 export type RecordingChanges = Partial<Omit<RecordingDescriptor, 'recordingId'>>;
 
@@ -87,6 +78,9 @@ export class Catalog {
   readonly #boot: number;
   /** By recording id; of all states. */
   #entries: CatalogEntry[];
+  readonly #index = new CatalogIndex();
+  /** Ends of recordings that the file did not take, by recording id. */
+  readonly #unwrittenStops = new Map<number, RecordingChanges>();
 
   /**
    * Opens the catalog of the archive directory, or creates one.
@@ -103,6 +97,9 @@ export class Catalog {
       this.#entries = entries;
       this.problems = problems;
       this.#repair();
+      for (const entry of this.#entries) {
+        this.#put(entry);
+      }
     } catch (error) {
       this.#file.close();
       throw error;
@@ -130,8 +127,7 @@ export class Catalog {
 
   /** @returns undefined if no VALID recording has this id. */
   find(recordingId: number): RecordingDescriptor | undefined {
-    const entry = this.#entryOf(recordingId);
-    return entry !== undefined && this.#matches(entry, {}) ? this.#read(entry) : undefined;
+    return this.#index.has(recordingId) ? this.describe(recordingId) : undefined;
   }
 
   /** As `find`, whatever the state. */
@@ -142,20 +138,17 @@ export class Catalog {
 
   /** The VALID recordings that match, by id. The catalog may change between two steps. */
   *matching(filter: CatalogFilter = {}): Generator<RecordingDescriptor, void> {
-    for (let index = this.#indexFrom(filter.fromRecordingId ?? 0); index < this.#entries.length; index++) {
-      const entry = this.#entries[index] as CatalogEntry;
-      if (this.#matches(entry, filter)) {
-        yield this.#read(entry);
-        index = this.#indexFrom(entry.recordingId + 1) - 1; // entries may have been removed meanwhile
-      }
+    let recordingId = this.#index.first(filter);
+    while (recordingId !== undefined) {
+      yield this.describe(recordingId) as RecordingDescriptor;
+      recordingId = this.#index.first({ ...filter, fromRecordingId: recordingId + 1 });
     }
   }
 
   /** The VALID recording with the highest id that matches. */
   findLast(filter: CatalogFilter): RecordingDescriptor | undefined {
-    const { fromRecordingId = 0 } = filter;
-    const entry = this.#entries.findLast((each) => each.recordingId >= fromRecordingId && this.#matches(each, filter));
-    return entry && this.#read(entry);
+    const recordingId = this.#index.last(filter);
+    return recordingId === undefined ? undefined : this.describe(recordingId);
   }
 
   /**
@@ -170,7 +163,7 @@ export class Catalog {
     const offset = endOfEntries(this.#entries);
     this.#file.ensureCapacity(offset + length);
     this.nextRecordingId = descriptor.recordingId + 1;
-    this.#write({ recordingId: descriptor.recordingId, offset, length, problem: undefined }, descriptor);
+    this.#write({ recordingId: descriptor.recordingId, offset, length, problem: undefined }, descriptor, 'configured');
     return descriptor;
   }
 
@@ -184,7 +177,8 @@ export class Catalog {
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
     }
-    const descriptor = { ...this.#read(entry), ...changes };
+    const before = this.#read(entry);
+    const descriptor = { ...before, ...changes };
     if (entry.problem === undefined) {
       checkDescriptor(descriptor);
     }
@@ -192,8 +186,24 @@ export class Catalog {
     if (length > entry.length) {
       this.#rewrite(this.#entries.map((each) => (each === entry ? { ...each, length } : each)));
     }
-    this.#write(this.#entryOf(recordingId) ?? entry, descriptor);
+    this.#write(this.#entryOf(recordingId) ?? entry, descriptor, syncOf(before, descriptor));
+    this.#unwrittenStops.delete(recordingId);
     return descriptor;
+  }
+
+  /**
+   * Ends an active recording.
+   *
+   * @throws Error of the file system. The recording has stopped nevertheless. The file gets its end with the next update, or by the
+   * repair at the next start.
+   */
+  stop(recordingId: number, stopPosition: number, stopTimestamp: number): void {
+    try {
+      this.update(recordingId, { stopPosition, stopTimestamp });
+    } catch (error) {
+      this.#unwrittenStops.set(recordingId, { stopPosition, stopTimestamp });
+      throw error;
+    }
   }
 
   /** The recovery mark of a recording. Undefined if only the reference's archive has written it. */
@@ -220,7 +230,7 @@ export class Catalog {
       const isTruncated = stopPosition !== NULL_POSITION && stopPosition < position;
       const mark = { durablePosition: isTruncated ? stopPosition : position, boot: this.#boot };
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
-      this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, true);
+      this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, 'never');
     }
   }
 
@@ -228,14 +238,14 @@ export class Catalog {
   exclude(recordingId: number, problem: string): void {
     const entry = this.#entryOf(recordingId);
     if (entry !== undefined) {
-      this.#entries[this.#indexFrom(recordingId)] = { ...entry, problem };
+      this.#put({ ...entry, problem });
     }
   }
 
   /** As `compact`, once at least half of many entries are DELETED. So a catalog does not grow for ever, and the work stays rare. */
   compactIfWorthwhile(): void {
     const { content } = this.#file;
-    if (this.#entries.length >= 2 * MIN_COMPACTED_COUNT) {
+    if (this.#entries.length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count)) {
       const deleted = this.#entries.filter(({ offset }) => entryState(content, offset) === RecordingState.DELETED);
       if (deleted.length >= this.#entries.length / 2) {
         this.compact();
@@ -288,53 +298,35 @@ export class Catalog {
   }
 
   #entryOf(recordingId: number): CatalogEntry | undefined {
-    const entry = this.#entries[this.#indexFrom(recordingId)];
-    return entry?.recordingId === recordingId ? entry : undefined;
+    return findById(this.#entries, recordingId);
   }
 
-  #read(entry: CatalogEntry): RecordingDescriptor {
-    return readEntry(this.#file.content, entry.offset);
+  #read({ recordingId, offset }: CatalogEntry): RecordingDescriptor {
+    return Object.assign(readEntry(this.#file.content, offset), this.#unwrittenStops.get(recordingId));
   }
 
-  /** Index of the first entry whose id is at least this one. */
-  #indexFrom(recordingId: number): number {
-    let low = 0;
-    let high = this.#entries.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#entries[middle] as CatalogEntry).recordingId < recordingId) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
-  }
-
-  /** Whether clients may see the recording and the filter lets it pass. */
-  #matches({ offset, problem }: CatalogEntry, { streamId, sessionId, channelFragment }: CatalogFilter): boolean {
+  /** Takes in an entry that is new or has changed. */
+  #put(entry: CatalogEntry): void {
     const { content } = this.#file;
-    if (problem !== undefined || entryState(content, offset) !== RecordingState.VALID) {
-      return false;
+    const { recordingId, offset, problem } = entry;
+    this.#entries[indexFrom(this.#entries, recordingId)] = entry;
+    this.#index.remove(recordingId);
+    if (problem === undefined && entryState(content, offset) === RecordingState.VALID) {
+      this.#index.add(descriptorFlyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH));
     }
-    const descriptor = descriptorFlyweight.wrapWithoutHeader(content, offset + ENTRY_HEADER_LENGTH);
-    return (
-      (streamId === undefined || descriptor.streamId === streamId) &&
-      (sessionId === undefined || descriptor.sessionId === sessionId) &&
-      (channelFragment === undefined || descriptor.originalChannel.includes(channelFragment))
-    );
   }
 
-  #write(entry: CatalogEntry, descriptor: RecordingDescriptor): void {
+  #write(entry: CatalogEntry, descriptor: RecordingDescriptor, sync: CatalogSync): void {
     const mark = this.#nextMark(entry, descriptor);
-    this.#file.change(entry.offset, entry.length, (content) => {
+    const apply = (content: AtomicBuffer): void => {
       writeEntry(content, entry, descriptor);
       if (mark !== undefined) {
         writeRecoveryMark(content, entry, mark);
       }
       this.#protect(content, entry);
-    });
-    this.#entries[this.#indexFrom(entry.recordingId)] = { ...entry, problem: descriptorProblem(descriptor) };
+    };
+    this.#file.change(entry.offset, entry.length, apply, sync);
+    this.#put({ ...entry, problem: descriptorProblem(descriptor) });
   }
 
   /** The mark of a recording that is about to be described anew. */
@@ -376,6 +368,18 @@ export class Catalog {
       content.putInt32(offset + RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET, checksum);
     }
   }
+}
+
+/**
+ * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring back a description
+ * whose files are gone, and recovery would cut the recording there.
+ */
+function syncOf(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
+  const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
+  const movesEnd = staysStopped && before.stopPosition !== after.stopPosition;
+  return movesEnd || before.startPosition !== after.startPosition || before.state !== after.state
+    ? 'always'
+    : 'configured';
 }
 
 function checkDescriptor(descriptor: RecordingDescriptor): void {

@@ -10,6 +10,7 @@
  */
 import { type Clock, type Files, toError } from '@aeron/core/internal';
 import { type Checksum, createChecksum } from '../checksum/checksum.ts';
+import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
@@ -44,6 +45,8 @@ export interface RecoveryServices {
   readonly clock: Pick<Clock, 'epochMs'>;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'recordChecksum'>;
   readonly bootId?: string | undefined;
+  /** Fail instead of cutting a damaged recording or hiding it. */
+  readonly isStrict?: boolean;
 }
 
 /**
@@ -102,6 +105,9 @@ class Recovery {
     try {
       return this.#repair(descriptor, segments);
     } catch (error) {
+      if (this.#services.isStrict) {
+        throw error;
+      }
       if (attemptCount > 1) {
         return this.repair(descriptor, segments, attemptCount - 1);
       }
@@ -123,6 +129,7 @@ class Recovery {
       end = this.#findEnd(descriptor, mayLackBlocks ? mark.durablePosition : lastSegment, mayLackBlocks);
     }
     const stopPosition = wasActive ? end.position : Math.min(end.position, oldStopPosition);
+    this.#checkCut(descriptor, end);
     const mayHaveRemains = wasActive || mayLackBlocks || lastSegment > segmentBasePosition(descriptor, stopPosition);
     const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
@@ -135,6 +142,15 @@ class Recovery {
     const loss = end.damage ?? (hadRemains ? 'data behind the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
+  }
+
+  /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
+  #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
+    if (this.#services.isStrict && (damage !== undefined || position < stopPosition)) {
+      const facts = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
+      const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
+      throw new ArchiveError('GENERIC', `recording is damaged: ${facts}. ${advice}`);
+    }
   }
 
   #findEnd(descriptor: RecordingDescriptor, from: number, mayLackBlocks: boolean): IntactEnd {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: records and replays whole streams through an archive. */
-import type { Aeron, ExclusivePublication } from '@aeron/client';
+import type { Aeron, Publication } from '@aeron/client';
 import { RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
 import { FROM_START, REPLAY_ALL_AND_STOP } from '../client/replay/replay-params.ts';
 import type { ArchiveStage } from './archive-stage.ts';
@@ -31,7 +31,7 @@ export function messagesFrom(first: number, count: number): string[] {
 /** Publishes messages, and waits for room where there is none. @returns the position behind each. */
 export async function publish(
   stage: ArchiveStage,
-  publication: ExclusivePublication,
+  publication: Pick<Publication, 'offer'>,
   messages: readonly string[],
 ): Promise<readonly number[]> {
   const positions: number[] = [];

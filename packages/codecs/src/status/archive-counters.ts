@@ -155,6 +155,13 @@ export const ARCHIVE_COUNTERS = {
     kind: 'count',
     doc: 'How often a PersistentSubscription has joined the live stream.',
   },
+  REPAIRED_RECORDINGS: {
+    typeId: 190,
+    label: 'Archive Repaired Recordings',
+    key: 'archive',
+    kind: 'gauge',
+    doc: 'Recordings that needed a repair when the archive started. The reference has no such counter.',
+  },
 } as const satisfies Readonly<Record<string, ArchiveCounterRow>>;
 
 export type ArchiveCounterName = keyof typeof ARCHIVE_COUNTERS;

@@ -20,6 +20,11 @@ export const directorySettings = settingsTable(
       default: false,
       doc: 'Delete the archive directory with all recordings when the archive starts.',
     }),
+    strictRecovery: boolean({
+      property: 'aeron.archive.recovery.strict',
+      default: false,
+      doc: 'Refuse to start after a crash if a recording has an incomplete frame or has lost its end. By default it is cut there.',
+    }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
       doc: 'Directory of the media driver. Unset: the default directory of this user.',

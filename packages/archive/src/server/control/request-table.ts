@@ -17,7 +17,7 @@ import {
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { CatalogFilter } from '../../storage/catalog.ts';
+import type { CatalogFilter } from '../../storage/catalog-index.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { positionAtTime } from '../../storage/time-index.ts';
 import type { ArchiveServices } from '../archive-services.ts';
@@ -132,12 +132,7 @@ export const REQUESTS: RequestTable = {
     const { stopPosition } = knownRecording(services.catalog, recordingId);
     return recordings.find(recordingId)?.position ?? stopPosition;
   },
-  DurablePositionRequest: ({ recordingId }, { services, recordings }) => {
-    const { catalog, config } = services;
-    knownRecording(catalog, recordingId);
-    const active = config.fileSyncLevel > 0 ? recordings.find(recordingId) : undefined;
-    return active?.position ?? catalog.durablePosition(recordingId);
-  },
+  DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
   PositionAtTimeRequest: ({ recordingId, timestamp }, { services, recordings }) => {
     const recording = knownRecording(services.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;

@@ -2,7 +2,7 @@
 /** Lists recordings and recording subscriptions for clients. A client gets one list at a time. */
 import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight } from '@aeron/codecs/archive';
 import type { AtomicBuffer } from '@aeron/core';
-import type { CatalogFilter } from '../../storage/catalog.ts';
+import type { CatalogFilter } from '../../storage/catalog-index.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';

@@ -126,9 +126,17 @@ export class ActiveRecording implements Session {
   }
 
   close(): void {
-    const { aeron, catalog, platform, recordingEvents, replayer } = this.#services;
+    const { catalog, platform } = this.#services;
     const stopPosition = this.position;
-    catalog.update(this.recordingId, { stopPosition, stopTimestamp: platform.clock.epochMs() });
+    try {
+      catalog.stop(this.recordingId, stopPosition, platform.clock.epochMs());
+    } finally {
+      this.#announceStop(stopPosition);
+    }
+  }
+
+  #announceStop(stopPosition: number): void {
+    const { aeron, recordingEvents, replayer } = this.#services;
     if (this.#counter !== undefined) {
       // Before the counter is closed: replays that follow the recording need to know where it ends.
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);

@@ -24,6 +24,8 @@ export interface RecordingSubscriptionFacts {
   readonly isAutoStop: boolean;
   /** Recording that the image continues; undefined to begin a new one with each image. */
   readonly extendedRecordingId: number | undefined;
+  /** Throws while the recording is being truncated. That may have begun after the request. */
+  readonly checkEndIdle: (recordingId: number) => void;
 }
 
 export class RecordingSubscription implements Session {
@@ -140,6 +142,7 @@ export class RecordingSubscription implements Session {
     if (extendedRecordingId !== undefined) {
       const recording = knownRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
+      this.facts.checkEndIdle(extendedRecordingId);
       const { session, correlationId } = this.#request;
       return catalog.update(extendedRecordingId, {
         controlSessionId: session.sessionId,

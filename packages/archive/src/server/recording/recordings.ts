@@ -82,6 +82,7 @@ export class Recordings {
       originalChannel: channel,
       isAutoStop,
       extendedRecordingId,
+      checkEndIdle: (recordingId: number) => this.#deletions.checkEndIdle(recordingId),
     };
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
     const subscription = new RecordingSubscription(this.#services, request, facts, onClosed);
@@ -132,6 +133,26 @@ export class Recordings {
     return undefined;
   }
 
+  /**
+   * How much of a recording survives a power failure. If it has stopped and a part is not durable yet, that part is synced now.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING.
+   */
+  durablePosition(recordingId: number): number {
+    const { catalog, config, recorder } = this.#services;
+    const { startPosition, stopPosition, segmentFileLength, termBufferLength } = knownRecording(catalog, recordingId);
+    const active = this.find(recordingId);
+    if (config.fileSyncLevel > 0 && active !== undefined) {
+      return active.position;
+    }
+    const durablePosition = catalog.durablePosition(recordingId);
+    if (durablePosition < stopPosition) {
+      const geometry = { recordingId, startPosition, segmentFileLength, termBufferLength };
+      recorder.send({ type: 'syncRecording', ...geometry, durablePosition, stopPosition });
+    }
+    return durablePosition;
+  }
+
   onReply(reply: RecorderReply): void {
     if (reply.type === 'recordingStopped') {
       this.find(reply.recordingId)?.onStopped(reply);
@@ -139,7 +160,7 @@ export class Recordings {
         this.#updateSpace({ failedRecordingCount: (this.storageSpace?.failedRecordingCount ?? 0) + 1 });
       }
     } else if (reply.type === 'recordingDurable') {
-      this.#services.catalog.setDurablePosition(reply.recordingId, reply.position);
+      this.#onDurable(reply.recordingId, reply.position);
     } else {
       if (reply.warning.kind === 'lowSpace') {
         this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
@@ -147,6 +168,12 @@ export class Recordings {
       const code = reply.warning.kind === 'lowSpace' ? 'STORAGE_SPACE' : 'GENERIC';
       this.#services.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
     }
+  }
+
+  #onDurable(recordingId: number, position: number): void {
+    // The recording may have been truncated and extended while it was synced.
+    const writtenPosition = this.find(recordingId)?.position ?? position;
+    this.#services.catalog.setDurablePosition(recordingId, Math.min(position, writtenPosition));
   }
 
   #updateSpace(change: Partial<StorageSpace>): void {

@@ -131,7 +131,7 @@ export class ActiveReplay implements Session {
   }
 
   doWork(nowNs: number): number {
-    if (this.#publication !== undefined) {
+    if (this.#publication !== undefined || this.isDone) {
       return 0;
     }
     this.#publication = this.#pending.poll(nowNs);
@@ -203,8 +203,8 @@ export class ActiveReplay implements Session {
   /** Names the client, because operators see this text when a running replay keeps a recording from being changed. */
   toString(): string {
     const { channel, streamId } = this.facts;
-    const { sourceIdentity } = this.#request.session.facts.image;
-    const client = `controlSessionId=${this.#request.session.sessionId} sourceIdentity=${sourceIdentity}`;
+    const { controlSessionId, image, clientInfo } = this.#request.session.facts;
+    const client = `controlSessionId=${controlSessionId} sourceIdentity=${image.sourceIdentity} clientInfo=(${clientInfo})`;
     return `replaySessionId=${this.#replaySessionId} position=${this.position} streamId=${streamId} channel=${channel} ${client}`;
   }
 }

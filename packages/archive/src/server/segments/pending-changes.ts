@@ -4,6 +4,7 @@
  * finishes them when it starts again.
  */
 import { type Files, toError } from '@aeron/core/internal';
+import { replaceFile } from '../../storage/replace-file.ts';
 
 /** Segment files to be deleted. */
 export interface PendingDeletion {
@@ -44,10 +45,15 @@ export class PendingChanges {
     this.#directory = archiveDirectory;
   }
 
-  /** The change is on disk when this returns. */
+  /** The change is on disk when this returns. If it throws, the change is forgotten: its client is told that it has failed. */
   add(change: PendingChange): void {
     this.#changes.add(change);
-    this.#write();
+    try {
+      this.#write();
+    } catch (error) {
+      this.#changes.delete(change);
+      throw error;
+    }
   }
 
   /** The change is complete. */
@@ -91,14 +97,7 @@ export class PendingChanges {
       }
       return;
     }
-    const temporary = `${path}.new`;
-    const content = new TextEncoder().encode(JSON.stringify([...this.#changes]));
-    this.#files.write(temporary, content);
-    const file = this.#files.open(temporary, 'read-write');
-    file.sync();
-    file.close();
-    this.#files.rename(temporary, path);
-    this.#files.syncDirectory(this.#directory);
+    replaceFile(this.#files, path, new TextEncoder().encode(JSON.stringify([...this.#changes])));
   }
 }
 

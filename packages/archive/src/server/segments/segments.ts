@@ -88,9 +88,9 @@ export class Segments {
     checkStopped(recording, 'purge');
     deletions.checkIdle(recordingId);
     const segments = this.#fileNames(recordingId, () => true);
-    const timeIndex = platform.files
-      .list(config.archiveDirectoryName)
-      .filter((name) => name === timeIndexFileName(recordingId));
+    const timeIndex = [timeIndexFileName(recordingId)].filter(
+      (name) => platform.files.kind(`${config.archiveDirectoryName}/${name}`) === 'file',
+    );
     deletions.start(request, {
       recordingId,
       fileNames: [...segments, ...timeIndex],
@@ -162,11 +162,11 @@ export class Segments {
     try {
       applyMigration(migration, services);
     } catch (error) {
-      undoMigration(migration, services);
-      throw error;
-    } finally {
+      undoMigration(migration, services); // if this fails too, the change stays pending and the next start finishes it
       pendingChanges.remove(migration);
+      throw error;
     }
+    pendingChanges.remove(migration);
     const emptySegments = this.#fileNames(sourceId, (base) => base >= source.stopPosition);
     if (migration.renames.length > 0 || emptySegments.length > 0) {
       deletions.start(request, { recordingId: sourceId, fileNames: emptySegments });
@@ -208,9 +208,10 @@ export class Segments {
   /** Files with parts of a recording, also those that an archive had renamed in order to delete them. */
   #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
     const { platform, config } = this.#services;
+    const prefix = `${recordingId}-`;
     return platform.files.list(config.archiveDirectoryName).filter((name) => {
-      const segment = parseSegmentFileName(name.replace(/\.del$/, ''));
-      return segment?.recordingId === recordingId && isWanted(segment.basePosition);
+      const segment = name.startsWith(prefix) ? parseSegmentFileName(name.replace(/\.del$/, '')) : undefined;
+      return segment !== undefined && isWanted(segment.basePosition);
     });
   }
 }

@@ -20,6 +20,7 @@ export interface ServerCounters {
   readonly controlSessions: Counter;
   readonly recordingSessions: Counter;
   readonly replaySessions: Counter;
+  readonly repairedRecordings: Counter;
   readonly fileIo: Readonly<Record<'recorder' | 'replayer', FileIoCounterIds>>;
   /** Recorder and replayer have counters of their own only if they have threads of their own. */
   readonly cycles: {
@@ -48,23 +49,35 @@ export async function addServerCounters(
   };
   const isDedicated = config.threadingMode === 'DEDICATED';
   const errorDetails = archiveCounter('ERRORS', archiveId);
-  const [errors, controlSessions, recordingSessions, replaySessions, conductor, recorder, replayer, writes, reads] =
-    await Promise.all([
-      add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
-      plain('CONTROL_SESSIONS'),
-      plain('RECORDING_SESSIONS'),
-      plain('REPLAY_SESSIONS'),
-      cycles('conductor'),
-      isDedicated ? cycles('recorder') : undefined,
-      isDedicated ? cycles('replayer') : undefined,
-      fileIo('WRITE'),
-      fileIo('READ'),
-    ]);
+  const [
+    errors,
+    controlSessions,
+    recordingSessions,
+    replaySessions,
+    repairedRecordings,
+    conductor,
+    recorder,
+    replayer,
+    writes,
+    reads,
+  ] = await Promise.all([
+    add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
+    plain('CONTROL_SESSIONS'),
+    plain('RECORDING_SESSIONS'),
+    plain('REPLAY_SESSIONS'),
+    plain('REPAIRED_RECORDINGS'),
+    cycles('conductor'),
+    isDedicated ? cycles('recorder') : undefined,
+    isDedicated ? cycles('replayer') : undefined,
+    fileIo('WRITE'),
+    fileIo('READ'),
+  ]);
   return {
     errors,
     controlSessions,
     recordingSessions,
     replaySessions,
+    repairedRecordings,
     fileIo: { recorder: writes, replayer: reads },
     cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
   };

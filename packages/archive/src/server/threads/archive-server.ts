@@ -20,6 +20,7 @@ import {
   ServerErrors,
   startWithMarkFile,
   ThreadLocalQueues,
+  toError,
   updateMarkFileLink,
   VERSION,
 } from '@aeron/core/internal';
@@ -101,6 +102,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
     const archiveId = config.archiveId ?? BigInt(aeron.clientId);
     const counters = await addServerCounters(aeron, archiveId, config);
     errors.counter = counters.errors;
+    counters.repairedRecordings.set(holdings.storage.repairCount);
     const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
     const isDedicated = config.threadingMode === 'DEDICATED';
     const queues = isDedicated ? new RingQueues(queueMemory) : new ThreadLocalQueues<ArchiveQueueContents>();
@@ -176,7 +178,8 @@ function newServices(
     aeron,
     counters,
     markFile,
-    ...storage,
+    catalog: storage.catalog,
+    pendingChanges: storage.pendingChanges,
     recorder: outbox(queues.proxy('to-recorder')),
     replayer: outbox(queues.proxy('to-replayer')),
     authenticator,
@@ -192,7 +195,11 @@ function newServices(
 /** The mark file goes last: from then on another archive may use the directory. */
 function release({ markFile, errors, servedDirectory, storage, aeron }: Holdings): void {
   servedDirectory.close();
-  storage.catalog.close();
+  try {
+    storage.catalog.close();
+  } catch (error) {
+    errors.onError(toError(error)); // the next start repairs what did not reach the disk
+  }
   void aeron.close();
   errors.close();
   markFile.close();

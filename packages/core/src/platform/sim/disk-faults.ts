@@ -48,6 +48,8 @@ const WRITING: ReadonlySet<DiskOperation> = new Set(['write', 'truncate', 'alloc
 export class DiskFaults {
   /** Probability that a call fails with EIO. */
   errorRate = 0;
+  /** Changes and syncs in this directory fail with EROFS, also through open files. A kernel does that after an error of the device. */
+  readOnlyDirectory: string | undefined;
   readonly #random: SeededRandom;
   readonly #permissions = new Map<string, Permission>();
   #faults: Fault[] = [];
@@ -64,6 +66,7 @@ export class DiskFaults {
   /** Cancels the failures that have not happened yet. */
   clear(): void {
     this.#faults = [];
+    this.readOnlyDirectory = undefined;
   }
 
   /** Sets what processes may do at the path and below it. */
@@ -101,6 +104,10 @@ export class DiskFaults {
    * @throws SystemError if this call is to fail.
    */
   strike(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {
+    const isReadOnly = this.readOnlyDirectory !== undefined && `${path}/`.startsWith(`${this.readOnlyDirectory}/`);
+    if (isReadOnly && (operation === 'sync' || WRITING.has(operation))) {
+      throw systemError('EROFS', operation, path);
+    }
     const fault = this.#next(operation, path);
     if (fault !== undefined) {
       tear?.(fault.keptLength);
