@@ -144,3 +144,10 @@ describe('aeron-archive', () => {
     }),
   );
 });
+
+it('archive-tool refuses --dry-run for a command that would ignore it', () =>
+  onStage(async (stage) => {
+    const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
+    const ended = await stage.start(tool, [stage.newFolder(), 'compact', '--dry-run', '--yes']).ended;
+    expect(ended).toMatchObject({ code: 255, stderr: expect.stringContaining('compact has no dry run') });
+  }));
