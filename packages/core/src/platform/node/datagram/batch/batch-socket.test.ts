@@ -73,6 +73,30 @@ const openDescriptors = (): number => readdirSync('/proc/self/fd').length;
 
 const onLinux = process.platform === 'linux' && !(nativeSockets() instanceof Error) ? describe : describe.skip;
 
+onLinux('a thread that waits for many sockets', () => {
+  it('reads only those that have a datagram, also after a descriptor was reused', () => {
+    const real = nativeSockets() as NativeSockets;
+    const recvmmsg = jest.fn(real.recvmmsg);
+    const transport = new BatchTransport('batch', { native: { ...real, recvmmsg } });
+    const sender = transport.open({ bind: LOOPBACK });
+    const sockets = Array.from({ length: 8 }, () => transport.open({ bind: LOOPBACK }));
+    const pass = (): number[] => sockets.map((socket) => socket.poll(() => undefined, 0, 16));
+    for (const [index, old] of sockets.entries()) {
+      pass();
+      old.close();
+      sockets[index] = transport.open({ bind: LOOPBACK });
+      pass();
+      recvmmsg.mockClear();
+      sender.send(pattern(100), 0, 100, sockets[index].localAddress);
+      transport.wait(10e9);
+      expect(pass()).toEqual(sockets.map((_, other) => (other === index ? 100 : 0)));
+      pass();
+      expect(recvmmsg).toHaveBeenCalledTimes(1);
+    }
+    closeAll([sender, ...sockets]);
+  });
+});
+
 onLinux('a run that the kernel can not segment', () => {
   it.each([
     ['EINVAL: longer than the path allows', EINVAL],

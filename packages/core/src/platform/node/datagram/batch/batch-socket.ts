@@ -18,7 +18,7 @@ import { isTransient } from '../transient-errors.ts';
 import { SO_RCVBUF, SO_SNDBUF, SocketName } from './linux-constants.ts';
 import type { MemoryAddresses } from './memory-addresses.ts';
 import { type NativeSockets, systemCallError } from './native-sockets.ts';
-import type { Readiness } from './readiness.ts';
+import type { Readiness, Watch } from './readiness.ts';
 import type { ReceiveBatch } from './receive-batch.ts';
 import { CONTENT, type SendBatch, TARGET } from './send-batch.ts';
 import type { SocketOpener } from './socket-opener.ts';
@@ -64,7 +64,9 @@ export class BatchSocket implements DatagramSocket {
   readonly #parts: BatchParts;
   #descriptor: number;
   #isConnected: boolean;
-  #isWatched: boolean;
+  #watch: Watch | undefined;
+  /** Whether the last poll reached its limit. */
+  #hasBacklog = false;
   #segmentLengthMax: number;
 
   constructor(options: DatagramOptions, parts: BatchParts) {
@@ -77,7 +79,7 @@ export class BatchSocket implements DatagramSocket {
     this.#parts = parts;
     this.#descriptor = -1;
     this.#isConnected = options.connect !== undefined;
-    this.#isWatched = false;
+    this.#watch = undefined;
     this.#segmentLengthMax = parts.segmentLengthMax;
     this.#open(options);
   }
@@ -91,11 +93,13 @@ export class BatchSocket implements DatagramSocket {
     if (this.state !== 'open') {
       return 0;
     }
-    if (!this.#isWatched) {
-      this.#watch();
+    const { readiness, receiveBatch } = this.#parts;
+    this.#watch ??= readiness.add(this.#descriptor);
+    if (!this.#hasBacklog && readiness.isEmpty(this.#watch)) {
+      return 0;
     }
-    const { receiveBatch } = this.#parts;
     const count = receiveBatch.receive(this.#descriptor, limit);
+    this.#hasBacklog = count >= limit;
     return count > 0 ? receiveBatch.deliver(count, handler, context) : this.#onNothingReceived(count);
   }
 
@@ -143,6 +147,7 @@ export class BatchSocket implements DatagramSocket {
   close(): void {
     if (this.#descriptor >= 0) {
       this.#parts.native.close(this.#descriptor);
+      this.#parts.readiness.forget(this.#descriptor);
       this.#descriptor = -1;
     }
     this.state = 'closed';
@@ -162,12 +167,6 @@ export class BatchSocket implements DatagramSocket {
       this.state = 'failed';
       this.error = error as Error;
     }
-  }
-
-  /** @cold */
-  #watch(): void {
-    this.#parts.readiness.add(this.#descriptor);
-    this.#isWatched = true;
   }
 
   /** Sets the registers for a send. */

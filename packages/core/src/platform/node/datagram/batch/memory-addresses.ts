@@ -8,11 +8,11 @@
 import type { NativeSockets } from './native-sockets.ts';
 
 export class MemoryAddresses {
-  readonly #native: NativeSockets;
+  readonly #native: Pick<NativeSockets, 'addressOf'>;
   /** Weak, so that it does not keep memory mapped. */
   readonly #known: WeakMap<Uint8Array, number>;
 
-  constructor(native: NativeSockets) {
+  constructor(native: Pick<NativeSockets, 'addressOf'>) {
     this.#native = native;
     this.#known = new WeakMap();
   }

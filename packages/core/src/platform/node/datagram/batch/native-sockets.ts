@@ -19,6 +19,8 @@ export interface NativeSockets {
   recvmmsg(descriptor: number, headers: Uint8Array, count: number, flags: number, timespec: null): number;
   epollCreate(flags: number): number;
   epollControl(epoll: number, operation: number, descriptor: number, event: number): number;
+  epollWait(epoll: number, events: Uint8Array, capacity: number, timeoutMs: number): number;
+  yieldProcessor(): number;
   ppoll(descriptors: Uint8Array, count: number, timespec: Uint8Array, signalMask: null): number;
   inetPton(family: number, text: string, target: number): number;
   inetNtop(family: number, source: number, target: number, length: number): string | null;
@@ -78,6 +80,8 @@ function bind(koffi: Koffi): NativeSockets {
     recvmmsg: call('int recvmmsg(int, void *, uint32_t, int, void *)'),
     epollCreate: call('int epoll_create1(int)'),
     epollControl: call('int epoll_ctl(int, int, int, uintptr_t)'),
+    epollWait: call('int epoll_wait(int, void *, int, int)'),
+    yieldProcessor: call('int sched_yield()'),
     ppoll: call('int ppoll(void *, size_t, void *, void *)'),
     inetPton: call('int inet_pton(int, const char *, uintptr_t)'),
     inetNtop: call('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
