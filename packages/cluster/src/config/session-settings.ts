@@ -85,7 +85,7 @@ export const sessionSettings = settingsTable(
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     dormantParkPeriodNs: duration({
       property: 'aeron.cluster.dormant.park.period',
-      default: '50ms',
+      default: '100ms',
       max: '100ms',
       doc:
         'Park time of `aeron-cluster` while the log stands still, if it runs driver and module in one thread. A datagram ends it at once. ' +

@@ -8,6 +8,7 @@
  */
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
+import { type CncFile, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   createIdleStrategy,
@@ -21,6 +22,7 @@ import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { Doorbell } from './doorbell.ts';
+import { DriverTraffic } from './driver-traffic.ts';
 import { NodeAgent } from './node-agent.ts';
 import { type NodeSources, withDefaults, withoutSpinning, withStorageReserve } from './node-defaults.ts';
 import { NodeIdleStrategy } from './node-idle.ts';
@@ -70,7 +72,8 @@ class NodeParts {
   /** Then datagrams wake up the calling thread. */
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
-  readonly #agent = new NodeAgent();
+  readonly #agent: NodeAgent;
+  #cnc: CncFile | undefined;
   readonly #doorbell = new Doorbell();
   #module: ConsensusModule | undefined;
 
@@ -88,6 +91,7 @@ class NodeParts {
       throw new ConfigurationError(`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`);
     }
     this.#platform = threadPlatform(nodePlatform(driver && platformOptions(driver)));
+    this.#agent = new NodeAgent(this.#platform.clock);
   }
 
   /** They close in reverse. The module is the first, or it would take the end of a service for a failure. */
@@ -126,9 +130,9 @@ class NodeParts {
     );
     const agent = this.#agent;
     const strategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
-    const dormantParkPeriodNs = this.#invokesDriver ? config.dormantParkPeriodNs : 0;
-    const idleStrategy = new NodeIdleStrategy(strategy, agent, this.#doorbell, dormantParkPeriodNs);
-    return runAgent({ agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
+    const idleStrategy = new NodeIdleStrategy(strategy, agent, this.#doorbell);
+    const thread = runAgent({ agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
+    return { closed: thread.closed, close: () => thread.close().finally(() => this.#cnc?.close()) };
   }
 
   async #startDriver(): Promise<Part> {
@@ -136,7 +140,8 @@ class NodeParts {
       return MediaDriver.launch(this.#common);
     }
     const driver = await MediaDriver.launch({ ...this.#common, platform: this.#platform });
-    this.#agent.add(driver.invoker);
+    this.#cnc = mapCncFile(this.#platform, cncFilePath(driver.aeronDirectoryName));
+    this.#agent.addDriver(driver.invoker, new DriverTraffic(this.#cnc));
     return driver;
   }
 
@@ -147,7 +152,7 @@ class NodeParts {
       return Archive.launch(options);
     }
     const archive = await Archive.launch({ ...options, platform: this.#platform });
-    this.#agent.add(archive.invoker);
+    this.#agent.addArchive(archive.invoker);
     return archive;
   }
 
@@ -159,7 +164,8 @@ class NodeParts {
       callingThread: 'invoked',
       ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),
     });
-    this.#agent.addModule(module.invoker);
+    const { dormantParkPeriodNs, leaderHeartbeatIntervalNs } = module.config;
+    this.#agent.addModule(module.invoker, Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs));
     this.#module = module;
     return module;
   }

@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Chooses what the thread of a node waits for when its idle strategy wants it to park. */
-import type { Agent } from '@aeron/core';
 import { IDLE_CONTINUE, type IdleStrategy } from '@aeron/core/internal';
 import type { Doorbell } from './doorbell.ts';
+import type { NodeAgent } from './node-agent.ts';
 
 export class NodeIdleStrategy implements IdleStrategy {
   readonly alias: string;
   readonly #strategy: IdleStrategy;
-  readonly #node: Agent;
+  readonly #node: NodeAgent;
   readonly #doorbell: Doorbell;
-  readonly #dormantParkPeriodNs: number;
 
-  constructor(strategy: IdleStrategy, node: Agent, doorbell: Doorbell, dormantParkPeriodNs: number) {
+  constructor(strategy: IdleStrategy, node: NodeAgent, doorbell: Doorbell) {
     this.alias = strategy.alias;
     this.#strategy = strategy;
     this.#node = node;
     this.#doorbell = doorbell;
-    this.#dormantParkPeriodNs = dormantParkPeriodNs;
   }
 
   idle(workCount: number): number {
@@ -27,7 +25,7 @@ export class NodeIdleStrategy implements IdleStrategy {
     if (this.#doorbell.awaitAnswer()) {
       return IDLE_CONTINUE;
     }
-    return this.#node.isDormant === true ? Math.max(answer, this.#dormantParkPeriodNs) : answer;
+    return Math.max(answer, this.#node.dormantParkNs);
   }
 
   reset(): void {

@@ -20,7 +20,7 @@ import { Doorbell } from './doorbell.ts';
 import type { NodeSources } from './node-defaults.ts';
 
 /** The doorbell announces all work. Only the signs of life need a timer. */
-const DORMANT_PARK_PERIOD_NS = 80_000_000;
+const DORMANT_PARK_PERIOD_NS = 400_000_000;
 
 export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;

@@ -93,7 +93,7 @@ export class ActiveMember {
     this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
     this.view = createConsensusRules(consensusSettings(config, recording.format, random), recovered);
-    const submit = (input: Input): void => this.submit(input);
+    const submit = (input: Input): void => void this.submit(input);
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();
     const entries = logEntryHandlers({ ...services, state, view: this.view, nowMs, submit });
@@ -185,7 +185,7 @@ export class ActiveMember {
     }
     if (nowNs >= this.#nextTickNs) {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-      this.submit(TICK);
+      workCount += this.submit(TICK);
     }
     this.#clients.sendNews();
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
@@ -239,22 +239,26 @@ export class ActiveMember {
   /**
    * Tells the rules something, and carries out what they want. During that, further inputs wait.
    *
+   * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
    * @throws AgentTerminationError for any error: what the rules believe, what was promised to others and what is on the disk may differ then.
    */
-  submit(input: Input): void {
+  submit(input: Input): number {
     this.#inputs.push(input);
     if (this.#isStepping) {
-      return;
+      return 0;
     }
     this.#isStepping = true;
+    let effectCount = 0;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
           this.#context.extension?.onEffect(effect);
           this.#actions.carryOut(effect);
+          effectCount++;
         }
       }
+      return effectCount;
     } catch (error) {
       throw terminationBy(error);
     } finally {

@@ -58,6 +58,10 @@ export class ConsensusModuleAgent implements Agent {
     return this.#member?.isDormant === true;
   }
 
+  onResume(): void {
+    this.#lastCycleNs = Number.POSITIVE_INFINITY;
+  }
+
   doWork(): number {
     const nowNs = this.#parts.services.platform.clock.nanoTime();
     let workCount = 0;

@@ -43,6 +43,10 @@ export class ServiceAgent implements Agent {
   }
 
   onStart(): void {
+    this.onResume();
+  }
+
+  onResume(): void {
     this.#parts.cycleTracker.update(this.#parts.clock.nanoTime());
   }
 
