@@ -3,7 +3,13 @@
  * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed counter, but not
  * within the first second. A check shortly before each write is therefore enough to never overwrite another counter.
  */
-import { AtomicCounter, CounterState, type CountersReader, IS_STRONGLY_ORDERED } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  CounterState,
+  type CountersReader,
+  counterOffset,
+  storeInt32Release,
+} from '@aeron/core/internal';
 
 /** The registration id shares its cache line with the value. Reading it before each store is slow while others poll the value. */
 const ID_CHECK_INTERVAL_NS = 100_000;
@@ -22,6 +28,9 @@ export class GuardedCounter {
   readonly #counters: CountersReader;
   readonly #reference: CounterReference;
   readonly #counter: AtomicCounter;
+  readonly #lowWordIndex: number;
+  /** Of the last value that was stored. */
+  #highWord: number | undefined;
   #nextIdCheckNs = Number.NEGATIVE_INFINITY;
 
   /** @throws RangeError for an id beyond the counters file. */
@@ -29,6 +38,7 @@ export class GuardedCounter {
     this.#counters = counters;
     this.#reference = reference;
     this.#counter = new AtomicCounter(counters.valuesBuffer, reference.counterId);
+    this.#lowWordIndex = counterOffset(reference.counterId) / Int32Array.BYTES_PER_ELEMENT;
   }
 
   /** Whether the id still belongs to the referenced counter. */
@@ -49,7 +59,7 @@ export class GuardedCounter {
       : undefined;
   }
 
-  /** Stores with release order. @returns false, without storing, if the counter is gone. */
+  /** Stores with release order. There must be no other writer. @returns false, without storing, if the counter is gone. */
   set(value: number, nowNs: number): boolean {
     const isDue = nowNs >= this.#nextIdCheckNs;
     const isOurs = isDue
@@ -62,12 +72,14 @@ export class GuardedCounter {
     return isOurs;
   }
 
-  /** On x86-64 a plain store releases (ADR 1). An atomic one would wait for the cache line, which readers hold. */
+  /** Mostly the low word is enough. `AtomicCounter.set` would wait for the cache line, which readers hold. */
   #store(value: number): void {
-    if (IS_STRONGLY_ORDERED) {
-      this.#counter.setPlain(value);
+    const highWord = Math.floor(value / 2 ** 32);
+    if (highWord === this.#highWord) {
+      storeInt32Release(this.#counters.valuesBuffer.int32, this.#lowWordIndex, value | 0);
     } else {
       this.#counter.set(value);
+      this.#highWord = highWord;
     }
   }
 }

@@ -32,26 +32,23 @@ export function rewriteFrames(
   limit: number,
 ): number {
   const { termBuffer, sessionId, streamId } = publication;
-  // Words and local constants: V8 checks each imported name at every use.
   const words = termBuffer.int32;
-  const headerLength = DATA_HEADER_BLOCK_LENGTH;
   const alignmentMask = FRAME_ALIGNMENT - 1;
-  const paddingType = PADDING_FRAME_TYPE;
   const typeWord = DATA_HEADER_TYPE_OFFSET >> 2;
   const termOffsetWord = DATA_HEADER_TERM_OFFSET_OFFSET >> 2;
   const sessionIdWord = DATA_HEADER_SESSION_ID_OFFSET >> 2;
   const streamIdWord = DATA_HEADER_STREAM_ID_OFFSET >> 2;
-  const lastHeader = Math.min(end - headerLength, limit - 1) | 0;
+  const lastHeader = Math.min(end - DATA_HEADER_BLOCK_LENGTH, limit - 1) | 0;
   let frameOffset = offset | 0;
   let step = 0;
   while (frameOffset <= lastHeader) {
     const index = frameOffset >> 2;
     const frameLength = frameOffset === offset ? firstFrameLength : (words[index] as number);
     const isDataFrame =
-      frameLength >= headerLength &&
+      frameLength >= DATA_HEADER_BLOCK_LENGTH &&
       frameLength <= ((end - frameOffset) & ~alignmentMask) &&
       words[index + termOffsetWord] === frameOffset &&
-      (words[index + typeWord] as number) >>> 16 !== paddingType;
+      (words[index + typeWord] as number) >>> 16 !== PADDING_FRAME_TYPE;
     if (!isDataFrame) {
       break;
     }

@@ -6,7 +6,7 @@
  * @source aeron-client/TermBlockScanner
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { alignFrame, isPaddingFrame } from './frame-descriptor.ts';
+import { alignFrame, FRAME_ALIGNMENT, isPaddingFrame } from './frame-descriptor.ts';
 
 /**
  * A block ends before padding. If the first frame is padding, it is a block of its own, and may exceed the limit.
@@ -18,12 +18,17 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
   const capacity = termBuffer.capacity;
   const limit = Math.min(limitOffset, capacity);
   let offset = termOffset;
+  let step = 0;
   while (offset < limit) {
     const frameLength = termBuffer.getInt32Volatile(offset);
     if (frameLength <= 0 || frameLength > capacity - offset) {
       break;
     }
-    const end = offset + alignFrame(frameLength);
+    // A branch, so that the processor need not wait for the length of each frame while they are all alike.
+    if (frameLength > step || frameLength <= step - FRAME_ALIGNMENT) {
+      step = alignFrame(frameLength);
+    }
+    const end = offset + step;
     if (isPaddingFrame(termBuffer, offset)) {
       return offset === termOffset ? end : offset;
     }

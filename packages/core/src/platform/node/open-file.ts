@@ -3,6 +3,7 @@
 import * as fs from 'node:fs';
 import type { FileSync, OpenFile } from '../ports.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
+import { tryDirectWrite } from './direct-write.ts';
 import { seekInFile } from './file-holes.ts';
 import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './reserve-space.ts';
@@ -48,7 +49,7 @@ export class NodeOpenFile implements OpenFile {
   }
 
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void {
-    let total = 0;
+    let total = tryDirectWrite(this.#descriptor, source, sourceOffset, length, position);
     while (total < length) {
       total += fs.writeSync(this.#descriptor, source, sourceOffset + total, length - total, position + total);
     }
