@@ -4,7 +4,14 @@
  * single messages until they are recorded, and replays the recording. Then it compares bursts of offers with and without recording.
  */
 import { AeronArchive, REPLAY_ALL_AND_STOP, RecordingPos } from '@aeron/archive';
-import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, NULL_COUNTER_ID } from '@aeron/client';
+import {
+  type Aeron,
+  AtomicBuffer,
+  type ExclusivePublication,
+  type Image,
+  NULL_COUNTER_ID,
+  type Subscription,
+} from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer } from './arguments.ts';
 import { Latencies } from './latencies.ts';
 import { report, turnOfEventLoop } from './window.ts';
@@ -17,7 +24,7 @@ const RECORDED_BURST_STREAM_ID = 1004;
 /** Short terms, so that most bursts meet no page faults. */
 const BURST_CHANNEL = 'aeron:ipc?term-length=4m';
 const BURST_BYTES = 256 * 1024;
-const BURSTS = 200;
+const BURSTS = 600;
 const HEADER_LENGTH = 32;
 const STEPS_PER_TURN = 10_000;
 const NS_PER_MS = 1e6;
@@ -38,11 +45,11 @@ const delays = await measureDelays(new Latencies(integer('delays')));
 publication.close();
 await replay();
 const replayNs = await replay();
-const plainBurstNs = await measureBursts(await aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID));
-const recordedBursts = await archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID);
-await findCounter(aeron, recordedBursts);
-const recordedBurstNs = await measureBursts(recordedBursts);
-report({ count, recordNs, replayNs, plainBurstNs, recordedBurstNs, ...delays });
+const bursts = await measureBursts(
+  await aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID),
+  await archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID),
+);
+report({ count, recordNs, replayNs, ...bursts, ...delays });
 
 async function findCounter({ countersReader }: Aeron, { sessionId }: ExclusivePublication): Promise<number> {
   const startMs = performance.now();
@@ -68,9 +75,9 @@ async function record(messages: number): Promise<number> {
   return ((performance.now() - startMs) * NS_PER_MS) / messages;
 }
 
-function awaitRecorded(position: number): void {
+function awaitRecorded(position: number, id = counterId): void {
   const startMs = performance.now();
-  for (let step = 1; aeron.countersReader.getCounterValue(counterId) < position; step++) {
+  for (let step = 1; aeron.countersReader.getCounterValue(id) < position; step++) {
     if (step % STEPS_PER_TURN === 0) {
       checkPatience(startMs);
     }
@@ -112,26 +119,34 @@ async function replay(): Promise<number> {
   return ((performance.now() - startMs) * NS_PER_MS) / received;
 }
 
-/** A subscriber in this thread reads between the bursts. @returns the median time that the offers of a burst take, in ns. */
-async function measureBursts(target: ExclusivePublication): Promise<number> {
-  using subscription = await aeron.addSubscription(BURST_CHANNEL, target.streamId);
-  const durationsMs = new Float64Array(BURSTS);
-  const startMs = performance.now();
+/** The publications take turns, so that both meet the same machine. @returns for each the median time of a burst, in ns. */
+async function measureBursts(plain: ExclusivePublication, recorded: ExclusivePublication) {
+  using plainReader = await aeron.addSubscription(BURST_CHANNEL, plain.streamId);
+  using recordedReader = await aeron.addSubscription(BURST_CHANNEL, recorded.streamId);
+  const burstCounterId = await findCounter(aeron, recorded);
+  const plainNs = new Float64Array(BURSTS);
+  const recordedNs = new Float64Array(BURSTS);
   for (let i = 0; i < BURSTS; i++) {
-    while (
-      subscription.poll(ignore, BURST_BYTES) > 0 ||
-      !subscription.isConnected ||
-      target.availableWindow < 2 * BURST_BYTES
-    ) {
-      checkPatience(startMs);
-      await turnOfEventLoop();
-    }
-    const burstStartMs = performance.now();
-    offerAll(target, Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)));
-    durationsMs[i] = performance.now() - burstStartMs;
+    plainNs[i] = await burst(plain, plainReader);
+    recordedNs[i] = await burst(recorded, recordedReader);
+    awaitRecorded(recorded.position, burstCounterId);
   }
-  target.close();
-  return (durationsMs.sort()[BURSTS / 2] as number) * NS_PER_MS;
+  return {
+    plainBurstNs: plainNs.sort()[BURSTS / 2] as number,
+    recordedBurstNs: recordedNs.sort()[BURSTS / 2] as number,
+  };
+}
+
+/** A subscriber in this thread reads between the bursts. @returns the time that the offers take, in ns. */
+async function burst(target: ExclusivePublication, reader: Subscription): Promise<number> {
+  const startMs = performance.now();
+  while (reader.poll(ignore, BURST_BYTES) > 0 || !reader.isConnected || target.availableWindow < 2 * BURST_BYTES) {
+    checkPatience(startMs);
+    await turnOfEventLoop();
+  }
+  const burstStartMs = performance.now();
+  offerAll(target, Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)));
+  return (performance.now() - burstStartMs) * NS_PER_MS;
 }
 
 function offerAll(target: ExclusivePublication, messages: number): void {

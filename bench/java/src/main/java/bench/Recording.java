@@ -24,9 +24,10 @@ final class Recording
     private static final int RECORDED_BURST_STREAM_ID = 1004;
     private static final String BURST_CHANNEL = "aeron:ipc?term-length=4m";
     private static final int BURST_BYTES = 256 * 1024;
-    private static final int BURSTS = 200;
+    private static final int BURSTS = 600;
     private static final int HEADER_LENGTH = 32;
     private static final int FRAGMENT_LIMIT = 10;
+    private static final FragmentHandler IGNORE = (buffer, offset, length, header) -> {};
 
     private final AeronArchive archive;
     private final CountersReader counters;
@@ -73,15 +74,11 @@ final class Recording
             recording.publication.close();
             recording.replay(recordingId);
             final double replayNs = recording.replay(recordingId);
-            final long plainBurstNs =
-                recording.bursts(aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID));
-            final ExclusivePublication recordedBursts =
-                archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID);
-            recording.findCounter(recordedBursts);
-            final long recordedBurstNs = recording.bursts(recordedBursts);
+            final String bursts = recording.bursts(
+                aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID),
+                archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID));
             System.out.println(
-                "{\"recordNs\":" + recordNs + ",\"replayNs\":" + replayNs + ",\"plainBurstNs\":" + plainBurstNs +
-                ",\"recordedBurstNs\":" + recordedBurstNs + "," + delays.substring(1));
+                "{\"recordNs\":" + recordNs + ",\"replayNs\":" + replayNs + "," + bursts + "," + delays.substring(1));
         }
     }
 
@@ -95,13 +92,13 @@ final class Recording
                 sent++;
             }
         }
-        awaitRecorded(publication.position());
+        awaitRecorded(publication.position(), counterId);
         return (System.nanoTime() - startNs) / (double)messages;
     }
 
-    private void awaitRecorded(final long position)
+    private void awaitRecorded(final long position, final int id)
     {
-        while (counters.getCounterValue(counterId) < position)
+        while (counters.getCounterValue(id) < position)
         {
             Thread.onSpinWait();
         }
@@ -115,34 +112,44 @@ final class Recording
             final long position = publication.offer(message, 0, message.capacity());
             if (position > 0)
             {
-                awaitRecorded(position);
+                awaitRecorded(position, counterId);
                 latencies.add(System.nanoTime() - startNs);
             }
         }
         return latencies;
     }
 
-    private long bursts(final ExclusivePublication target)
+    private String bursts(final ExclusivePublication plain, final ExclusivePublication recorded)
     {
-        final long[] durationsNs = new long[BURSTS];
-        final FragmentHandler ignore = (buffer, offset, length, header) -> {};
-        try (Subscription subscription = archive.context().aeron().addSubscription(BURST_CHANNEL, target.streamId()))
+        final Aeron aeron = archive.context().aeron();
+        final long[] plainNs = new long[BURSTS];
+        final long[] recordedNs = new long[BURSTS];
+        try (Subscription plainReader = aeron.addSubscription(BURST_CHANNEL, plain.streamId());
+            Subscription recordedReader = aeron.addSubscription(BURST_CHANNEL, recorded.streamId()))
         {
+            final int burstCounterId = findCounter(recorded);
             for (int i = 0; i < BURSTS; i++)
             {
-                while (subscription.poll(ignore, BURST_BYTES) > 0 || !subscription.isConnected() ||
-                    target.availableWindow() < 2 * BURST_BYTES)
-                {
-                    Thread.onSpinWait();
-                }
-                final long startNs = System.nanoTime();
-                offerAll(target, BURST_BYTES / (message.capacity() + HEADER_LENGTH));
-                durationsNs[i] = System.nanoTime() - startNs;
+                plainNs[i] = burst(plain, plainReader);
+                recordedNs[i] = burst(recorded, recordedReader);
+                awaitRecorded(recorded.position(), burstCounterId);
             }
         }
-        target.close();
-        Arrays.sort(durationsNs);
-        return durationsNs[BURSTS / 2];
+        Arrays.sort(plainNs);
+        Arrays.sort(recordedNs);
+        return "\"plainBurstNs\":" + plainNs[BURSTS / 2] + ",\"recordedBurstNs\":" + recordedNs[BURSTS / 2];
+    }
+
+    private long burst(final ExclusivePublication target, final Subscription reader)
+    {
+        while (reader.poll(IGNORE, BURST_BYTES) > 0 || !reader.isConnected() ||
+            target.availableWindow() < 2 * BURST_BYTES)
+        {
+            Thread.onSpinWait();
+        }
+        final long startNs = System.nanoTime();
+        offerAll(target, BURST_BYTES / (message.capacity() + HEADER_LENGTH));
+        return System.nanoTime() - startNs;
     }
 
     private void offerAll(final ExclusivePublication target, final int messages)
