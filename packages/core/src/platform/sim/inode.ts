@@ -20,6 +20,8 @@ interface Sector {
   readonly isWritten: boolean;
 }
 
+const HOLE: Sector = { bytes: EMPTY_SECTOR, isWritten: false };
+
 /** Uses disk space while a name, an open file or a mapping refers to it. */
 export class Inode {
   readonly volume: Volume;
@@ -229,6 +231,9 @@ export class Inode {
   }
 
   #readSector(sector: number): Sector {
+    if (sector * SECTOR_LENGTH >= this.length) {
+      return HOLE;
+    }
     this.content.read(sector * SECTOR_LENGTH, scratch.fill(0), 0, SECTOR_LENGTH);
     const bytes = Buffer.compare(scratch, EMPTY_SECTOR) === 0 ? EMPTY_SECTOR : scratch.slice();
     return { bytes, isWritten: this.#writtenSectors[sector] === 1 };
