@@ -48,7 +48,10 @@ const projects = {
   cluster: { testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
   /** aeron-view in Chromium, also beside the reference's driver. */
   browser: { testMatch: ['<rootDir>/tests/browser/**/*.test.ts'] },
-  packaging: { testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'] },
+  packaging: {
+    testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'],
+    globalSetup: '<rootDir>/tests/packaging/support/global-setup.ts',
+  },
   interop: { testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
   readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'] },
 };

@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
-import { MINUTE_MS, PACKAGES, type Packed, pack, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder } from './support/packages.ts';
 
 /** By the folder of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
@@ -24,7 +24,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
   let unpacked = '';
 
   beforeAll(() => {
-    packed = pack(folder, target);
+    packed = packedPackages().find((one) => one.folder === folder) as Packed;
     unpacked = join(target, 'unpacked');
     mkdirSync(unpacked);
     execFileSync('tar', ['-xzf', packed.tarball, '-C', unpacked, '--strip-components=1']);

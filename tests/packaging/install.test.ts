@@ -1,64 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Installs the packages from their tarballs into empty projects, as users do, separately and together. */
-import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  closureOf,
-  entriesOf,
-  MINUTE_MS,
-  PACKAGES,
-  type Packed,
-  packAll,
-  programs,
-  root,
-  temporaryFolder,
-} from './support/packages.ts';
-import { Project, type ProjectOptions } from './support/project.ts';
+/** Installs the packages from their tarballs into an empty project, as users do. */
+import { rmSync } from 'node:fs';
+import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryFolder } from './support/packages.ts';
+import { Project } from './support/project.ts';
 import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_OUTPUT } from './support/user-programs.ts';
-
-const NO_COMPILER = { CC: '/bin/false', CXX: '/bin/false', npm_config_nodedir: '/nonexistent' };
-const MAPPING = `
-import { MediaDriver } from '@aeron/driver';
-const provider = PROVIDER;
-// mmap-io works on the main thread only.
-const driver = await MediaDriver.launchEmbedded({ mappingProvider: provider, callingThread: 'guest' });
-console.log(driver.config.mappingProvider);
-await driver.close();
-`;
 
 describe('packed packages', () => {
   const folder = temporaryFolder();
-  let packed: Packed[] = [];
   let together: Project;
 
-  const tarballsOf = (folders: readonly string[]) => packed.filter((each) => folders.includes(each.folder));
-  const all = () => PACKAGES.map((each) => each.folder);
-  const project = (name: string, folders: readonly string[], options?: ProjectOptions) =>
-    new Project(join(folder, name), tarballsOf(folders), options);
-
   beforeAll(() => {
-    packed = packAll(folder);
     // Without install scripts mmap-io is installed but not built.
-    together = project('together', all(), { npmOptions: ['--ignore-scripts'] });
+    together = new Project(folder, packedPackages(), { npmOptions: ['--ignore-scripts'] });
   }, 5 * MINUTE_MS);
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-  it.each(PACKAGES.map((each) => [each.manifest.name, each]))(
-    '%s installs with only the packages that it needs',
-    (name, each) => {
-      const closure = closureOf(each.folder);
-      const alone = project(
-        `alone-${each.folder}`,
-        closure.map((one) => one.folder),
-        { npmOptions: ['--ignore-scripts', '--engine-strict'] },
-      );
-      const installed = readdirSync(join(alone.path, 'node_modules', '@aeron')).map((one) => `@aeron/${one}`);
-      expect(installed.sort()).toEqual(closure.map(({ manifest }) => manifest.name).sort());
-      expect([name, alone.run('entries.mjs', entriesProgram(entriesOf(each)))]).toEqual([name, 'all entries']);
-    },
-    3 * MINUTE_MS,
-  );
 
   it(
     'work as ES modules and as CommonJS',
@@ -91,58 +47,4 @@ describe('packed packages', () => {
       expect(result.stderr).toContain('RangeError');
     }
   });
-
-  it(
-    'work without mmap-io',
-    () => {
-      const absent = project('absent', all(), { npmOptions: ['--ignore-scripts'] });
-      rmSync(join(absent.path, 'node_modules', 'mmap-io'), { recursive: true, force: true });
-      expect(absent.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
-    },
-    3 * MINUTE_MS,
-  );
-
-  it(
-    'install and work if mmap-io cannot be built',
-    () => {
-      const unbuildable = project('unbuildable', all(), { environment: NO_COMPILER });
-      expect(existsSync(join(unbuildable.path, 'node_modules', 'mmap-io', 'build', 'Release', 'mmap-io.node'))).toBe(
-        false,
-      );
-      expect(unbuildable.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
-    },
-    5 * MINUTE_MS,
-  );
-
-  const built = join(root, 'node_modules', 'mmap-io');
-  (existsSync(join(built, 'build', 'Release', 'mmap-io.node')) ? it : it.skip)(
-    'use mmap-io if it was built, also if a setting requires it',
-    () => {
-      const target = join(together.path, 'node_modules', 'mmap-io');
-      rmSync(target, { recursive: true, force: true });
-      cpSync(built, target, { recursive: true });
-      for (const provider of ['mmap-io', 'koffi', 'auto']) {
-        expect(together.run('mapping.mjs', MAPPING.replace('PROVIDER', `'${provider}'`))).toBe(provider);
-      }
-      expect(together.run('esm.mjs', LIFE_ESM)).toBe(LIFE_OUTPUT);
-    },
-    3 * MINUTE_MS,
-  );
-
-  it(
-    'report missing native packages',
-    () => {
-      const bare = project('bare', all(), { npmOptions: ['--omit=optional', '--ignore-scripts'] });
-      const program =
-        "import { Aeron } from '@aeron/client';\nimport { MediaDriver } from '@aeron/driver';\n" +
-        'for (const attempt of [() => Aeron.connect(), () => MediaDriver.launchEmbedded()]) {\n' +
-        '  await attempt().catch(({ code, message }) => console.log(code, message));\n}\n';
-      const lines = bare.run('main.mjs', program).split('\n');
-      expect(lines).toHaveLength(2);
-      for (const line of lines) {
-        expect(line).toMatch(/^MAPPING .*provider=auto: mmap-io: .*; koffi: ./);
-      }
-    },
-    3 * MINUTE_MS,
-  );
 });

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MINUTE_MS, packAll, root, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, packedPackages, root, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { TYPED } from './support/user-programs.ts';
 
@@ -15,7 +15,7 @@ describe('types', () => {
   let project: Project;
 
   beforeAll(() => {
-    project = new Project(join(folder, 'project'), packAll(folder), { npmOptions: ['--ignore-scripts'] });
+    project = new Project(join(folder, 'project'), packedPackages(), { npmOptions: ['--ignore-scripts'] });
     writeFileSync(join(project.path, 'main.ts'), TYPED);
     writeFileSync(join(project.path, 'main.cts'), CJS);
     const modules = join(project.path, 'node_modules');

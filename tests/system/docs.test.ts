@@ -1,57 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Runs every code block in README and guides, and checks that it does what the page says. support/markdown.ts explains how blocks are
- * marked. tests/readme tests the commands that README.md runs in a fresh clone.
- */
+/** The types of the code blocks in README and guides, and the runner that the docs-*.test.ts files use. */
+
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { folder, LIMIT_MS, pages, root } from '../support/doc-pages.ts';
 import { type Block, parseBlocks, readBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
-
-const root = join(__dirname, '..', '..');
-const GUIDES = join('docs', 'guides');
-const packages = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'README.md'));
-const guides = readdirSync(join(root, GUIDES)).map((name) => join(GUIDES, name));
-const pages = ['README.md', ...guides, ...packages];
-const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
-const LIMIT_MS = 60_000;
-
-// Inside of tests/, so that programs find the packages as those of users do.
-const folder = mkdtempSync(join(root, 'tests', '.docs-'));
-const sharedMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-docs-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-  rmSync(sharedMemory, { recursive: true, force: true });
-});
-
-const title = ({ line, language, mode }: Block): string => `line ${line} ${language} ${mode ?? ''}`.trim();
-
-/** The blocks of a page that can run here. */
-function blocksOf(page: string): readonly Block[] {
-  const isInFreshClone = ({ text }: Block): boolean => page === 'README.md' && IN_A_FRESH_CLONE.test(text);
-  return readBlocks(join(root, page)).filter((block) => block.notRun === undefined && !isInFreshClone(block));
-}
-
-describe.each(pages.filter((page) => blocksOf(page).length > 0))('%s', (page) => {
-  const place = join(folder, page.replaceAll(/\W+/g, '-'));
-  const runner = new PageRunner(place, {
-    // Embedded drivers have their own directories. All others use this one.
-    shellVariables: {
-      AERON_DIR: join(sharedMemory, page.replaceAll(/\W+/g, '-')),
-      PATH: `${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
-    },
-    limitMs: LIMIT_MS,
-  });
-  writeFileSync(join(place, 'package.json'), JSON.stringify({ name: 'reader', private: true, type: 'module' }));
-
-  afterAll(() => runner.close());
-
-  for (const block of blocksOf(page)) {
-    it(title(block), () => runner.run(block), 2 * LIMIT_MS);
-  }
-});
 
 it('all TypeScript blocks pass the type check', () => {
   const files = pages.flatMap((page) =>

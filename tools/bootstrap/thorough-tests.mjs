@@ -5,38 +5,48 @@ import { join } from 'node:path';
 
 /** The system tests of `npm test`: some for each part and each kind of fault. A new file is thorough until it is listed here. */
 const QUICK_SYSTEM_TESTS = [
-  'aeronmd',
-  'archive-disk',
   'archiving-media-driver',
   'bad-requests',
-  'burst',
   'counter-owners',
   'exit-client',
-  'file-transfer',
-  'hold-process',
   'kill-driver',
-  'mistakes',
   'request-response',
   'slow-subscribers',
   'udp',
   'vandal',
 ].map((name) => `tests/system/${name}.test.ts`);
 
-/** Simulations that need many seeds to see each kind of fault. `npm test` runs all others. */
-const LONG_SIMULATIONS = [
-  'ipc',
-  'udp/udp-life',
-  'archive/archive',
-  'cluster-nodes/event-log',
-  'cluster-nodes/settings',
-].map((name) => `tests/sim/${name}.test.ts`);
+/** Unit tests and simulations that take more than about 5 s on a fast machine. `npm test` runs all others. */
+const LONG_TESTS = [
+  'packages/archive/src/client/consuming/consumer',
+  'packages/archive/src/client/following/live',
+  'packages/archive/src/client/following/replay',
+  'packages/archive/src/client/recording/recording',
+  'packages/archive/src/server/control/control-sessions',
+  'packages/archive/src/server/replication/replication',
+  'packages/cluster/src/client/cluster-client',
+  'packages/cluster/src/service/service-container',
+  'packages/core/src/concurrent/concurrency',
+  'packages/core/src/platform/node/datagram/batch/batch-socket',
+  'packages/driver/src/loss/loss-recovery',
+  'tests/sim/archive/archive',
+  'tests/sim/cluster-nodes/event-log',
+  'tests/sim/cluster-nodes/overload',
+  'tests/sim/cluster-nodes/settings',
+  'tests/sim/cluster-nodes/simulate',
+  'tests/sim/ipc',
+  'tests/sim/udp/faults',
+  'tests/sim/udp/udp-life',
+  'tools/codegen/generated-code',
+  'tools/codegen/sbe-messages',
+].map((name) => `${name}.test.ts`);
 
 /** @returns the files that `npm test` leaves out, relative to `root`. */
 export function slowTests(root) {
   const systemTests = readdirSync(join(root, 'tests', 'system'))
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `tests/system/${name}`);
-  return [...LONG_SIMULATIONS, ...systemTests.filter((path) => !QUICK_SYSTEM_TESTS.includes(path))];
+  return [...LONG_TESTS, ...systemTests.filter((path) => !QUICK_SYSTEM_TESTS.includes(path))];
 }
 
 /** @returns the slow files, and the quick ones that have more variants: see tests/support/variants.ts. */

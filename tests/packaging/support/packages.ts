@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The published packages, from their manifests, and their tarballs. Private packages are left out. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export const MINUTE_MS = 60_000;
 export const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error'];
+const TARBALLS = join(root, '.build', 'tarballs');
+const INDEX = join(TARBALLS, 'index.json');
 
 interface Manifest {
   readonly name: string;
@@ -95,13 +97,19 @@ interface NpmPackOutput {
   readonly files: readonly { readonly path: string }[];
 }
 
-/** Packs all published packages into a folder. They must have been built with declarations. */
-export function packAll(target: string): Packed[] {
-  return PACKAGES.map(({ folder }) => pack(folder, target));
+/** Packs all published packages, once for all test files. They must have been built with declarations. */
+export function packAll(): void {
+  rmSync(TARBALLS, { recursive: true, force: true });
+  mkdirSync(TARBALLS, { recursive: true });
+  writeFileSync(INDEX, JSON.stringify(PACKAGES.map(({ folder }) => pack(folder, TARBALLS))));
 }
 
-/** Packs one package. */
-export function pack(folder: string, target: string): Packed {
+/** What `packAll` has made. */
+export function packedPackages(): Packed[] {
+  return JSON.parse(readFileSync(INDEX, 'utf8')) as Packed[];
+}
+
+function pack(folder: string, target: string): Packed {
   const output = execFileSync('npm', ['pack', '--json', '--pack-destination', target, ...NPM_QUIET], {
     cwd: join(root, 'packages', folder),
     encoding: 'utf8',

@@ -30,7 +30,7 @@ export class Project {
     writeFileSync(join(path, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
     const files = tarballs.map(({ tarball }) => tarball);
     const npm = join(NPM_CLI, 'npm', 'bin', 'npm-cli.js');
-    const result = spawnSync(node, [npm, 'install', ...files, ...npmOptions, ...NPM_QUIET], {
+    const result = spawnSync(node, [npm, 'install', ...files, '--prefer-offline', ...npmOptions, ...NPM_QUIET], {
       cwd: path,
       encoding: 'utf8',
       env: this.#environment,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** UDP between drivers of both implementations: the publisher's client on one, the subscriber's on the other. */
 
-import { freePort } from '../support/ports.ts';
-import { connectClient, type InteropClient } from './support/clients.ts';
-import { type DriverKind, type InteropDriver, startDriver } from './support/drivers.ts';
-import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { freePort } from '../../support/ports.ts';
+import { connectClient, type InteropClient } from '../support/clients.ts';
+import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
+import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 
 const STREAM_ID = 1001;
 const SECONDS = 1000;
@@ -73,12 +73,6 @@ const ROUTES: readonly Route[] = [
   },
 ];
 
-const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
-  ['aeronmd', 'node'],
-];
-
 const OLD_ROUTES = ['unicast', 'multicast', 'multi-destination cast with dynamic control'];
 /** Against an old version only the main routes. */
 const routesOf = (version: string): readonly Route[] =>
@@ -86,8 +80,8 @@ const routesOf = (version: string): readonly Route[] =>
 
 const clientOf = (driver: DriverKind): InteropClient['kind'] => (driver === 'reference' ? 'reference' : 'node');
 
-describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
+export function describeUdp(publisherDriver: DriverKind, subscriberDriver: DriverKind): void {
+  describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     const drivers: InteropDriver[] = [];
     const clients: InteropClient[] = [];
     let streamId = STREAM_ID;
@@ -149,4 +143,4 @@ describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => 
       60 * SECONDS,
     );
   });
-});
+}

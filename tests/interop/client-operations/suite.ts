@@ -1,13 +1,8 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when a client dies. */
-import { existsSync } from 'node:fs';
-import { MediaDriver } from '@aeron/driver';
-import { type ClientKind, eventually } from './support/clients.ts';
-import { freshDirectory } from './support/driver-directories.ts';
-import type { DriverKind } from './support/drivers.ts';
-import type { ConsumeWay, PublishWay } from './support/interop-client.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
-import { Setting } from './support/setting.ts';
+import { type ClientKind, eventually } from '../support/clients.ts';
+import type { DriverKind } from '../support/drivers.ts';
+import type { ConsumeWay, PublishWay } from '../support/interop-client.ts';
+import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
@@ -29,27 +24,15 @@ const WAYS: readonly [PublishWay, ConsumeWay, number][] = [
   ['block', 'raw', 1344],
 ];
 
-/** Driver, acting client, observing client. */
-const SIDES: readonly [DriverKind, ClientKind, ClientKind][] = [
-  ['aeronmd', 'reference', 'node-process'],
-  ['aeronmd', 'node-process', 'reference'],
-  ['reference', 'node-process', 'reference'],
-  ['reference', 'reference', 'node-process'],
+/** Acting client, observing client. */
+const SIDES: readonly [ClientKind, ClientKind][] = [
+  ['reference', 'node-process'],
+  ['node-process', 'reference'],
 ];
+const [version = ''] = REFERENCE_VERSIONS;
 
-/** Runs in this thread, where the validator can be a function. Terminates for the right token. */
-function ownDriverWithToken(): Promise<MediaDriver> {
-  return MediaDriver.launch({
-    aeronDirectoryName: freshDirectory(),
-    dirDeleteOnShutdown: true,
-    threadingMode: 'SHARED',
-    callingThread: 'guest',
-    validateTermination: (_directory, token) => new TextDecoder().decode(token) === 'the word',
-  });
-}
-
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(SIDES)('on a driver of kind %s, from a client of kind %s to one of kind %s', (kind, from, to) => {
+export function describeClientOperations(kind: DriverKind): void {
+  describe.each(SIDES)('from a client of kind %s to one of kind %s', (from, to) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
@@ -148,47 +131,4 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       expect((await consuming)[0]).toBe(20_000);
     });
   });
-
-  describe.each([
-    ['aeronmd', 'reference'],
-    ['reference', 'node'],
-  ] as const)('a driver of kind %s, with a termination request of a client of kind %s', (kind, client) => {
-    const setting = new Setting(version);
-    afterEach(() => setting.close(), 60 * SECONDS);
-
-    it('continues if that is not permitted', async () => {
-      const driver = await setting.driver(kind);
-      const asking = await setting.client(client, driver);
-      expect(await asking.requestDriverTermination(driver.directory, 'token')).toBe(true);
-      // The request is before this command in the ring.
-      expect(await asking.addPublication('p', CHANNEL, 1)).toEqual(expect.any(Number));
-      expect(existsSync(driver.directory)).toBe(true);
-    });
-
-    it('shuts down if that is permitted', async () => {
-      const driver = await setting.driver(kind, {
-        'aeron.driver.termination.validator': 'io.aeron.driver.DefaultAllowTerminationValidator',
-      });
-      const asking = await setting.client(client, driver);
-      expect(await asking.requestDriverTermination(driver.directory, 'token')).toBe(true);
-      await eventually('driver gone', () => !existsSync(driver.directory));
-    });
-  });
-
-  // The reference's driver does not pass the token to its validator: docs/interop.md.
-  it('our driver passes the token of a reference client to its validator', async () => {
-    const setting = new Setting(version);
-    const driver = await ownDriverWithToken();
-    try {
-      const directory = driver.aeronDirectoryName;
-      const asking = await setting.client('reference', { directory });
-      expect(await asking.requestDriverTermination(directory, 'another word')).toBe(true);
-      expect(await asking.addPublication('p', CHANNEL, 1)).toEqual(expect.any(Number));
-      expect(await asking.requestDriverTermination(directory, 'the word')).toBe(true);
-      await eventually('driver gone', () => !existsSync(directory));
-    } finally {
-      await setting.close();
-      await driver.close();
-    }
-  });
-});
+}

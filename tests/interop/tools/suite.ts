@@ -1,22 +1,13 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for drivers of both
- * implementations.
- */
-import { spawn } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
-import { freePort } from '../support/ports.ts';
-import type { InteropClient } from './support/clients.ts';
-import { freshDirectory } from './support/driver-directories.ts';
-import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { peerArguments } from './support/reference-jar.ts';
-import { failureOf, ownTool, referenceTool } from './support/reference-tools.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
-import { Setting } from './support/setting.ts';
-import { eventually } from './support/wait.ts';
+import { freePort } from '../../support/ports.ts';
+import type { InteropClient } from '../support/clients.ts';
+import type { DriverKind, InteropDriver } from '../support/drivers.ts';
+import { ownTool, referenceTool } from '../support/reference-tools.ts';
+import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
 const STREAM = 4001;
@@ -34,8 +25,8 @@ type Command = readonly string[];
 /** Replaces values that change between two runs. */
 type Mask = (line: string) => string;
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each<DriverKind>(['aeronmd', 'reference'])('on the directory of a driver of kind %s', (driverKind) => {
+export function describeTools(driverKind: DriverKind): void {
+  describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     const setting = new Setting(version);
     let driver: InteropDriver;
     let directory: string;
@@ -200,52 +191,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       expect(own).toBe(theirs.replace('2', '3'));
     });
   });
-
-  it('loss-stat fails like the reference without a report', async () => {
-    const directory = freshDirectory();
-    const theirs = await failureOf(referenceTool(version, directory, ['LossStat']));
-    const ours = await failureOf(ownTool(directory, ['loss-stat']));
-    expect(ours.code).toBe(theirs.code);
-    expect(ours.stderr).toContain(theirs.stderr);
-  });
-
-  it("the reference's DriverTool terminates our driver", async () => {
-    const setting = new Setting(version);
-    try {
-      const { directory } = await setting.driver('aeronmd', {
-        'aeron.driver.termination.validator': 'io.aeron.driver.DefaultAllowTerminationValidator',
-      });
-      await referenceTool(version, directory, ['DriverTool', 'terminate']);
-      await eventually('driver gone', () => !existsSync(directory));
-    } finally {
-      await setting.close();
-    }
-  });
-
-  it('driver-tool terminates a driver of the reference', async () => {
-    const directory = freshDirectory();
-    const java = spawn(
-      'java',
-      [
-        ...peerArguments(version).slice(0, -1),
-        `-Daeron.dir=${directory}`,
-        '-Daeron.driver.termination.validator=io.aeron.driver.DefaultAllowTerminationValidator',
-        'io.aeron.driver.MediaDriver',
-      ],
-      { stdio: 'ignore' },
-    );
-    const ended = new Promise((resolve) => java.once('exit', resolve));
-    try {
-      await eventually('the driver', () => existsSync(join(directory, 'cnc.dat')));
-      expect(await ownTool(directory, ['driver-tool', 'pid', '-t', '10000'])).toBe(`${java.pid}\n`);
-      await ownTool(directory, ['driver-tool', 'terminate']);
-      expect(await ended).toBe(0);
-    } finally {
-      java.kill('SIGKILL');
-      rmSync(directory, { recursive: true, force: true });
-    }
-  });
-});
+}
 
 async function streamOverIpc(publisher: InteropClient, subscriber: InteropClient): Promise<void> {
   await subscriber.addSubscription('ipc', 'aeron:ipc', STREAM);

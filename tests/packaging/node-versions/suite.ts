@@ -6,31 +6,13 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  entriesOf,
-  MINUTE_MS,
-  NPM_QUIET,
-  PACKAGES,
-  type Packed,
-  packAll,
-  temporaryFolder,
-} from './support/packages.ts';
-import { Project } from './support/project.ts';
-import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_OUTPUT, LOGGED, LOGGING } from './support/user-programs.ts';
+import { entriesOf, MINUTE_MS, NPM_QUIET, PACKAGES, packedPackages, temporaryFolder } from '../support/packages.ts';
+import { Project } from '../support/project.ts';
+import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_OUTPUT, LOGGED, LOGGING } from '../support/user-programs.ts';
 
-const MAJORS = [20, 22, 24, 26];
 const CURRENT = Number(process.versions.node.split('.')[0]);
 
-const tarballs = temporaryFolder();
-let packed: Packed[] = [];
-
-beforeAll(() => {
-  packed = packAll(tarballs);
-}, 5 * MINUTE_MS);
-
-afterAll(() => rmSync(tarballs, { recursive: true, force: true }));
-
-describe.each(MAJORS)('Node %i', (major) => {
+export function testOnNode(major: number): void {
   const folder = temporaryFolder();
   let node = process.execPath;
 
@@ -44,7 +26,7 @@ describe.each(MAJORS)('Node %i', (major) => {
     'installs and runs the packed packages',
     () => {
       expect(execFileSync(node, ['--version'], { encoding: 'utf8' })).toMatch(new RegExp(`^v${major}\\.`));
-      const project = new Project(join(folder, 'project'), packed, {
+      const project = new Project(join(folder, 'project'), packedPackages(), {
         node,
         npmOptions: ['--ignore-scripts', '--engine-strict'],
       });
@@ -60,7 +42,7 @@ describe.each(MAJORS)('Node %i', (major) => {
     },
     5 * MINUTE_MS,
   );
-});
+}
 
 /** Installs Node from the registry, which has a package for each platform. @returns path of the binary. */
 function installNode(folder: string, major: number): string {

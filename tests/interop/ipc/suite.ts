@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** IPC between clients of both implementations on drivers of both implementations. */
-import { connectClient, eventually, type InteropClient } from './support/clients.ts';
-import { type DriverKind, type InteropDriver, startDriver } from './support/drivers.ts';
-import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
+import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
+import { isKnown, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
 const SECONDS = 1000;
 
-const DRIVERS: readonly DriverKind[] = ['node', 'aeronmd', 'reference'];
 const ROLES = ['publisher', 'subscriber'] as const;
 const KINDS: readonly InteropClient['kind'][] = ['node', 'reference'];
 
-describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(DRIVERS)('on a driver of kind %s', (driverKind) => {
+export function describeIpc(driverKind: DriverKind): void {
+  describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     let driver: InteropDriver;
     // Each role has its own process, because a process of the reference executes one command at a time.
     const clients = new Map<string, InteropClient>();
@@ -209,4 +208,4 @@ describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => 
       60 * SECONDS,
     );
   });
-});
+}

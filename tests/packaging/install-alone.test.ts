@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Installs each package from its tarball into a project of its own. */
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { closureOf, entriesOf, MINUTE_MS, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
+import { Project } from './support/project.ts';
+import { entriesProgram } from './support/user-programs.ts';
+
+describe('packed packages', () => {
+  const folder = temporaryFolder();
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it.each(PACKAGES.map((each) => [each.manifest.name, each]))(
+    '%s installs with only the packages that it needs',
+    (name, each) => {
+      const closure = closureOf(each.folder);
+      const alone = new Project(
+        join(folder, each.folder),
+        packedPackages().filter((packed) => closure.some((one) => one.folder === packed.folder)),
+        { npmOptions: ['--ignore-scripts', '--engine-strict'] },
+      );
+      const installed = readdirSync(join(alone.path, 'node_modules', '@aeron')).map((one) => `@aeron/${one}`);
+      expect(installed.sort()).toEqual(closure.map(({ manifest }) => manifest.name).sort());
+      expect([name, alone.run('entries.mjs', entriesProgram(entriesOf(each)))]).toEqual([name, 'all entries']);
+    },
+    3 * MINUTE_MS,
+  );
+});

@@ -1,0 +1,61 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { type Block, readBlocks } from './markdown.ts';
+import { PageRunner } from './page-runner.ts';
+
+export const root = join(__dirname, '..', '..');
+const GUIDES = join('docs', 'guides');
+const packages = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'README.md'));
+const guides = readdirSync(join(root, GUIDES)).map((name) => join(GUIDES, name));
+export const pages = ['README.md', ...guides, ...packages];
+const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
+export const LIMIT_MS = 60_000;
+
+// Inside of tests/, so that programs find the packages as those of users do.
+export const folder = mkdtempSync(join(root, 'tests', '.docs-'));
+const sharedMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-docs-'));
+afterAll(() => {
+  rmSync(folder, { recursive: true, force: true });
+  rmSync(sharedMemory, { recursive: true, force: true });
+});
+
+const title = ({ line, language, mode }: Block): string => `line ${line} ${language} ${mode ?? ''}`.trim();
+
+/** The blocks of a page that can run here. */
+function blocksOf(page: string): readonly Block[] {
+  const isInFreshClone = ({ text }: Block): boolean => page === 'README.md' && IN_A_FRESH_CLONE.test(text);
+  return readBlocks(join(root, page)).filter((block) => block.notRun === undefined && !isInFreshClone(block));
+}
+
+/** A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must share one. */
+const TOPICS = {
+  archive: /archive|cluster-backup|event-logging/,
+  cluster: /cluster/,
+  tools: /tools|operating|troubleshooting|diagnostics|view/,
+  transport: /./,
+};
+
+export function describePages(topic: keyof typeof TOPICS): void {
+  const topicOf = (page: string) => Object.entries(TOPICS).find(([, pattern]) => pattern.test(page))?.[0];
+  describe.each(pages.filter((page) => topicOf(page) === topic && blocksOf(page).length > 0))('%s', describePage);
+}
+
+function describePage(page: string): void {
+  const place = join(folder, page.replaceAll(/\W+/g, '-'));
+  const runner = new PageRunner(place, {
+    // Embedded drivers have their own directories. All others use this one.
+    shellVariables: {
+      AERON_DIR: join(sharedMemory, page.replaceAll(/\W+/g, '-')),
+      PATH: `${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
+    },
+    limitMs: LIMIT_MS,
+  });
+  writeFileSync(join(place, 'package.json'), JSON.stringify({ name: 'reader', private: true, type: 'module' }));
+
+  afterAll(() => runner.close());
+
+  for (const block of blocksOf(page)) {
+    it(title(block), () => runner.run(block), 2 * LIMIT_MS);
+  }
+}

@@ -1,0 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
+import { describePages } from '../support/doc-pages.ts';
+
+describePages('transport');
