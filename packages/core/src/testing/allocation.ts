@@ -10,6 +10,8 @@ const DEFAULT_CALLS = 1_000_000;
 /** After so many batches in a row without allocation, more calls would show nothing new. */
 const QUIET_BATCHES = 10;
 const NOTHING = 0.5;
+/** Spread over the second half of the calls. On a busy machine all calls could be over before the compiler's thread gets a core. */
+const COMPILER_WAIT_MS = 600;
 
 /**
  * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted boxes numbers, and
@@ -23,9 +25,13 @@ export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, 
     operation();
   }
   const overhead = Math.min(...Array.from({ length: 5 }, () => Math.abs(growthOfBatch(() => undefined))));
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
   const growths: number[] = [];
   let quietBatches = 0;
   for (let done = 0; done < calls && quietBatches < QUIET_BATCHES; done += CALLS_PER_BATCH) {
+    if (done > calls / 2 && quietBatches === 0) {
+      Atomics.wait(sleeper, 0, 0, (2 * COMPILER_WAIT_MS * CALLS_PER_BATCH) / calls);
+    }
     const perCall = (growthOfBatch(operation) - overhead) / CALLS_PER_BATCH;
     growths.push(perCall);
     quietBatches = Math.abs(perCall) < enough ? quietBatches + 1 : 0;
