@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs every code block in README and guides, and checks that it does what the page says. markdown.ts explains how blocks are
+ * marked. tests/readme tests the commands that README.md runs in a fresh clone.
+ */
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';

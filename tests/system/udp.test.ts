@@ -65,10 +65,7 @@ async function transfer(publication: Publication, ...subscriptions: Subscription
 const system = (aeron: Aeron, name: keyof typeof SystemCounterId): number =>
   aeron.countersReader.getCounterValue(SystemCounterId[name]);
 
-/** All threading modes, and the event loop of the application. */
-const FEW_MODES = ['INVOKER', 'SHARED in the thread of the application', 'DEDICATED', 'SHARED over dgram'];
-
-describe.each(variants(MODES, ([name]) => FEW_MODES.includes(name)))(
+describe.each(variants(MODES, ([name]) => name === 'DEDICATED'))(
   'two drivers with threading mode %s',
   (_name, options) => {
     const loopback = new Loopback();

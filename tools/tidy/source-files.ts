@@ -61,16 +61,20 @@ function* walk(root: string, folder: string): Generator<string> {
 }
 
 export function parseSource(path: string, text: string): SourceFile {
+  let syntax: ts.SourceFile | undefined;
   return {
     path,
     text,
-    syntax: ts.createSourceFile(
-      path,
-      text,
-      ts.ScriptTarget.ES2022,
-      true,
-      path.endsWith('.tsx') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
-    ),
+    get syntax() {
+      syntax ??= ts.createSourceFile(
+        path,
+        text,
+        ts.ScriptTarget.ES2022,
+        true,
+        path.endsWith('.tsx') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
+      );
+      return syntax;
+    },
     isTest: /\.test\.ts$|^tests\/|\/conformance\//.test(path),
     isGenerated: /\/generated\//.test(path),
   };

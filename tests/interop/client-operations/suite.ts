@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when a client dies. */
 import { type ClientKind, eventually } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
 import type { ConsumeWay, PublishWay } from '../support/interop-client.ts';

@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for drivers of both
+ * implementations.
+ */
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
