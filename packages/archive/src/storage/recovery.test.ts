@@ -155,3 +155,13 @@ describe('after a crash of the archive', () => {
     expect(catalog.find(0)?.stopPosition).toBeGreaterThan(1000);
   });
 });
+
+it('repairs a recording at the second attempt, after the first one has removed a part of its remains', () => {
+  catalog.add({ ...RECORDING, stopPosition: 0 });
+  for (const index of [1, 2]) {
+    platform.files.write(`${DIRECTORY}/0-${index * SEGMENT_LENGTH}.rec`, new Uint8Array(1));
+  }
+  world.host('archive').disk.faults.failNext({ operation: 'rename', pathIncludes: `0-${2 * SEGMENT_LENGTH}` }, 'EIO');
+  expect(recover()).toMatchObject([{ loss: 'data behind the stop position' }]);
+  expect(catalog.find(0)).toBeDefined();
+});

@@ -176,6 +176,9 @@ class Recovery {
     let hadRemains = false;
     for (const base of segments.filter((each) => each >= lastBase)) {
       const path = `${config.archiveDirectoryName}/${segmentFileName(descriptor.recordingId, base)}`;
+      if (files.kind(path) === 'none') {
+        continue; // an attempt that failed later has removed it
+      }
       if (base === lastBase) {
         hadRemains = removeRemains(files, path, position - base, descriptor.segmentFileLength) || hadRemains;
       } else if (descriptor.stopPosition === NULL_POSITION) {
