@@ -75,6 +75,20 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
+  it('warns of a loss rate that has no effect without its debug endpoint', async () => {
+    const notices: string[] = [];
+    const driver = await launch(newWorld().platform, {
+      debugReceiveDataLossRate: 0.1,
+      debugSendDataLossRate: 0.1,
+      sendChannelEndpointSupplier: 'debug',
+      notice: (_stream, text) => notices.push(text),
+    });
+    expect(notices).toEqual([
+      'WARNING: aeron.debug.receive.data.loss.rate=0.1 has no effect: set aeron.ReceiveChannelEndpoint.supplier=debug',
+    ]);
+    await driver.close();
+  });
+
   it('changes no directory if its settings are refused', async () => {
     const { platform } = newWorld();
     const failure = await failureOf(launch(platform, { suppliersModule: '/no/such/module.cjs' }));

@@ -2,10 +2,25 @@
 /** Settings that the driver corrects with a warning instead of refusing to start, as the reference does. Pure. */
 import { formatDurationNs } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
-import type { DriverConfig } from './driver-config.ts';
+import { type DriverConfig, driverSettings } from './driver-config.ts';
 
 /** Minimum delay before lost data is requested, and minimum base of the delay between two NAKs. */
 export const NAK_DELAY_MIN_NS = 1000;
+
+/** Each loss rate, and the setting that must be `debug` for it. */
+const LOSS_RATES = [
+  ['debugSendDataLossRate', 'sendChannelEndpointSupplier'],
+  ['debugSendControlLossRate', 'sendChannelEndpointSupplier'],
+  ['debugReceiveDataLossRate', 'receiveChannelEndpointSupplier'],
+  ['debugReceiveControlLossRate', 'receiveChannelEndpointSupplier'],
+] as const;
+
+/** The arguments of each interceptor, and its name. */
+const LOSS_ARGUMENTS = [
+  ['lossArgs', 'loss'],
+  ['fixedLossArgs', 'fixed-loss'],
+  ['multiGapLossArgs', 'multi-gap-loss'],
+] as const;
 
 export interface AdjustedConfig {
   readonly config: DriverConfig;
@@ -15,7 +30,7 @@ export interface AdjustedConfig {
 
 /** Raises NAK delays that are too short, and removes malformed bootstrap neighbors. */
 export function adjustSettings(config: DriverConfig): AdjustedConfig {
-  const warnings: string[] = [];
+  const warnings = unusedLossWarnings(config);
   const nakDelay = (property: string, delayNs: number): number => {
     if (delayNs >= NAK_DELAY_MIN_NS) {
       return delayNs;
@@ -42,4 +57,22 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
     }),
     warnings,
   };
+}
+
+/** A test that asks for loss and gets none passes without testing anything. */
+function unusedLossWarnings(config: DriverConfig): string[] {
+  const { rows } = driverSettings;
+  const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];
+  const warnings: string[] = [];
+  for (const [rate, supplier] of LOSS_RATES) {
+    if (config[rate] > 0 && config[supplier] !== 'debug') {
+      warnings.push(`${rows[rate].property}=${config[rate]} has no effect: set ${rows[supplier].property}=debug`);
+    }
+  }
+  for (const [args, name] of LOSS_ARGUMENTS) {
+    if (config[args] && !interceptors.includes(name)) {
+      warnings.push(`${rows[args].property} has no effect: add ${name} to ${rows.incomingInterceptors.property}`);
+    }
+  }
+  return warnings;
 }
