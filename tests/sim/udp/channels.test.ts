@@ -255,6 +255,22 @@ describe('a spy', () => {
     world.until('messages at the receiver', isReceiving, 500);
     expectNoErrors(a, b);
   });
+
+  it.each([0, 2000])('lets a receiver of a plain endpoint join after a spy has read %i messages', async (count) => {
+    const [world, a, b] = (await nodes(43, 'a', 'b')) as [UdpWorld, UdpNode, UdpNode];
+    const subscribe = () => new Consumer(world.addSubscription(b, CHANNEL_TO_B));
+    const early = count === 0 ? subscribe() : undefined;
+    const local = new Consumer(world.addSubscription(a, `aeron-spy:${CHANNEL_TO_B}`));
+    const producer = new Producer(world.addPublication(a, `${CHANNEL_TO_B}|ssc=true|term-length=64k`));
+    const hasRead = (consumer: Consumer, messages: number) => (): boolean => {
+      producer.offer(100);
+      while (local.poll() + consumer.poll() > 0) {}
+      return consumer.count >= messages;
+    };
+    world.until('messages at the spy', hasRead(local, count));
+    world.until('messages at the receiver', hasRead(early ?? subscribe(), 100), 500);
+    expectNoErrors(a, b);
+  });
 });
 
 describe('a response channel', () => {

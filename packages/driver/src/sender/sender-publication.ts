@@ -105,6 +105,9 @@ export class SenderPublication {
    * more than half a term beyond it, its status messages would be rejected, and it would get nothing.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
+  /** Time and position of the last SETUP that no receiver was known to wait for. */
+  #invitationNs = Number.NEGATIVE_INFINITY;
+  #invitationPosition = 0;
   /** Whether the last pass found no data, so that the conductor may skip the stream. */
   #isQuiet = true;
   #hasInitialConnection = false;
@@ -170,7 +173,7 @@ export class SenderPublication {
     if (!this.output.endpoint.isOpen) {
       return 0;
     }
-    if (!this.#hasInitialConnection || this.#isSetupElicited) {
+    if (this.#isSetupElicited || (!this.#hasInitialConnection && this.#mayInvite(nowNs))) {
       this.#checkSetup(nowNs);
     }
     let bytesSent = this.#dataSender.send();
@@ -305,6 +308,10 @@ export class SenderPublication {
       this.#setLimit(this.#flowControl.onSetupSent(this.#limit.getPlain(), nowNs));
     }
     const position = this.#position.getPlain();
+    if (!this.#isSetupElicited && nowNs > this.#joinDeadlineNs) {
+      this.#invitationNs = nowNs;
+      this.#invitationPosition = position;
+    }
     if (!this.#frames.sendSetup(this.#termIdAt(position), this.#termOffsetAt(position))) {
       this.#counters.onShortSend();
     }
@@ -315,7 +322,10 @@ export class SenderPublication {
   }
 
   #checkHeartbeat(nowNs: number): number {
-    if (!this.#hasInitialConnection || nowNs - this.#lastDataNs <= HEARTBEAT_INTERVAL_NS) {
+    if (
+      nowNs - this.#lastDataNs <= HEARTBEAT_INTERVAL_NS ||
+      !(this.#hasInitialConnection || this.#followsSpies(nowNs))
+    ) {
       return 0;
     }
     const flags = this.#heartbeatFlags();
@@ -336,20 +346,35 @@ export class SenderPublication {
     return this.spec.signalEos && this.#state.isEndOfStream ? HeartbeatFlags.END_OF_STREAM : HeartbeatFlags.ALIVE;
   }
 
+  /**
+   * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has answered. So the
+   * sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for it.
+   */
+  #followsSpies(nowNs: number): boolean {
+    return (
+      this.spec.spiesSimulateConnection && !this.#hasReceivers && this.#state.hasSpies && nowNs > this.#joinDeadlineNs
+    );
+  }
+
+  /** The first SETUP is always sent, so that a receiver that is there already gets the stream from its start. */
+  #mayInvite(nowNs: number): boolean {
+    return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.#followsSpies(nowNs);
+  }
+
+  #followSpies(nowNs: number): void {
+    const spyPosition = this.#state.maxSpyPosition;
+    // A receiver may still answer the last SETUP.
+    const isTooFar =
+      nowNs < this.#invitationNs + JOIN_TIMEOUT_NS && spyPosition > this.#invitationPosition + (this.termLength >> 2);
+    if (!isTooFar) {
+      this.#position.proposeMaxRelease(spyPosition);
+    }
+    this.#setLimit(this.#flowControl.onIdle(this.#position.getPlain(), nowNs));
+  }
+
   #onIdle(nowNs: number): void {
-    if (
-      this.spec.spiesSimulateConnection &&
-      !this.#hasReceivers &&
-      this.#state.hasSpies &&
-      nowNs > this.#joinDeadlineNs
-    ) {
-      // No receivers: the fastest spy determines the sender position.
-      const position = this.#position.getPlain();
-      const spyPosition = Math.max(this.#state.maxSpyPosition, position);
-      if (spyPosition !== position) {
-        this.#position.set(spyPosition);
-      }
-      this.#setLimit(this.#flowControl.onIdle(spyPosition, nowNs));
+    if (this.#followsSpies(nowNs)) {
+      this.#followSpies(nowNs);
     } else {
       this.#setLimit(this.#flowControl.onIdle(this.#limit.getPlain(), nowNs));
     }
