@@ -29,6 +29,28 @@ static const char *text(const char *prefix)
     while (aeron_##kind##_is_connected(publication)) \
         for (int i = 0; i < 10000 && aeron_##kind##_offer(publication, message, length, NULL, NULL) > 0; i++) {} }
 
+// What the machine allows for batches: 64 prepared frames at a time, with one memcpy. The frame length must be a power of two.
+static void publish_blocks(aeron_t *aeron)
+{
+    aeron_async_add_exclusive_publication_t *adding;
+    aeron_exclusive_publication_t *publication = NULL;
+    aeron_publication_constants_t stream;
+    const int frame_length = 32 + atoi(text("length="));
+    uint8_t *block = calloc(64, frame_length);
+    CHECK(aeron_async_add_exclusive_publication(&adding, aeron, text("channel="), atoi(text("stream="))));
+    while (!publication) CHECK(aeron_async_add_exclusive_publication_poll(&publication, adding));
+    CHECK(aeron_exclusive_publication_constants(publication, &stream));
+    while (!aeron_exclusive_publication_is_connected(publication)) {}
+    for (int64_t position = 0; aeron_exclusive_publication_is_connected(publication);)
+    {
+        const int32_t offset = position % stream.term_buffer_length, term_id = stream.initial_term_id + position / stream.term_buffer_length;
+        for (int i = 0; i < 64; i++)
+            *(aeron_header_values_frame_t *)(block + i * frame_length) = (aeron_header_values_frame_t){
+                frame_length, 0, 0xc0, 1, offset + i * frame_length, stream.session_id, stream.stream_id, term_id, 0};
+        if (aeron_exclusive_publication_offer_block(publication, block, 64 * frame_length) > 0) position += 64 * frame_length;
+    }
+}
+
 static void count(void *state, const uint8_t *buffer, size_t length, aeron_header_t *header) { received++; }
 
 static long poll_for(aeron_subscription_t *subscription, const char *duration_ms)
@@ -63,6 +85,7 @@ int main(int argc, char **argv)
     CHECK(aeron_start(aeron));
     if (!strcmp(argv[1], "subscriber")) subscribe(aeron);
     else if (!strcmp(text("kind="), "exclusive")) PUBLISH(exclusive_publication)
+    else if (!strcmp(text("kind="), "packed")) publish_blocks(aeron);
     else PUBLISH(publication)
     aeron_close(aeron);
 }

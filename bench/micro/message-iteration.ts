@@ -24,6 +24,25 @@ for (let i = 0; i < MESSAGE_COUNT; i++) {
 let sum = 0;
 
 const styles: Record<string, () => Promise<void>> = {
+  'empty async iterator': async () => {
+    let count = 0;
+    const empty = { next: () => Promise.resolve({ value: 1, done: false }), [Symbol.asyncIterator]: () => empty };
+    for await (const value of empty) {
+      sum += value;
+      if (++count === MESSAGE_COUNT) {
+        break;
+      }
+    }
+  },
+  'for await, getters': async () => {
+    let count = 0;
+    for await (const message of subscription.messages()) {
+      sum += message.getUint8(0);
+      if (++count === MESSAGE_COUNT) {
+        break;
+      }
+    }
+  },
   'for await, views': async () => {
     let count = 0;
     for await (const message of subscription.messages()) {

@@ -65,7 +65,7 @@ function chosenClients(): Client[] {
     cpSync(fileURLToPath(new URL('.', import.meta.url)), folder, { recursive: true });
     chosen.unshift({
       name: 'before',
-      rows: /^(?!packed)/,
+      rows: /./,
       program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
     });
   }
@@ -76,7 +76,7 @@ function chosenClients(): Client[] {
   if (c !== undefined) {
     chosen.push({
       name: 'C',
-      rows: /^(offer|exclusive),poll,\d{1,3}$/,
+      rows: /^(offer|exclusive|packed),poll,\d{1,3}$/,
       program: (name, args) => ({ command: c, args: [name, ...pairs(args)] }),
     });
   }

@@ -15,7 +15,7 @@ let blockOffset = 0;
 export function copyMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): Message {
   if (length > MAX_SHARED_LENGTH) {
     const copy = copyOf(buffer, offset, length);
-    return new Message(new DataView(copy.buffer), copy.byteOffset, length, header);
+    return new Message(new DataView(copy.buffer), copy.byteOffset, length, header, header.position);
   }
   if (blockOffset + length >= block.bytes.length) {
     block = new AtomicBuffer(Buffer.allocUnsafe(BLOCK_LENGTH));
@@ -24,5 +24,5 @@ export function copyMessage(buffer: AtomicBuffer, offset: number, length: number
   const start = blockOffset;
   blockOffset = (start + length + 7) & ~7; // aligned copies go word by word
   block.putBytes(start, buffer, offset, length);
-  return new Message(block.view, start, length, header);
+  return new Message(block.view, start, length, header, header.position);
 }

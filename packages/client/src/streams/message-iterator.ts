@@ -96,14 +96,9 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
     const message = this.#readAtOnce();
     if (message !== undefined) {
-      return Promise.resolve({ done: false, value: message });
+      return Promise.resolve({ value: message, done: false });
     }
-    return new Promise((resolve, reject) => {
-      this.#requests.push({ resolve, reject });
-      if (!this.#pace.isScheduled) {
-        this.#serve();
-      }
-    });
+    return this.#request();
   }
 
   /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. */
@@ -138,6 +133,16 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  /** Apart from `next`, because a closure makes every call of its function allocate. */
+  #request(): Promise<IteratorResult<Message, undefined>> {
+    return new Promise((resolve, reject) => {
+      this.#requests.push({ resolve, reject });
+      if (!this.#pace.isScheduled) {
+        this.#serve();
+      }
+    });
   }
 
   /** The fast path: a message is available and no other call of `next` is pending. */
@@ -184,7 +189,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     if (fragmentsRead > 0) {
       this.#pace.worked(fragmentsRead);
       if (message !== undefined) {
-        this.#requests.shift()?.resolve({ done: false, value: message });
+        this.#requests.shift()?.resolve({ value: message, done: false });
       }
       return true;
     }

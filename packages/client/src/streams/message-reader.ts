@@ -5,7 +5,7 @@
  *
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at any point.
  */
-import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH, UNFRAGMENTED } from '@aeron/codecs/internal';
+import { alignFrame, DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH, UNFRAGMENTED } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { beginMessage, continueMessage } from '../subscription/assembly.ts';
 import { BufferBuilder } from '../subscription/buffer-builder.ts';
@@ -74,6 +74,24 @@ export class MessageReader {
 
   /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
   read(mode: ReadMode): Message | undefined {
+    const header =
+      this.#turnCount < mode.fragmentLimit && !mode.copy
+        ? this.#heldImage?.advanceToMessage(this.#heldPosition)
+        : undefined;
+    if (header === undefined) {
+      return this.#readAnyImage(mode);
+    }
+    // The fast path: the next view from the same image.
+    const { buffer, offset } = header;
+    const length = (buffer.int32[offset >> 2] as number) - DATA_HEADER_BLOCK_LENGTH;
+    const position = this.#heldPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
+    this.#heldPosition = position;
+    this.#turnCount++;
+    this.fragmentsRead = 1;
+    return new Message(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
+  }
+
+  #readAnyImage(mode: ReadMode): Message | undefined {
     this.#release();
     this.fragmentsRead = 0;
     const { images } = this.#source;
@@ -178,5 +196,7 @@ export class MessageReader {
 }
 
 function messageOf(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
-  return isCopy ? copyMessage(buffer, offset, length, header) : new Message(buffer.view, offset, length, header);
+  return isCopy
+    ? copyMessage(buffer, offset, length, header)
+    : new Message(buffer.view, offset, length, header, header.position);
 }

@@ -40,14 +40,14 @@ export class Message {
   #data: Buffer | undefined;
 
   /** For the iteration. @param view holds the payload at `offset`. @param header of the frame; its values are copied. */
-  constructor(view: DataView, offset: number, length: number, header: Header) {
+  constructor(view: DataView, offset: number, length: number, header: Header, position: number) {
     const words = header.buffer.int32;
     const frameOffset = header.offset;
     this.length = length;
     this.image = header.context as Image;
     this.sessionId = words[(frameOffset + DATA_HEADER_SESSION_ID_OFFSET) >> 2] as number;
     this.streamId = words[(frameOffset + DATA_HEADER_STREAM_ID_OFFSET) >> 2] as number;
-    this.position = header.position;
+    this.position = position;
     this.#view = view;
     this.#offset = offset;
     this.#reservedLow = words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET) >> 2] as number;

@@ -7,6 +7,7 @@
  */
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_FLAGS_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
+import { copyBytes, copyFragment, LONG_MESSAGE_LENGTH } from '@aeron/core/internal';
 import { Header } from './header.ts';
 
 const MAX_CAPACITY = 2147483639;
@@ -90,7 +91,13 @@ export class BufferBuilder {
       }
       this.#resize(suitableCapacity(this.#buffer.capacity, requiredCapacity));
     }
-    this.#buffer.putBytes(this.#limit, source, sourceOffset, length);
+    source.boundsCheck(sourceOffset, length);
+    // The length of the message is not known yet. The capacity tells whether this session sends long ones.
+    if (this.#buffer.capacity >= LONG_MESSAGE_LENGTH) {
+      copyFragment(this.#buffer, this.#limit, source, sourceOffset, length);
+    } else {
+      copyBytes(this.#buffer, this.#limit, source, sourceOffset, length);
+    }
     this.#limit = requiredCapacity;
   }
 

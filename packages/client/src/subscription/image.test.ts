@@ -2,6 +2,7 @@
 
 import {
   appendPaddingExclusive,
+  DATA_HEADER_TERM_ID_OFFSET,
   LOG_METADATA_TYPE_OFFSET,
   LogBufferType,
   openExclusive,
@@ -253,6 +254,19 @@ describe('Image with corrupt memory', () => {
       expect(fixture.errors).toHaveLength(1);
     },
   );
+
+  it('reads no frame of a later term, which has replaced the unread one', () => {
+    const { image, log } = new SubscriptionFixture().addImage();
+    log.append({ payload: bytes(1) });
+    log.append({ payload: bytes(1) });
+    log.logBuffers.terms[0]?.putInt32(64 + DATA_HEADER_TERM_ID_OFFSET, image.initialTermId + 3);
+    expect(image.advanceToMessage(64)).toBeUndefined();
+    expect(image.poll(IGNORE, 10)).toBe(1);
+    expect(image.controlledPoll(() => CONTINUE, 10)).toBe(0);
+    expect(image.blockPoll(() => undefined, 1000)).toBe(0);
+    expect(image.peekFrame()).toBeUndefined();
+    expect(image.position).toBe(64);
+  });
 
   it.each([-64, 7, 2 ** 60])('stops when the position counter is %d', (position) => {
     const fixture = new SubscriptionFixture();

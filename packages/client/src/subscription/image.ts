@@ -10,6 +10,7 @@
 import {
   alignFrame,
   computeMaxPossiblePosition,
+  computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_TERM_ID_OFFSET,
@@ -34,6 +35,9 @@ const TYPE_SHIFT = 16;
 const NOTHING_READABLE = -1;
 const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
+/** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
+const WHOLE_MESSAGE = 0x0001c000;
+const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 
 /** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
@@ -47,6 +51,8 @@ export class Image extends ImageState {
   /** The same position as two int32 words. All positions inside a term have the same high word. */
   #termBeginLow = 0;
   #termBeginHigh = 0;
+  /** Frames with another id are not read: the publisher has left this untethered subscriber behind, and has used the memory again. */
+  #termId = 0;
   /** Bytes of that term that may be read: 0 before the first poll and after the image has stopped, otherwise the term length. */
   #readableLength = 0;
   #isReadable = true;
@@ -155,6 +161,34 @@ export class Image extends ImageState {
     }
   }
 
+  /**
+   * The fast path of `advanceTo` and `peekFrame`, for a reader that goes from one message to the next.
+   *
+   * @returns the frame at `position` if it is a whole message in the current term. Otherwise undefined, and nothing has changed.
+   * @internal
+   */
+  advanceToMessage(position: number): Header | undefined {
+    const unreadOffset = this.#unreadOffset();
+    const distance = position - this.#termBeginPosition;
+    if (unreadOffset < 0 || distance <= unreadOffset || distance >= this.#readableLength) {
+      return undefined;
+    }
+    const offset = distance | 0;
+    const words = this.#termBuffer.int32;
+    const frameLength = loadInt32Acquire(words, offset >> 2);
+    if (
+      frameLength < DATA_HEADER_BLOCK_LENGTH ||
+      frameLength > this.#readableLength - offset ||
+      words[(offset >> 2) + 1] !== WHOLE_MESSAGE ||
+      words[(offset >> 2) + TERM_ID_WORD] !== this.#termId
+    ) {
+      return undefined;
+    }
+    storeInt32Release(this.counterValues.int32, this.counterOffset >> 2, (this.#termBeginLow + offset) | 0);
+    this.#header.offset = offset;
+    return this.#header;
+  }
+
   /** Counts everything before `position` as read. Never moves backwards. @internal */
   advanceTo(position: number): void {
     const unreadOffset = this.#unreadOffset();
@@ -181,6 +215,7 @@ export class Image extends ImageState {
     const termBuffer = this.#termBuffer;
     const words = termBuffer.int32;
     const termBeginPosition = this.#termBeginPosition;
+    const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
     let offset = initialOffset;
@@ -194,6 +229,9 @@ export class Image extends ImageState {
         }
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
+        }
+        if (words[(frameOffset >> 2) + TERM_ID_WORD] !== termId) {
+          break;
         }
         offset = frameOffset + alignFrame(frameLength);
         if ((words[(frameOffset >> 2) + 1] as number) >>> TYPE_SHIFT !== PADDING_FRAME_TYPE) {
@@ -221,6 +259,7 @@ export class Image extends ImageState {
     const termBuffer = this.#termBuffer;
     const words = termBuffer.int32;
     const termBeginPosition = this.#termBeginPosition;
+    const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
     let offset = publishedOffset;
@@ -234,6 +273,9 @@ export class Image extends ImageState {
         }
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
+        }
+        if (words[(frameOffset >> 2) + TERM_ID_WORD] !== termId) {
+          break;
         }
         offset = frameOffset + alignFrame(frameLength);
         if ((words[(frameOffset >> 2) + 1] as number) >>> TYPE_SHIFT === PADDING_FRAME_TYPE) {
@@ -290,6 +332,7 @@ export class Image extends ImageState {
     this.#termBeginLow = termBeginPosition | 0;
     this.#termBeginHigh = Math.floor(termBeginPosition / TWO_POW_32) | 0;
     this.#termBuffer = this.#terms[indexByPosition(position, this.termBufferLength)] as AtomicBuffer;
+    this.#termId = computeTermIdFromPosition(position, this.termBufferLength, this.initialTermId);
     this.#header.buffer = this.#termBuffer;
     this.#readableLength = this.termBufferLength;
     return offset;
@@ -306,11 +349,7 @@ export class Image extends ImageState {
 
   #blockLength(offset: number, blockLengthLimit: number): number {
     const limitOffset = Math.min(offset + blockLengthLimit, this.termBufferLength);
-    const length = scanTermBlock(this.#termBuffer, offset, limitOffset) - offset;
-    if (length === 0) {
-      this.#frameLengthAt(offset);
-    }
-    return length;
+    return this.#frameLengthAt(offset) > 0 ? scanTermBlock(this.#termBuffer, offset, limitOffset) - offset : 0;
   }
 
   /** Length of the frame at `offset`; 0 or less when there is none. An invalid length stops the image. */
@@ -319,7 +358,7 @@ export class Image extends ImageState {
     if (frameLength > 0 && (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > this.termBufferLength - offset)) {
       return this.#stop(corruptFrame(this, offset, frameLength));
     }
-    return frameLength;
+    return this.#termBuffer.int32[(offset >> 2) + TERM_ID_WORD] === this.#termId ? frameLength : 0;
   }
 
   #publish(position: number): void {

@@ -7,6 +7,9 @@ import { BufferBuilder } from './buffer-builder.ts';
 export class SessionBuilders {
   readonly #bySessionId = new Map<number, BufferBuilder>();
   readonly #initialBufferLength: number;
+  /** The result of the last search: fragments of one session come in a row. */
+  #last: BufferBuilder | undefined;
+  #lastSessionId = 0;
 
   constructor(initialBufferLength: number) {
     this.#initialBufferLength = initialBufferLength;
@@ -14,7 +17,11 @@ export class SessionBuilders {
 
   /** The builder of a session, if it has one. */
   find(sessionId: number): BufferBuilder | undefined {
-    return this.#bySessionId.get(sessionId);
+    if (this.#last === undefined || sessionId !== this.#lastSessionId) {
+      this.#last = this.#bySessionId.get(sessionId);
+      this.#lastSessionId = sessionId;
+    }
+    return this.#last;
   }
 
   findOrCreate(sessionId: number): BufferBuilder {
@@ -28,10 +35,12 @@ export class SessionBuilders {
 
   /** @returns false if there was none. */
   remove(sessionId: number): boolean {
+    this.#last = undefined;
     return this.#bySessionId.delete(sessionId);
   }
 
   clear(): void {
+    this.#last = undefined;
     this.#bySessionId.clear();
   }
 }

@@ -121,11 +121,9 @@ export class Subscription {
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
     let fragmentsRead = 0;
-    for (let i = startIndex; i < length && fragmentsRead < fragmentLimit; i++) {
-      fragmentsRead += (images[i] as Image).poll(handler, fragmentLimit - fragmentsRead);
-    }
-    for (let i = 0; i < startIndex && fragmentsRead < fragmentLimit; i++) {
-      fragmentsRead += (images[i] as Image).poll(handler, fragmentLimit - fragmentsRead);
+    // One call site, because V8 inlines only a limited amount of code.
+    for (let i = startIndex; i < startIndex + length && fragmentsRead < fragmentLimit; i++) {
+      fragmentsRead += (images[i < length ? i : i - length] as Image).poll(handler, fragmentLimit - fragmentsRead);
     }
     return fragmentsRead;
   }

@@ -13,7 +13,7 @@
  *
  * @hot
  */
-import { type AtomicBuffer, storeInt32Release } from '@aeron/core/internal';
+import { AtomicBuffer, copyFragment, LONG_MESSAGE_LENGTH, storeInt32Release } from '@aeron/core/internal';
 import {
   DATA_HEADER_BEGIN_FLAG,
   DATA_HEADER_END_FLAG,
@@ -104,12 +104,18 @@ function writeFragments(
   const { termBuffer, termId, maxPayloadLength } = log;
   let frameOffset = log.frameOffset;
   const claimEnd = frameOffset + framedLength(log, length);
+  const isLong = length >= LONG_MESSAGE_LENGTH && source instanceof AtomicBuffer;
   let remaining = length;
   do {
     const payloadLength = Math.min(remaining, maxPayloadLength);
     const frameLength = payloadLength + DATA_HEADER_LENGTH;
     writeHeader(log, termBuffer, termId, frameOffset, frameLength);
-    copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + length - remaining, payloadLength);
+    const sourceOffset = offset + length - remaining;
+    if (isLong) {
+      copyFragment(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, payloadLength);
+    } else {
+      copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, payloadLength);
+    }
     putFragmentFlags(termBuffer, frameOffset, remaining === length, remaining === payloadLength);
     if (supplier !== undefined) {
       supplyReservedValue(termBuffer, frameOffset, claimEnd, supplier);

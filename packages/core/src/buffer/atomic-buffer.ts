@@ -46,6 +46,10 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   readonly capacity: number = 0;
   /** Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8. */
   readonly wordCapacity: number = 0;
+  /** The same as `bytes.buffer`, which V8 reads by a call. @internal */
+  readonly memory: ArrayBufferLike = NO_BYTES;
+  /** The same as `bytes.byteOffset`. @internal */
+  readonly memoryOffset: number = 0;
   readonly bytes: Uint8Array = NO_VIEWS.bytes;
   readonly view: DataView = NO_VIEWS.view;
   readonly int32: Int32Array = NO_VIEWS.int32;
@@ -72,6 +76,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const atomicMemory = aligned ? memory : NO_BYTES;
     const atomicBase = aligned ? base : 0;
     this.capacity = capacity;
+    this.memory = memory;
+    this.memoryOffset = base;
     this.wordCapacity = aligned ? capacity : 0;
     this.bytes = new Uint8Array(memory, base, capacity);
     this.view = new DataView(memory, base, capacity);

@@ -16,6 +16,8 @@
 /** The views that are needed for copying. `bigInt64` is empty if the memory does not start at a multiple of 8. */
 export interface CopyViews {
   readonly capacity: number;
+  readonly memory: ArrayBufferLike;
+  readonly memoryOffset: number;
   readonly bytes: Uint8Array;
   readonly view: DataView;
   readonly bigInt64: BigInt64Array;
@@ -28,6 +30,12 @@ const SHORT_UNALIGNED_LENGTH = 128;
 const WHOLE_LENGTH = 256;
 /** Up to this length, an array is copied byte by byte. */
 const SHORT_ARRAY_LENGTH = 32;
+/** Messages from this length on use `copyFragment`. Shorter ones do not, so that they cause no garbage on Node 20. */
+export const LONG_MESSAGE_LENGTH = 32 * 1024;
+/** From this length on, a fragment is copied by a call. */
+const BLOCK_FRAGMENT_LENGTH = 1024;
+/** On Node 20, `Buffer.copy` creates a view too, and takes 30 ns longer for it. */
+const HAS_FAST_COPY = Number.parseInt(process.versions.node, 10) >= 22;
 
 interface BufferMethods {
   copy(this: Uint8Array, target: Uint8Array, targetStart: number, sourceStart: number, sourceEnd: number): number;
@@ -74,6 +82,26 @@ export function copyArray(
   }
   // Buffer's `copy` works on any Uint8Array and, unlike `set`, copies a range without a subarray.
   bufferCopy.call(source, target, targetOffset, sourceOffset, sourceOffset + length);
+}
+
+/**
+ * Copies a fragment of a long message into or out of a log. Another core has used that memory last, and `memcpy` fetches more cache lines
+ * at a time than a loop over words. The caller has checked both ranges.
+ */
+export function copyFragment(
+  target: CopyViews,
+  targetOffset: number,
+  source: CopyViews,
+  sourceOffset: number,
+  length: number,
+): void {
+  if (length < BLOCK_FRAGMENT_LENGTH) {
+    copyBytes(target, targetOffset, source, sourceOffset, length);
+  } else if (HAS_FAST_COPY) {
+    copyArray(target.bytes, targetOffset, source.bytes, sourceOffset, length);
+  } else {
+    target.bytes.set(viewOf(source, sourceOffset, length), targetOffset);
+  }
 }
 
 /** As `copyBytes`, for a short length and offsets that are multiples of 8. */
@@ -138,4 +166,9 @@ function copyInts(
   for (; i < length; i++) {
     target.setUint8(targetOffset + i, source.getUint8(sourceOffset + i));
   }
+}
+
+/** @cold Only on Node 20. */
+function viewOf(source: CopyViews, offset: number, length: number): Uint8Array {
+  return new Uint8Array(source.memory, source.memoryOffset + offset, length);
 }
