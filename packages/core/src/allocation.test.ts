@@ -4,6 +4,7 @@
 import { DutyCycleTracker } from './agent/duty-cycle-tracker.ts';
 import { BackoffIdleStrategy, ControllableIdleStrategy, FixedIdleStrategy } from './agent/idle-strategy.ts';
 import { AtomicBuffer } from './buffer/atomic-buffer.ts';
+import { Int64Cell } from './buffer/int64.ts';
 import { ManyToOneRingBuffer } from './concurrent/many-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from './concurrent/ring-buffer-descriptor.ts';
 import { AtomicCounter } from './counters/atomic-counter.ts';
@@ -50,7 +51,16 @@ const BUFFERS: Record<string, () => void> = {
   'a copy to an array': () => buffer.getBytes(128, array, 8, 64),
 };
 
+const position = new Int64Cell();
+
 const COUNTERS: Record<string, () => void> = {
+  'a large position in a cell': () => {
+    position.value = 2 ** 40;
+    counter.setFrom(position);
+    counter.addRelease(32);
+    counter.proposeMaxFrom(position);
+    counter.getInto(position);
+  },
   'incrementRelease and get': () => {
     counter.set(1);
     counter.incrementRelease();

@@ -9,14 +9,15 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET } from './generated/log-metadata.ts';
 import { activeTermCount } from './metadata.ts';
 import { indexByTermCount } from './position.ts';
-import { producerPosition, tailOffset } from './tail.ts';
+import { producerPosition, RawTail, tailOffset } from './tail.ts';
 
 export class ProducerPosition {
   /** As of the last `sample`. */
-  value: number;
+  value = 0;
   private readonly metadata: AtomicBuffer;
   private readonly termLength: number;
   private readonly initialTermId: number;
+  private readonly tail = new RawTail();
   private termCount: number;
   /** The low word of the tail, which grows with each claim. */
   private tailLow: number;
@@ -41,7 +42,9 @@ export class ProducerPosition {
     // The earlier values are kept, so the next call finds claims that happen between the two reads.
     this.termCount = termCount;
     this.tailLow = tailLow;
-    const position = producerPosition(metadata, this.termLength, this.initialTermId);
+    // As `producerPosition`, inline: the result of a call could be allocated.
+    const tail = this.tail.readActive(metadata);
+    const position = ((tail.termId - this.initialTermId) | 0) * this.termLength + tail.termOffset(this.termLength);
     const hasMoved = position !== this.value;
     this.value = position;
     return hasMoved;

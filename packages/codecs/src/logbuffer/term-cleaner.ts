@@ -16,6 +16,8 @@ import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { computeTermOffsetFromPosition, indexByPosition } from './position.ts';
 
 const WORD_LENGTH = 8;
+/** A number would be converted to a new BigInt for each store. */
+const ZERO = 0n;
 
 /**
  * Clears the range from `cleanPosition` to `position`, up to the end of the term.
@@ -34,7 +36,7 @@ export function cleanPublication(
     const term = terms[indexByPosition(cleanPosition, termLength)] as AtomicBuffer;
     const offset = computeTermOffsetFromPosition(cleanPosition, termLength);
     term.setMemory(offset + WORD_LENGTH, length - WORD_LENGTH, 0);
-    term.putInt64Release(offset, 0);
+    term.putBigInt64Release(offset, ZERO);
   }
   return cleanPosition + length;
 }
@@ -51,7 +53,7 @@ export function cleanImage(
     const term = terms[indexByPosition(cleanPosition, termLength)] as AtomicBuffer;
     const offset = computeTermOffsetFromPosition(cleanPosition, termLength);
     term.setMemory(offset, length - WORD_LENGTH, 0);
-    term.putInt64Release(offset + length - WORD_LENGTH, 0);
+    term.putBigInt64Release(offset + length - WORD_LENGTH, ZERO);
   }
   return cleanPosition + length;
 }

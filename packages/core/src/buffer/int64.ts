@@ -110,6 +110,36 @@ export function storeInt64Release(views: Int64Views, index: number, value: numbe
   store(views.bigInt64, index, toBigInt(value));
 }
 
+/**
+ * Carries a position or a count into and out of calls. V8 allocates a number above 2^31 that is an argument or a result, unless it inlines
+ * the call. A field that has only ever held numbers is changed in place.
+ */
+export class Int64Cell {
+  /** The number, exact up to 2^53. */
+  value = 0;
+}
+
+/** As `loadInt64Volatile`, into a cell. */
+export function loadInt64VolatileCell(views: Int64Views, index: number, cell: Int64Cell): void {
+  scratchFloat[0] = views.float64[index] as number;
+  const low = scratchWords[0] as number;
+  const high = scratchWords[1] as number;
+  if (high >= 0 && high < NAN_EXPONENT && loadInt32Acquire(views.int32, index << 1) === low) {
+    cell.value = high * TWO_POW_32 + (low >>> 0);
+  } else {
+    cell.value = loadInt64Volatile(views, index);
+  }
+}
+
+/** As `storeInt64Release`, from a cell. */
+export function storeInt64ReleaseCell(views: Int64Views, index: number, { value }: Int64Cell): void {
+  if (value >= 0 && value <= MAX_EXACT && views.int32[(index << 1) + 1] === ((value / TWO_POW_32) | 0)) {
+    store(views.int32, index << 1, value | 0);
+  } else {
+    storeInt64Release(views, index, value);
+  }
+}
+
 /** Store with release order, for a field with several writers: always one 64-bit store. */
 export function storeInt64Volatile(views: Int64Views, index: number, value: number): void {
   store(views.bigInt64, index, toBigInt(value));

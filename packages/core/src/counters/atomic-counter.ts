@@ -6,7 +6,10 @@
  * @hot
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { Int64Cell, loadInt64VolatileCell, storeInt64ReleaseCell } from '../buffer/int64.ts';
 import { counterOffset } from './counters-descriptor.ts';
+
+const current = new Int64Cell();
 
 /** Where an AtomicCounter was allocated. */
 export interface CounterOwner {
@@ -66,13 +69,31 @@ export class AtomicCounter {
     return this.buffer.getInt64Volatile(this.offset);
   }
 
-  /**
-   * As `get`, but faster if the value has not changed, because that needs no ordered load.
-   *
-   * @param seen the last result of `get` or `getSince`.
-   */
-  getSince(seen: number): number {
-    return this.buffer.getInt64(this.offset) === seen ? seen : this.buffer.getInt64Volatile(this.offset);
+  /** As `get`, without allocating. @returns whether the cell had another value. @internal */
+  getInto(cell: Int64Cell): boolean {
+    const before = cell.value;
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, cell);
+    return cell.value !== before;
+  }
+
+  /** As `set`, without allocating. @internal */
+  setFrom(cell: Int64Cell): void {
+    storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
+  }
+
+  /** As `proposeMaxRelease`, without allocating. @internal */
+  proposeMaxFrom(cell: Int64Cell): void {
+    this.getInto(current);
+    if (cell.value > current.value) {
+      this.setFrom(cell);
+    }
+  }
+
+  /** As `getAndAddRelease`, without a result that could be allocated. */
+  addRelease(delta: number): void {
+    this.getInto(current);
+    current.value += delta;
+    this.setFrom(current);
   }
 
   /** Without memory order. For the single writer, or where an old value does no harm. */

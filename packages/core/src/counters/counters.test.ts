@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import fc from 'fast-check';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
+import { INT64_MAX_AS_NUMBER, Int64Cell } from '../buffer/int64.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import { CounterState, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from './counters-descriptor.ts';
@@ -289,12 +290,17 @@ describe('CountersReader', () => {
 });
 
 describe('AtomicCounter', () => {
-  it.each([0, 5, 2 ** 31, 2 ** 40, -1])('returns its value, given any earlier one: %d', (value) => {
+  it.each([5, 2 ** 31, 2 ** 32 - 1, 2 ** 40, -1])('exchanges its value with a cell: %d', (value) => {
     const counter = newCounters().manager.newCounter('moving');
+    const cell = new Int64Cell();
     counter.set(value);
-    expect([counter.getSince(value), counter.getSince(value + 1), counter.getSince(-7)]).toEqual([value, value, value]);
-    counter.set(value + 32);
-    expect(counter.getSince(value)).toBe(value + 32);
+    expect([counter.getInto(cell), counter.getInto(cell), cell.value]).toEqual([true, false, value]);
+    counter.addRelease(32);
+    counter.proposeMaxFrom(cell);
+    expect(counter.get()).toBe(value + 32);
+    cell.value += 64;
+    counter.proposeMaxFrom(cell);
+    expect(counter.get()).toBe(value + 64);
   });
 
   it('reads and changes its value and label, and is freed once', () => {

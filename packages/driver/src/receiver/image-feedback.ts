@@ -31,15 +31,15 @@ const AT_ONCE_NS = -1;
 /** @source aeron-driver/PublicationImage (what it sends) */
 export class ImageFeedback {
   /** Position in the last status message. */
-  lastSmPosition: number;
+  lastSmPosition = 0;
   /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
-  overRunThreshold: number;
+  overRunThreshold = 0;
   readonly #context: ImageContext;
   readonly #startPosition: number;
   #lastSmChange: number;
   #lastLossChange: number;
   #lastRttRequest: number;
-  #smDeadlineNs: number;
+  #smDeadlineNs = 0;
   #isSmEnabled: boolean;
   #isSendingEos: boolean;
   #rejectionReason: string | undefined;

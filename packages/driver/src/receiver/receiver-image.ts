@@ -13,6 +13,7 @@
  *
  * @hot
  */
+
 import {
   DATA_HEADER_END_OF_STREAM_FLAG,
   DATA_HEADER_FLAGS_OFFSET,
@@ -25,6 +26,7 @@ import {
   putIsPublicationRevoked,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
+import { Int64Cell } from '@aeron/core/internal';
 import { idlePassesAfter } from '../agents/idle-turns.ts';
 import { NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
 import type { ImageConnection } from './image-connections.ts';
@@ -57,6 +59,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #initialTermId: number;
   readonly #termLength: number;
   readonly #maxWindowLength: number;
+  readonly #packetEnd = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs: number;
@@ -133,7 +136,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     } else {
       const isMovingAgain = this.idlePasses >= IDLE_PASSES_BEFORE_NOTIFICATION;
       this.#insert(datagram, termCount, termOffset);
-      this.#context.hwmPosition.proposeMaxRelease(position + covered);
+      this.#packetEnd.value = position + covered;
+      this.#context.hwmPosition.proposeMaxFrom(this.#packetEnd);
       if (isMovingAgain) {
         this.#state.wakeConductor();
       }

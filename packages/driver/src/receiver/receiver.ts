@@ -95,7 +95,7 @@ export class Receiver implements Agent {
   #poll(): number {
     const bytesReceived = this.#endpoints.poll();
     if (bytesReceived > 0) {
-      this.#services.counters.bytesReceived.getAndAddRelease(bytesReceived);
+      this.#services.counters.bytesReceived.addRelease(bytesReceived);
     }
     return bytesReceived;
   }

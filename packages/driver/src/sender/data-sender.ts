@@ -17,7 +17,7 @@ import {
   type LogBuffers,
   nextPartitionIndex,
 } from '@aeron/codecs/internal';
-import type { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 import { TermRun } from './term-run.ts';
@@ -50,6 +50,7 @@ export class DataSender {
   readonly #limit: AtomicCounter;
   readonly #backPressureEvents: AtomicCounter;
   readonly #run: TermRun;
+  readonly #cell = new Int64Cell();
   /** The term of the next frame if the last `send` found no data; undefined if that term does not exist yet. */
   #awaitedTerm: AtomicBuffer | undefined = undefined;
   #awaitedOffset = 0;
@@ -77,8 +78,11 @@ export class DataSender {
   /** Sends data and advances the sender position, also over padding. @returns bytes sent, including headers. */
   send(): number {
     const termLength = this.#termLength;
-    const position = this.#position.getPlain();
-    const window = Math.min(this.#limit.getPlain() - position, MAX_WINDOW_LENGTH);
+    const cell = this.#cell;
+    this.#position.getInto(cell);
+    const position = cell.value;
+    this.#limit.getInto(cell);
+    const window = Math.min(Math.max(cell.value - position, 0), MAX_WINDOW_LENGTH) | 0;
     let termOffset = computeTermOffsetFromPosition(position, termLength);
     let partitionIndex = indexByPosition(position, termLength);
     let length = 0; // sent data and the padding behind it
@@ -122,7 +126,7 @@ export class DataSender {
       }
     }
     if (length > 0) {
-      this.#position.set(position + length);
+      this.#position.addRelease(length);
     }
     this.#trackBackPressure(bytesSent, isHeldBack);
     return bytesSent;

@@ -136,7 +136,7 @@ export class Sender implements Agent {
       bytesSent += this.#sendOne(publications[i] as SenderPublication, nowNs);
     }
     if (bytesSent > 0) {
-      this.#counters.bytesSent.getAndAddRelease(bytesSent);
+      this.#counters.bytesSent.addRelease(bytesSent);
     }
     return bytesSent;
   }

@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The clocks of the operating system. `nanoTime` has the same zero in all threads of a process: the first thread sets it, and others inherit it.
- * Must not allocate, because it is called in every duty cycle.
+ * Allocates nothing but its result, because it is called in every duty cycle.
  */
 
-import { performance } from 'node:perf_hooks';
+import { hrtime } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Clock } from '../ports.ts';
-import { NS_PER_MS } from '../time-units.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
+const TWO_POW_32 = 4294967296;
 
-/** Added to `performance.now()`, whose zero is the start of the thread. */
-function threadOffsetNs(): number {
+// Compiled code creates no BigInt on the way into this array. `performance.now()` allocates a number on Node 20.
+const reading = new BigInt64Array(1);
+const readingWords = new Uint32Array(reading.buffer);
+const readClock = hrtime.bigint;
+
+/** The low and the high word of the zero of this process. */
+function zeroWords(): Uint32Array {
   const inherited = getEnvironmentData(ZERO_KEY);
-  const nowNs = process.hrtime.bigint();
-  let zero = nowNs;
-  if (typeof inherited === 'bigint') {
-    zero = inherited;
-  } else {
-    setEnvironmentData(ZERO_KEY, nowNs as unknown as number); // accepts any cloneable value, although its type does not say so
-  }
-  return Number(nowNs - zero) - performance.now() * NS_PER_MS;
+  const zero = typeof inherited === 'bigint' ? inherited : readClock();
+  setEnvironmentData(ZERO_KEY, zero as unknown as number); // accepts any cloneable value, although its type does not say so
+  return new Uint32Array(BigInt64Array.of(zero).buffer);
 }
 
 /**
@@ -30,13 +30,16 @@ function threadOffsetNs(): number {
  * @source agrona/SystemNanoClock
  */
 export class NodeClock implements Clock {
-  readonly #offsetNs = threadOffsetNs();
+  readonly #zero = zeroWords();
 
   epochMs(): number {
     return Date.now();
   }
 
   nanoTime(): number {
-    return Math.round(performance.now() * NS_PER_MS + this.#offsetNs);
+    reading[0] = readClock();
+    const low = (readingWords[0] as number) - (this.#zero[0] as number);
+    const high = (readingWords[1] as number) - (this.#zero[1] as number);
+    return high * TWO_POW_32 + low;
   }
 }

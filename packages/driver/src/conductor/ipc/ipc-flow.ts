@@ -15,7 +15,7 @@ export class IpcFlow extends PublisherFlow {
   /** The limit only moves by at least this much, which saves cache misses in the publisher. */
   private readonly tripGain: number;
   private tripLimit = 0;
-  private consumedPosition: number;
+  private consumedPosition = 0;
 
   constructor(fields: PublisherFlowFields) {
     super(fields);
@@ -43,9 +43,8 @@ export class IpcFlow extends PublisherFlow {
 
   /** @param hasConsumers if there are consumers but no subscribers, all of them rest, and the publisher goes on without them. */
   override update(hasConsumers = false): number {
-    const publishedBefore = this.producers.value;
-    const published = this.samplePublisherPosition();
-    this.hasMoved = published !== publishedBefore;
+    this.hasMoved = this.samplePublisher();
+    const published = this.producers.value;
     if (this.hasSubscribers) {
       this.slowest = published;
       this.fastest = this.consumedPosition;

@@ -10,7 +10,7 @@
  * @hot
  */
 import { cleanImage, FRAME_ALIGNMENT, indexByPosition } from '@aeron/codecs/internal';
-import type { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { CongestionControl } from '../../congestion/congestion-control.ts';
 import type { ImageLossDetector } from '../../loss/image-loss-detector.ts';
 import type { SharedImageState } from '../../shared-state/shared-image-state.ts';
@@ -48,11 +48,13 @@ export class ImageFlow extends SubscribedFlow {
     hasFoundLoss: boolean;
   };
   /** The last seen value of `rcv-hwm`. */
-  private highestPosition: number;
-  private smPosition: number;
+  private readonly highest = new Int64Cell();
+  /** The value of `rcv-pos` during an update. */
+  private readonly complete = new Int64Cell();
+  private smPosition = 0;
   private smWindowLength: number;
-  private cleanPosition: number;
-  private fastestPosition: number;
+  private cleanPosition = 0;
+  private fastestPosition = 0;
   private rttChangeNumber: number;
 
   constructor(fields: ImageFlowFields) {
@@ -67,7 +69,7 @@ export class ImageFlow extends SubscribedFlow {
     this.lossDetector = fields.lossDetector;
     this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, initialTermId };
     this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
-    this.highestPosition = joinPosition;
+    this.highest.value = joinPosition;
     this.smPosition = joinPosition;
     this.smWindowLength = fields.congestionControl.initialWindowLength;
     this.cleanPosition = joinPosition;
@@ -103,13 +105,13 @@ export class ImageFlow extends SubscribedFlow {
 
   /** @returns 1 if the receiver must send a status message, else 0. */
   update(nowNs: number): number {
-    const hwm = this.hwmPosition.getSince(this.highestPosition);
-    this.hasMoved = hwm !== this.highestPosition;
-    this.highestPosition = hwm;
-    const slowest = this.trackSubscribers(hwm);
+    this.hasMoved = this.hwmPosition.getInto(this.highest);
+    this.rebuildCounter.getInto(this.complete);
+    this.trackSubscribers();
+    const { slowest } = this;
     this.trackRtt(nowNs);
-    this.hasMoved ||= slowest < hwm; // a subscriber that is behind can move at any time without waking the conductor
-    this.advance(hwm, nowNs);
+    this.hasMoved ||= slowest < this.highest.value; // a subscriber that is behind can move at any time without waking the conductor
+    this.advance(nowNs);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
     progress.lastStatusMessagePosition = this.smPosition;
@@ -141,29 +143,28 @@ export class ImageFlow extends SubscribedFlow {
   /**
    * If all subscribers rest, what is complete counts as consumed, so that the sender goes on without them.
    *
-   * @returns the position of the slowest subscriber, at least that of the last status message.
+   * Sets `slowest` to the position of the slowest subscriber, at least that of the last status message.
    */
-  private trackSubscribers(hwm: number): number {
-    if (!this.hasSubscribers) {
-      return Math.max(alignedDown(this.rebuildCounter.getPlain()), this.smPosition);
-    }
-    this.slowest = hwm;
+  private trackSubscribers(): void {
+    this.slowest = (this.hasSubscribers ? this.highest : this.complete).value;
     this.fastest = this.fastestPosition;
     this.scanSubscribers();
     // Subscribers write any value. Only whole frames that were received are plausible.
-    this.fastestPosition = Math.min(this.fastest, hwm);
-    return Math.max(alignedDown(this.slowest), this.smPosition);
+    this.fastestPosition = Math.min(this.fastest, this.highest.value);
+    this.slowest = Math.max(alignedDown(this.slowest), this.smPosition);
   }
 
   /** Searches for gaps, starting where the image was complete. */
-  private advance(hwm: number, nowNs: number): void {
-    const { rebuild, termLength } = this;
+  private advance(nowNs: number): void {
+    const { rebuild, termLength, complete } = this;
+    const hwm = this.highest.value;
     const fastest = alignedDown(this.fastestPosition);
-    const position = Math.max(this.rebuildCounter.getPlain(), fastest);
+    const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
       // Nothing is missing: the usual case of an idle stream.
       this.lossDetector.onComplete(nowNs);
-      this.rebuildCounter.proposeMaxRelease(position);
+      complete.value = position;
+      this.rebuildCounter.proposeMaxFrom(complete);
       return;
     }
     this.hasMoved = true;
@@ -171,7 +172,8 @@ export class ImageFlow extends SubscribedFlow {
     rebuild.hwmPosition = hwm;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const completeOffset = this.lossDetector.scan(term, rebuild, nowNs);
-    this.rebuildCounter.proposeMaxRelease(position - (position % termLength) + completeOffset);
+    complete.value = position - (position & (termLength - 1)) + completeOffset;
+    this.rebuildCounter.proposeMaxFrom(complete);
   }
 
   private trackRtt(nowNs: number): void {
@@ -195,5 +197,5 @@ export class ImageFlow extends SubscribedFlow {
 }
 
 function alignedDown(position: number): number {
-  return position - (position % FRAME_ALIGNMENT);
+  return position - (position & (FRAME_ALIGNMENT - 1));
 }

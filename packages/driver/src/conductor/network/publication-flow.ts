@@ -9,7 +9,7 @@
  *
  * @hot
  */
-import type { AtomicCounter } from '@aeron/core/internal';
+import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
 import { PublisherFlow, type PublisherFlowFields } from '../streams/publisher-flow.ts';
 
@@ -24,7 +24,7 @@ export class PublicationFlow extends PublisherFlow {
   private readonly senderPosition: AtomicCounter;
   private readonly state: SharedPublicationState;
   /** The last seen position of the sender. */
-  private sentPosition: number;
+  private readonly sent = new Int64Cell();
   private maxSpyPosition: number;
 
   constructor(fields: PublicationFlowFields) {
@@ -32,7 +32,7 @@ export class PublicationFlow extends PublisherFlow {
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
-    this.sentPosition = start;
+    this.sent.value = start;
     this.maxSpyPosition = start;
     fields.state.maxSpyPosition = start;
   }
@@ -52,20 +52,19 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   override update(hasConsumers: boolean): number {
-    const publishedBefore = this.producers.value;
-    const published = this.samplePublisherPosition();
-    const sent = this.senderPosition.getSince(this.sentPosition);
+    const hasPublished = this.samplePublisher();
+    const hasSent = this.senderPosition.getInto(this.sent);
+    const sent = this.sent.value;
     // Spies do not wake the conductor, so a publication with spies never counts as idle.
-    this.hasMoved = published !== publishedBefore || sent !== this.sentPosition || this.hasSubscribers;
-    this.sentPosition = sent;
+    this.hasMoved = hasPublished || hasSent || this.hasSubscribers;
     if (!hasConsumers) {
-      return this.pullLimitBack(sent);
+      return this.pullLimitBack();
     }
     this.slowest = sent;
     if (this.hasSubscribers) {
       this.fastest = sent;
       this.scanSubscribers();
-      this.updateMaxSpyPosition(published);
+      this.updateMaxSpyPosition();
     }
     const newLimit = this.slowest + this.windowLength;
     if (newLimit <= this.limitPosition) {
@@ -91,9 +90,9 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   /** The sender follows this position if spies simulate a connection. */
-  private updateMaxSpyPosition(published: number): void {
+  private updateMaxSpyPosition(): void {
     // Spies may have moved on since the publisher was sampled. The next duty cycle sees that.
-    const fastest = Math.min(this.fastest, published);
+    const fastest = Math.min(this.fastest, this.producers.value);
     if (fastest > this.maxSpyPosition) {
       this.maxSpyPosition = fastest;
       this.state.maxSpyPosition = fastest;
@@ -101,7 +100,8 @@ export class PublicationFlow extends PublisherFlow {
   }
 
   /** Without receivers the publisher must not write what nobody will get. */
-  private pullLimitBack(sent: number): number {
+  private pullLimitBack(): number {
+    const sent = this.sent.value;
     if (this.limitPosition <= sent) {
       return 0;
     }

@@ -6,7 +6,7 @@
  * @hot
  */
 import { cleanPublication, indexByPosition, ProducerPosition, scanTermBlock } from '@aeron/codecs/internal';
-import type { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 export interface PublisherFlowFields {
@@ -27,9 +27,10 @@ export abstract class PublisherFlow extends SubscribedFlow {
   override readonly windowLength: number;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
-  protected limitPosition: number;
+  protected limitPosition = 0;
   /** The log is zeroed up to here. */
-  protected cleanPosition: number;
+  protected cleanPosition = 0;
+  private readonly cell = new Int64Cell();
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
@@ -57,10 +58,18 @@ export abstract class PublisherFlow extends SubscribedFlow {
 
   /** Returns the position of the publisher and updates its counter. */
   samplePublisherPosition(): number {
-    if (this.producers.sample()) {
-      this.publisherPosition.set(this.producers.value);
-    }
+    this.samplePublisher();
     return this.producers.value;
+  }
+
+  /** As `samplePublisherPosition`, which leaves the position in `producers`. @returns whether it has moved. */
+  protected samplePublisher(): boolean {
+    const hasMoved = this.producers.sample();
+    if (hasMoved) {
+      this.cell.value = this.producers.value;
+      this.publisherPosition.setFrom(this.cell);
+    }
+    return hasMoved;
   }
 
   /**
@@ -82,7 +91,8 @@ export abstract class PublisherFlow extends SubscribedFlow {
 
   protected setLimit(position: number): void {
     this.limitPosition = position;
-    this.publisherLimit.set(position);
+    this.cell.value = position;
+    this.publisherLimit.setFrom(this.cell);
   }
 
   /** Zeroes the log up to `position`, but at most to the end of the term. The rest follows when the limit moves again. */

@@ -7,7 +7,7 @@
  *
  * @hot
  */
-import type { AtomicCounter } from '@aeron/core/internal';
+import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 
 /** @source aeron-driver/Subscribable */
 export abstract class SubscribedFlow {
@@ -21,7 +21,7 @@ export abstract class SubscribedFlow {
   protected fastest = 0;
   private positions: AtomicCounter[] = [];
   /** The last seen value of each position. */
-  private seen = new Float64Array(0);
+  private seen: Int64Cell[] = [];
 
   /** The furthest position of any consumer. */
   abstract get consumerPosition(): number;
@@ -59,20 +59,14 @@ export abstract class SubscribedFlow {
   /** Lowers `slowest` and raises `fastest` to the positions of the subscribers. Sets `hasMoved` if one has moved. */
   protected scanSubscribers(): void {
     const { positions, seen } = this;
-    let { slowest, fastest } = this;
     for (let i = 0; i < positions.length; i++) {
-      const position = (positions[i] as AtomicCounter).getSince(seen[i] as number);
-      this.hasMoved ||= position !== seen[i];
-      seen[i] = position;
-      if (position < slowest) {
-        slowest = position;
+      const position = seen[i] as Int64Cell;
+      if ((positions[i] as AtomicCounter).getInto(position)) {
+        this.hasMoved = true;
       }
-      if (position > fastest) {
-        fastest = position;
-      }
+      this.slowest = Math.min(this.slowest, position.value);
+      this.fastest = Math.max(this.fastest, position.value);
     }
-    this.slowest = slowest;
-    this.fastest = fastest;
   }
 
   /** Returns the position of the slowest subscriber if it is below `limit`, else `limit`. */
@@ -87,6 +81,10 @@ export abstract class SubscribedFlow {
   /** @cold */
   private setPositions(positions: AtomicCounter[]): void {
     this.positions = positions;
-    this.seen = Float64Array.from(positions, (position) => position.get());
+    this.seen = positions.map((position) => {
+      const cell = new Int64Cell();
+      position.getInto(cell);
+      return cell;
+    });
   }
 }
