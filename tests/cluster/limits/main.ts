@@ -56,7 +56,8 @@ function echo(client: ClusterClient, bytes: Buffer): Promise<unknown> {
 
 /** All sessions survive the leader. They share one stream in each direction, or each has its own. */
 async function sessions(isShared: boolean): Promise<void> {
-  const properties = { 'aeron.cluster.max.sessions': String(SESSION_COUNT) };
+  // A client that gets a late answer asks again, and has two sessions for a moment.
+  const properties = { 'aeron.cluster.max.sessions': String(2 * SESSION_COUNT) };
   // The heartbeats of all streams come in bursts.
   const environment = { AERON_SOCKET_SO_RCVBUF: '4m' };
   await using nodes = await ClusterNodes.start({ service, properties, environment });
@@ -101,8 +102,12 @@ async function sessions(isShared: boolean): Promise<void> {
   await timed(`connected ${SESSION_COUNT} sessions`, async () => {
     while (clients.length < SESSION_COUNT) {
       const streamIds = Array.from({ length: CONNECTS_AT_ONCE }, (_, i) => 1000 + clients.length + i);
-      await Promise.all(streamIds.map(connect));
-      await echoAll();
+      const goal = clients.length + CONNECTS_AT_ONCE;
+      await Promise.all([...streamIds.map(connect), pollUntil(() => clients.length === goal, 'more sessions')]);
+      console.log(`sessions=${clients.length} seconds=${Math.round(process.uptime())}`);
+      for (const client of clients) {
+        client.sendKeepAlive();
+      }
     }
   });
   await timed('answered all of them', echoAll);

@@ -50,7 +50,7 @@ async function follow(
     );
   await untilLevel();
   await ask(stage, 'two');
-  await stage.ours(stage.directory, 'snapshot');
+  expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
   expect(await stage.reference(directory, 'backup-query')).toMatch(/^0 .* next: /);
   // With a delay the reference's command fails: it takes the next field of the mark file for the driver's directory.
   expect(await stage.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { Aeron } from '@aeron/client';
+import { clusterCounter } from './cluster-counter-details.ts';
+import { findClusterCounter } from './find-cluster-counter.ts';
+
+it('finds the counter of a restarted backup while that of its predecessor still exists', async () => {
+  const stage = await ArchiveStage.open();
+  const aeron = await stage.settle(
+    Aeron.connect({ platform: stage.platform(), aeronDirectoryName: stage.archive.config.aeronDirectoryName }),
+  );
+  const details = clusterCounter('BACKUP_QUERY_DEADLINE', 0);
+  await stage.settle(aeron.addCounter(details.typeId, details));
+  const { id } = await stage.settle(aeron.addCounter(details.typeId, details));
+  expect(findClusterCounter(aeron.countersReader, 'BACKUP_QUERY_DEADLINE', 0)).toBe(id);
+});
