@@ -114,3 +114,21 @@ it('a validator lets the next major version use the snapshot, the log and the pe
     expect([node.role, node.service.count]).toEqual(['FOLLOWER', 1]);
   });
 });
+
+it('an async generator writes many messages in each duty cycle, in order', () => {
+  const service = () => ({
+    ...createCounter(),
+    async *onTakeSnapshot() {
+      for (let i = 1; i <= 10_000; i++) {
+        yield String(i);
+      }
+    },
+  });
+  return simulate({ service, nodes: 1 }, async (cluster) => {
+    await cluster.snapshot();
+    expect(cluster.nowMs).toBeLessThan(2000);
+    cluster.leader?.kill();
+    await cluster.recover();
+    expect(cluster.leader?.service.count).toBe(10_000);
+  });
+});

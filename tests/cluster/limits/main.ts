@@ -82,7 +82,8 @@ async function sessions(isShared: boolean): Promise<void> {
       ),
     );
   const pollUntil = (condition: () => boolean, what: string) =>
-    nodes.until(() => {
+    nodes.until(async () => {
+      await setTimeout(50); // leaves the processors to the drivers
       for (const client of clients) {
         while (client.pollEgress() > 0) {
           // On a shared stream, a client that lags holds up all others.

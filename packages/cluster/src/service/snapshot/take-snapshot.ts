@@ -162,12 +162,24 @@ class SnapshotWriter {
     }
     const iterator = contents[Symbol.asyncIterator]();
     for (;;) {
-      const { done, value } = yield* settledPromise('AWAIT_SERVICE', iterator.next());
+      const { done, value } = yield* settledPromise('AWAIT_SERVICE', this.#writeSome(iterator));
       if (done) {
         return;
       }
       yield* this.#write(value);
     }
+  }
+
+  /** Each wait of the task costs a turn of the event loop, which is too much for a single message. @returns the first result that is not written. */
+  async #writeSome<Part extends MessageBytes | MessageParts>(
+    iterator: AsyncIterator<Part>,
+  ): Promise<IteratorResult<Part>> {
+    const endPosition = this.#publication.position + LENGTH_PER_STEP;
+    let next = await iterator.next();
+    while (!next.done && this.#publication.position < endPosition && this.#publication.offer(next.value) > 0) {
+      next = await iterator.next();
+    }
+    return next;
   }
 
   *#write(message: MessageBytes | MessageParts): Task<void> {
