@@ -842,7 +842,7 @@ describe('the conductor', () => {
     };
     driver.publish(publication.logFileName, 32 * 1024);
     driver.counters.setCounterValue(tethered, 32 * 1024);
-    driver.elapse(1000, alive);
+    driver.elapse(7000, alive);
     expect(onlyEvent(driver.events(), 'ON_UNAVAILABLE_IMAGE')['subscriptionRegistrationId']).toBe(slowId);
     driver.elapse(17_000, alive);
     const back = onlyEvent(driver.events(), 'ON_AVAILABLE_IMAGE');

@@ -40,7 +40,7 @@ describe('the settings of the driver', () => {
       publicationReservedSessionIdHigh: 1000,
       maxResend: 16,
       imageLivenessTimeoutNs: 10e9,
-      untetheredWindowLimitTimeoutNs: 1e8, // differs on purpose: ADR 0090
+      untetheredWindowLimitTimeoutNs: 5e9,
       untetheredLingerTimeoutNs: undefined,
       untetheredRestingTimeoutNs: 10e9,
       timerIntervalNs: 1e9,

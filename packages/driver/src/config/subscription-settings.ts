@@ -97,8 +97,8 @@ export const subscriptionSettings = settingsTable(
     untetheredWindowLimitTimeoutNs: duration({
       property: 'aeron.untethered.window.limit.timeout',
       uriParameter: 'untethered-window-limit-timeout',
-      default: '100ms',
-      doc: 'Time for which a slow untethered subscriber can block the stream before it loses the image. The reference has 5s.',
+      default: '5s',
+      doc: 'Time for which a slow untethered subscriber can block the stream before it loses the image.',
     }),
     untetheredLingerTimeoutNs: duration({
       property: 'aeron.untethered.linger.timeout',
