@@ -73,7 +73,7 @@ const idleCluster: Workload = {
   run: (stage) =>
     withCluster(stage, async (members) => {
       await sleep(WARM_UP_FACTOR * stage.scale.settleMs); // includes the start, the election and most compilation
-      const loads = await Promise.all(members.map((member) => loadOf(member, stage.scale.idleMs)));
+      const loads = await Promise.all(members.map((member) => loadOf(member, WARM_UP_FACTOR * stage.scale.idleMs)));
       return { 'cluster.idle.cpu': Math.max(...loads) };
     }),
 };

@@ -31,6 +31,8 @@ import { SpaceWatch } from './space-watch.ts';
 const COMMANDS_PER_CYCLE = 10;
 /** How often to check the disk space and the segment files. Short, since a fast recording can fill a gigabyte in a second. */
 const WATCH_INTERVAL_NS = 100_000_000;
+/** The same while nothing is written. */
+const QUIET_WATCH_INTERVAL_NS = 500_000_000;
 
 /** What the thread of the recorder provides. */
 export interface RecorderServices extends Omit<RecordingServices, 'protection'> {
@@ -54,6 +56,7 @@ export class Recorder implements Agent {
   readonly #durable: DurablePositions;
   readonly #space: SpaceWatch;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
+  #lastWatchNs = 0;
   #nextWatchNs = 0;
 
   /** @param onError takes errors that concern no client. */
@@ -84,8 +87,12 @@ export class Recorder implements Agent {
       workCount += this.#record(session, nowNs);
     }
     workCount += this.#durable.doWork(nowNs);
+    if (workCount > 0) {
+      this.#nextWatchNs = Math.min(this.#nextWatchNs, this.#lastWatchNs + WATCH_INTERVAL_NS);
+    }
     if (nowNs >= this.#nextWatchNs) {
-      this.#nextWatchNs = nowNs + WATCH_INTERVAL_NS;
+      this.#lastWatchNs = nowNs;
+      this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
       this.#watch();
     }
     return workCount;

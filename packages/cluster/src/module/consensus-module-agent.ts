@@ -16,6 +16,8 @@ import { serviceRequestHandlers } from './services/service-requests.ts';
 import { type StartedMember, startMember } from './start/start-member.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
+/** While the thread of a dormant member sleeps between the duty cycles. */
+const DORMANT_SLOW_WORK_INTERVAL_NS = 250_000_000;
 const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 
 export class ConsensusModuleAgent implements Agent {
@@ -26,7 +28,8 @@ export class ConsensusModuleAgent implements Agent {
   readonly #archiveConfig: ArchiveClientConfig;
   #starting: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
-  #slowWorkAtNs = 0;
+  #lastSlowWorkNs = Number.NEGATIVE_INFINITY;
+  #hasRested = false;
   #lastCycleNs = Number.POSITIVE_INFINITY;
   #maxCycleNs = 0;
   #markFileAtNs = 0;
@@ -59,6 +62,7 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   onResume(): void {
+    this.#hasRested = true;
     this.#lastCycleNs = Number.POSITIVE_INFINITY;
   }
 
@@ -66,7 +70,9 @@ export class ConsensusModuleAgent implements Agent {
     const nowNs = this.#parts.services.platform.clock.nanoTime();
     let workCount = 0;
     this.#measureCycle(nowNs);
-    if (nowNs >= this.#slowWorkAtNs) {
+    const intervalNs = this.#hasRested ? DORMANT_SLOW_WORK_INTERVAL_NS : SLOW_WORK_INTERVAL_NS;
+    this.#hasRested = false;
+    if (nowNs >= this.#lastSlowWorkNs + intervalNs) {
       workCount += this.#slowWork(nowNs);
     }
     return workCount + (this.#member === undefined ? this.#start() : this.#member.work(nowNs));
@@ -91,7 +97,7 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   #slowWork(nowNs: number): number {
-    this.#slowWorkAtNs = nowNs + SLOW_WORK_INTERVAL_NS;
+    this.#lastSlowWorkNs = nowNs;
     const { aeron, events, platform } = this.#parts.services;
     events.refresh();
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
