@@ -24,6 +24,15 @@ describe('a subscriber of a feed', () => {
     expect(got).toEqual(['snapshot 2', 'update 400', 'update 500']);
   });
 
+  it('skips the updates of a snapshot that has overtaken them', () => {
+    const { got, sessions, image } = fixture();
+    sessions.onSnapshot(image, messageAt(1), 300);
+    for (const position of [200, 300, 400]) {
+      sessions.onUpdate(image, messageAt(position));
+    }
+    expect(got).toEqual(['snapshot 1', 'update 400']);
+  });
+
   it('gets a new snapshot after it has lost the stream', () => {
     const { got, sessions, image } = fixture();
     sessions.onSnapshot(image, messageAt(1), 100);

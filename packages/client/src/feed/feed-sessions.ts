@@ -25,7 +25,7 @@ export interface FeedImage {
 interface FeedSession {
   readonly image: FeedImage;
   isSynchronised: boolean;
-  /** All updates behind this position were received. */
+  /** All updates behind this position are held, or passed on after the snapshot. */
   startPosition: number;
   held: Message[];
   heldLength: number;
@@ -43,7 +43,10 @@ export class FeedSessions {
   onUpdate(image: FeedImage, message: Message): void {
     const session = this.#sessionOf(image);
     if (session.isSynchronised) {
-      this.#onMessage({ kind: 'update', message });
+      // The snapshot travels on another stream, so it can arrive before the updates that it contains.
+      if (message.position > session.startPosition) {
+        this.#onMessage({ kind: 'update', message });
+      }
       return;
     }
     session.held.push(message);
@@ -65,11 +68,10 @@ export class FeedSessions {
       return;
     }
     session.isSynchronised = true;
+    session.startPosition = position;
     this.#onMessage({ kind: 'snapshot', message });
     for (const update of session.held) {
-      if (update.position > position) {
-        this.#onMessage({ kind: 'update', message: update });
-      }
+      this.onUpdate(image, update);
     }
     session.held = [];
   }
