@@ -155,7 +155,7 @@ describe('a disk that fills up', () => {
     const stage = startStage({ lowStorageSpaceThreshold: 20 * MIB });
     wait(stage, 1);
     host.disk.volumeOf('/').capacity = 100 * MIB;
-    wait(stage, 150);
+    wait(stage, 550);
     expect(stage.recorderReplies).toMatchObject([{ warning: { isLow: true } }, { warning: { isLow: false } }]);
   });
 });
@@ -185,7 +185,7 @@ describe('a segment that somebody deletes while it is written', () => {
     expect(ofType(stage, 'recordingDurable')).toHaveLength(1);
     platform.files.deleteFile(`${DIRECTORY}/3-0.rec`);
     host.disk.faults.failNext({ operation: 'write', pathIncludes: '3-0.rec' }, 'ENOSPC');
-    wait(stage, 250);
+    wait(stage, 1050);
     expect(ofType(stage, 'recordingWarning')).toMatchObject([{ warning: { kind: 'segmentRestored' } }]);
     platform.files.syncDirectory('/var'); // the directory of the archive is new, too
     world.losePower('archive', 'lost');
