@@ -3,17 +3,18 @@
  * Runs every code block in README and guides, and checks that it does what the page says. markdown.ts explains how blocks are
  * marked. tests/readme tests the commands that README.md runs in a fresh clone.
  */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { type Block, readBlocks } from './markdown.ts';
 import { PageRunner } from './page-runner.ts';
 
-export const root = join(__dirname, '..', '..');
+const root = join(__dirname, '..', '..');
 const GUIDES = join('docs', 'guides');
 const packages = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'README.md'));
 const guides = readdirSync(join(root, GUIDES)).map((name) => join(GUIDES, name));
-export const pages = ['README.md', ...guides, ...packages];
+const pages = ['README.md', ...guides, ...packages];
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
 
@@ -43,7 +44,9 @@ const TOPICS = {
 
 export function describePages(topic: keyof typeof TOPICS): void {
   const topicOf = (page: string) => Object.entries(TOPICS).find(([, pattern]) => pattern.test(page))?.[0];
-  describe.each(pages.filter((page) => topicOf(page) === topic && blocksOf(page).length > 0))('%s', describePage);
+  const topicPages = pages.filter((page) => topicOf(page) === topic);
+  describe.each(topicPages.filter((page) => blocksOf(page).length > 0))('%s', describePage);
+  it('all TypeScript blocks pass the type check', () => checkTypes(topicPages), 2 * LIMIT_MS);
 }
 
 function describePage(page: string): void {
@@ -62,5 +65,29 @@ function describePage(page: string): void {
 
   for (const block of blocksOf(page)) {
     it(title(block), () => runner.run(block), 2 * LIMIT_MS);
+  }
+}
+
+/** Comes after the pages, because they generate some of the files that their blocks import. */
+function checkTypes(topicPages: readonly string[]): void {
+  const files = topicPages.flatMap((page) =>
+    readBlocks(join(root, page))
+      .filter(({ language }) => language === 'ts')
+      .map(({ line, text }) => {
+        // Next to the files of the page, which the program can import.
+        const name = join(page.replaceAll(/\W+/g, '-'), `types-${line}.ts`);
+        mkdirSync(dirname(join(folder, name)), { recursive: true });
+        writeFileSync(join(folder, name), `${text}\nexport {};\n`);
+        return name;
+      }),
+  );
+  const compilerOptions = { noUnusedLocals: false, types: ['node'] };
+  const config = { extends: '../../tsconfig.json', compilerOptions, include: [], files };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
+  try {
+    execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8', stdio: 'pipe' });
+  } catch (error) {
+    throw new Error((error as { stdout?: string }).stdout);
   }
 }

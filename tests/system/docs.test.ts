@@ -1,35 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The types of the code blocks in README and guides, and the runner that the docs-*.test.ts files use. */
-
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { folder, LIMIT_MS, pages, root } from '../support/doc-pages.ts';
-import { type Block, parseBlocks, readBlocks } from '../support/markdown.ts';
+/** The parser and the runner of code blocks, which the docs-*.test.ts files use. */
+import { join } from 'node:path';
+import { folder, LIMIT_MS } from '../support/doc-pages.ts';
+import { type Block, parseBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
-
-it('all TypeScript blocks pass the type check', () => {
-  const files = pages.flatMap((page) =>
-    readBlocks(join(root, page))
-      .filter(({ language }) => language === 'ts')
-      .map(({ line, text }) => {
-        // Next to the files of the page, which the program can import.
-        const name = join(page.replaceAll(/\W+/g, '-'), `types-${line}.ts`);
-        mkdirSync(dirname(join(folder, name)), { recursive: true });
-        writeFileSync(join(folder, name), `${text}\nexport {};\n`);
-        return name;
-      }),
-  );
-  const compilerOptions = { noUnusedLocals: false, types: ['node'] };
-  const config = { extends: '../../tsconfig.json', compilerOptions, include: [], files };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-  const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
-  try {
-    execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8', stdio: 'pipe' });
-  } catch (error) {
-    throw new Error((error as { stdout?: string }).stdout);
-  }
-}, 120_000);
 
 describe('blocks', () => {
   it.each([

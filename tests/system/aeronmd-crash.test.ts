@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The crashes of agent-crash.test.ts, in a driver that has its own process. */
+import { createSocket } from 'node:dgram';
+import { Aeron } from '@aeron/client';
+import { CELLS, FEW_MODES, provoke, STREAM, suppliersModule } from '../support/agent-crashes.ts';
+import { freePort } from '../support/ports.ts';
+import { onStage, stopDriver } from '../support/stage.ts';
+import { runTool } from '../support/tools.ts';
+import { until } from '../support/until.ts';
+
+jest.setTimeout(60_000);
+
+describe('aeronmd', () => {
+  it.each([
+    ...CELLS.map((cell) => ({ ...cell, way: 'throws' as const })),
+    ...FEW_MODES.map((threadingMode) => ({ threadingMode, agent: 'conductor', way: 'forgets a rejection' }) as const),
+  ])('with threading mode $threadingMode whose agent $agent $way', async ({ threadingMode, agent, way }) => {
+    await onStage(async (stage) => {
+      const directory = stage.newDirectory();
+      const driver = await stage.startDriver(directory, {
+        'aeron.threading.mode': threadingMode,
+        'aeron.driver.suppliers.module': suppliersModule(stage.folder, agent, way),
+        'aeron.term.buffer.length': '64k',
+        'aeron.dir.delete.on.shutdown': 'false',
+      });
+      const aeron = await Aeron.connect({ aeronDirectoryName: directory, errorHandler: () => undefined });
+      const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
+      await aeron.addSubscription(channel, STREAM);
+      provoke(aeron, agent, channel);
+      expect(await driver.ended).toMatchObject({
+        code: 1,
+        signal: null,
+        stderr: expect.stringContaining('crashed on purpose'),
+      });
+      await until(() => aeron.isClosed, 'the end of the client');
+      await expect(Aeron.connect({ aeronDirectoryName: directory, driverTimeoutMs: 100 })).rejects.toMatchObject({
+        message: expect.stringContaining('the driver has been shut down'),
+      });
+      const { stdout } = await runTool('error-stat', directory);
+      expect(stdout).toMatch(/\n1 observations from [^\n]*\nError: crashed on purpose\n/);
+      await stopDriver(await stage.startDriver(directory)); // the next driver can start
+    });
+  });
+
+  it.each(FEW_MODES)('with threading mode %s whose name resolver has no free port', async (threadingMode) => {
+    await onStage(async (stage) => {
+      const port = await freePort();
+      const holder = createSocket('udp4');
+      await new Promise<void>((resolve) => holder.bind(port, '127.0.0.1', resolve));
+      const directory = stage.newDirectory();
+      const { code, stderr } = await stage.launchDriver(directory, {
+        'aeron.threading.mode': threadingMode,
+        'aeron.driver.resolver.name': 'mine',
+        'aeron.driver.resolver.interface': `127.0.0.1:${port}`,
+        'aeron.dir.delete.on.shutdown': 'false',
+      }).ended;
+      holder.close();
+      expect([code, stderr]).toEqual([
+        1,
+        expect.stringMatching(/TERMINATED: can't open the socket of the name resolver.*EADDRINUSE/),
+      ]);
+      expect((await runTool('error-stat', directory)).stdout).toContain("can't open the socket of the name resolver");
+    });
+  });
+});
