@@ -136,6 +136,18 @@ describe('an awaited offer', () => {
 });
 
 describe('waiting for a subscriber', () => {
+  it('lasts until the driver has set the first limit, so that the first offer succeeds', async () => {
+    const fixture = new PublicationFixture();
+    const { limit } = fixture;
+    fixture.limit = 0;
+    const publication = fixture.concurrent();
+    const offered = publication.waitForSubscriber().then(() => publication.offer('first'));
+    await fixture.loop.turn(1);
+    fixture.limit = limit;
+    await fixture.loop.turn(1);
+    expect(await offered).toBeGreaterThan(0);
+  });
+
   it('resolves when one is connected, or rejects at the timeout', async () => {
     const fixture = new PublicationFixture();
     fixture.isConnected = false;

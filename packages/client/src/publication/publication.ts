@@ -335,7 +335,8 @@ export abstract class Publication {
     const advice = offerAdvice(NOT_CONNECTED);
     const probe = (): true | undefined => {
       this.#ensureOpen();
-      return this.isConnected ? true : undefined;
+      // A driver shows the connection a moment before it sets the first limit. An offer in between would be back-pressured.
+      return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
     await waitFor(this.conductor, { what, advice }, probe, options);
   }
