@@ -74,7 +74,7 @@ it("a snapshot that can't be read back does not count", () =>
     node.host.disk.faults.failNext({ operation: 'read', pathIncludes: '/1-0.rec' }, 'EIO');
     await cluster.until(() => cluster.requestSnapshot());
     await cluster.until(() => isReady(node));
-    expect([snapshotCount(node), hasReported(node, 'there is no snapshot')]).toEqual([0, true]);
+    expect([snapshotCount(node), hasReported(node, 'taking a snapshot has failed')]).toEqual([0, true]);
     await cluster.snapshot();
   }));
 

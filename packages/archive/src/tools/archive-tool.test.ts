@@ -174,19 +174,19 @@ describe('deleting', () => {
     expect(platform.files.list(DIRECTORY)).toEqual(['0-0.rec', 'archive-mark.dat', 'archive.catalog']);
   });
 
-  it.each(['delete-orphaned-segments', 'retain'])(
-    '%s keeps what was recorded while it waited for the yes',
-    async (command) => {
-      record(10_000);
-      const name = `0-${SEGMENT_LENGTH}.rec`;
-      onQuestion = () => {
-        platform.files.write(`${DIRECTORY}/${name}`, new Uint8Array(1));
-        new Catalog(CONFIG, platform).update(0, { stopPosition: SEGMENT_LENGTH + 64 });
-      };
-      await run(command, { maxCount: 0 }).catch(() => undefined);
-      expect(platform.files.list(DIRECTORY)).toContain(name);
-    },
-  );
+  it.each([
+    ['delete-orphaned-segments', 'done'],
+    ['retain', 'the recordings have changed meanwhile'],
+  ])('%s keeps what was recorded while it waited for the yes', async (command, outcome) => {
+    record(10_000);
+    const name = `0-${SEGMENT_LENGTH}.rec`;
+    onQuestion = () => {
+      platform.files.write(`${DIRECTORY}/${name}`, new Uint8Array(1));
+      new Catalog(CONFIG, platform).update(0, { stopPosition: SEGMENT_LENGTH + 64 });
+    };
+    expect(await run(command, { maxCount: 0 }).then(() => 'done', String)).toContain(outcome);
+    expect(platform.files.list(DIRECTORY)).toContain(name);
+  });
 
   it('compact removes recordings that are not valid, with their files', async () => {
     record(10_000);

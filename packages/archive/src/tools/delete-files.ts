@@ -45,7 +45,8 @@ export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?
   }
   await whileStopped(call, () => {
     const segments = listSegments(call.ports.files.list(call.directory));
-    // Read only now: an archive may have run while the question was open. A damaged entry does not say which files are needed.
+    // The catalog is read after the user's answer, because an archive may have changed it meanwhile.
+    // Damaged entries are skipped, because they do not say which files are needed.
     const chosen = readCatalog(call).recordings.filter(
       (each) =>
         (recordingId === undefined || each.recordingId === recordingId) && descriptorProblem(each) === undefined,

@@ -44,7 +44,7 @@ const STEPS: readonly MigrationStep[] = [
 type Rename = readonly [from: string, to: string];
 
 /**
- * Asks first. A dry run only prints the versions and the steps.
+ * Migrates the archive directory to the current version, after the user has agreed. A dry run only prints the versions and the steps.
  *
  * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
  */
@@ -126,8 +126,10 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
 function readJournal({ ports }: ArchiveToolCall, journal: string): readonly Rename[] {
   try {
     const renames = JSON.parse(new TextDecoder().decode(ports.files.read(journal))) as readonly Rename[];
-    if (!renames.every(([from, to]) => parseSegmentFileName(from) && parseSegmentFileName(to))) {
-      throw new Error('not a name of a segment file');
+    for (const [from, to] of renames) {
+      if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {
+        throw new Error(`the journal renames a file that is not a segment: from=${from} to=${to}`);
+      }
     }
     return renames;
   } catch (cause) {

@@ -191,7 +191,13 @@ export class EffectActions {
         }
       });
     } catch (cause) {
-      onError(new AeronError('CLUSTER', `there is no snapshot: ${toError(cause).message}`, { cause }));
+      onError(
+        new AeronError(
+          'CLUSTER',
+          `taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`,
+          { cause },
+        ),
+      );
     }
     if (isInBackground) {
       toggle.release();

@@ -61,7 +61,7 @@ export class StatusDisplay {
       catchupDistance.set(Math.max(0, leaderPosition - recordedPosition));
     }
     if (this.#catchupPosition !== undefined && recordedPosition > this.#catchupPosition) {
-      catchupLength.set(catchupLength.get() + recordedPosition - this.#catchupPosition);
+      catchupLength.getAndAdd(recordedPosition - this.#catchupPosition);
     }
     this.#catchupPosition = electionState.startsWith('FOLLOWER') ? recordedPosition : undefined;
   }

@@ -168,8 +168,8 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Reports a new recording whose oldest segments were deleted. The catalog does not keep the first start, but a deletion always moves
-   * it to the start of a term. That is no failure, because a publisher can also choose to begin there.
+   * Reports a new recording whose oldest segments were deleted. The only sign of that is a start position at a later term boundary.
+   * A publisher can also begin there, so the consumer reports it and goes on.
    */
   #reportTrimmed({ recordingId, startPosition, termBufferLength }: RecordingDescriptor): void {
     if (this.#hasBegun && startPosition > 0 && startPosition % termBufferLength === 0) {
@@ -274,7 +274,7 @@ export class Consumer implements AsyncIterable<Message> {
 
   #save(): void {
     const { name, onError = this.#client.config.errorHandler } = this.#options;
-    // The checkpoint is taken when its turn comes, so a slow store skips the older ones.
+    // Each save waits for the previous one and then takes the newest positions, so a slow store never writes stale ones.
     this.#saving = this.#saving
       .then(() => this.#store.save(name, this.#checkpoint(false)))
       .catch((error) => onError(toError(error)));

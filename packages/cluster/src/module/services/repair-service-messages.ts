@@ -16,7 +16,7 @@ export function repairServiceMessages(
     const facts = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
     const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
-    counters.skippedServiceMessages.set(counters.skippedServiceMessages.get() + missingCount);
+    counters.skippedServiceMessages.getAndAdd(missingCount);
     onError(new AeronError('CLUSTER', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`));
   }
 }

@@ -66,6 +66,6 @@ function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: reado
     backgroundSnapshots.delete(id);
   }
   if (serviceId !== -1) {
-    throw new AeronError('CLUSTER', `a service has failed to write its part: serviceId=${serviceId}`);
+    throw new AeronError('CLUSTER', `a service has failed to write its snapshot: serviceId=${serviceId}`);
   }
 }

@@ -74,7 +74,13 @@ export class ServiceSnapshots {
         }),
       );
     } catch (cause) {
-      onError(new AeronError('CLUSTER', `there is no snapshot: ${toError(cause).message}`, { cause }));
+      onError(
+        new AeronError(
+          'CLUSTER',
+          `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`,
+          { cause },
+        ),
+      );
     }
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
     if (this.#acknowledgedId === undefined) {
