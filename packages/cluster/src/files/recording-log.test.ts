@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '@aeron/core/testing';
-import { RecordingLog } from './recording-log.ts';
+import { RECORDING_LOG_NAME, RecordingLog, readAll } from './recording-log.ts';
 import type { RecordingLogEntry } from './recording-log-entry.ts';
 
 const DIRECTORY = '/cluster';
@@ -35,6 +35,17 @@ const terms = (log: RecordingLog) =>
   log.terms.map((entry) => [entry.leadershipTermId, entry.termBaseLogPosition, entry.logPosition]);
 
 describe('the recording log', () => {
+  it('is read by a tool while the member appends to it', () => {
+    const { files, log } = openLog();
+    log.storeTerm(term(0, 0));
+    const file = files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read');
+    const length = file.length();
+    log.storeTerm(term(1, 640));
+    jest.spyOn(file, 'length').mockReturnValueOnce(length);
+
+    expect(readAll(file).map(({ entry }) => entry.leadershipTermId)).toEqual([0]);
+  });
+
   it('ends a term where the next one begins, and fills in terms without a leader', () => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));

@@ -265,8 +265,9 @@ function isSameSnapshot(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
 }
 
 export function readAll(file: OpenFile): StoredEntry[] {
-  const content = AtomicBuffer.allocate(alignEntry(file.length()));
-  const length = file.read(0, content.bytes, 0, file.length());
+  const fileLength = file.length(); // once, because a running member may append while a tool reads
+  const content = AtomicBuffer.allocate(alignEntry(fileLength));
+  const length = file.read(0, content.bytes, 0, fileLength);
   const found: StoredEntry[] = [];
   let offset = 0;
   // Other implementations write no padding behind the last entry, and take a shorter rest for an entry that was not completed.
