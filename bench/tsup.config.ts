@@ -24,6 +24,7 @@ const PROGRAMS = [
 export default defineConfig({
   entry: {
     main: 'src/main.ts',
+    archives: 'src/archives.ts',
     calls: 'src/calls.ts',
     peer: 'src/programs/peers/peer.ts',
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),

@@ -7,13 +7,11 @@
  * KIND and READING: see programs/publishing.ts and programs/subscriber.ts. CHECKOUT is another commit, built; this checkout's programs
  * are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against the reference's C client.
  */
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type Contender, ours, pairs, referenceContender } from './contenders/contender.ts';
+import { type Contender, otherCheckout, ours, pairs, referenceContender } from './contenders/contender.ts';
 import { Program } from './contenders/program.ts';
 import { prepareReference } from './reference/maven.ts';
+import { describeTurns, takeTurns } from './side-by-side.ts';
 import { QUICK } from './workloads/scale.ts';
 import { createStage } from './workloads/stage.ts';
 import { megaRate } from './workloads/workload.ts';
@@ -25,8 +23,7 @@ interface Client extends Pick<Contender, 'name' | 'program'> {
 
 const TIMES = { warmUpMs: 1000, windowMs: 500 };
 const MIN_TERM_LENGTH = 16 * 1024 * 1024;
-/** From this length on, rates are in GB/s. */
-const LARGE_LENGTH = 65_536;
+const NS_PER_US = 1000;
 
 const { values: options, positionals: rows } = parseArgs({
   allowPositionals: true,
@@ -42,39 +39,26 @@ let stream = 0;
 
 await createStage(ours, QUICK, {}).withDriver({}, async ({ directory }) => {
   for (const row of rows) {
-    const results = clients
+    const players = clients
       .filter((client) => client.rows.test(row))
-      .map((client) => ({ client, rates: [] as number[] }));
-    for (let round = 0; round < Number(options.rounds); round++) {
-      for (const { client, rates } of results) {
-        rates.push(await rateOf(client, directory, row));
-      }
-    }
-    const cells = results.map(
-      ({ client, rates }) => `${client.name} ${rates.map((rate) => rate.toFixed(1)).join(' ')}`,
-    );
-    console.log([row, ...cells].join(' | '));
+      .map((client) => ({ name: client.name, measure: async () => ({ [row]: await timeNs(client, directory, row) }) }));
+    console.table(describeTurns(await takeTurns(players, Number(options.rounds))));
   }
 });
 
 function chosenClients(): Client[] {
-  const { before, c } = options;
+  const { c } = options;
   const chosen: Client[] = [{ ...ours, rows: /./ }];
+  const before = otherCheckout(options.before);
   if (before !== undefined) {
-    const folder = join(before, 'bench', 'dist', 'compared');
-    cpSync(fileURLToPath(new URL('.', import.meta.url)), folder, { recursive: true });
-    chosen.unshift({
-      name: 'before',
-      rows: /./,
-      program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
-    });
+    chosen.unshift({ ...before, rows: /./ });
   }
   const java = options.java ? referenceContender(prepareReference()) : undefined;
   if (java !== undefined) {
-    chosen.push({ ...java, rows: /^(offer|exclusive|claim),poll,/ });
+    chosen.unshift({ ...java, rows: /^(offer|exclusive|claim),poll,/ });
   }
   if (c !== undefined) {
-    chosen.push({
+    chosen.unshift({
       name: 'C',
       rows: /^(offer|exclusive|packed),poll,\d{1,3}$/,
       program: (name, args) => ({ command: c, args: [name, ...pairs(args)] }),
@@ -83,8 +67,8 @@ function chosenClients(): Client[] {
   return chosen;
 }
 
-/** @returns millions of messages a second, or GB/s for large messages. */
-async function rateOf({ program }: Client, directory: string, row: string): Promise<number> {
+/** @returns the time for each message. */
+async function timeNs({ program }: Client, directory: string, row: string): Promise<number> {
   const [kind = '', reading = 'poll', bytes = '32', mtu = '1408'] = row.split(',');
   const length = Number(bytes);
   const channel = `aeron:ipc?term-length=${Math.max(MIN_TERM_LENGTH, 8 * length)}|mtu=${mtu}`;
@@ -93,5 +77,5 @@ async function rateOf({ program }: Client, directory: string, row: string): Prom
     new Program(program('subscriber', { ...place, reading, ...TIMES }, {})).result(),
     new Program(program('publisher', { ...place, kind }, {})).result(),
   ]);
-  return megaRate(received) * (length >= LARGE_LENGTH ? length / 1000 : 1);
+  return NS_PER_US / megaRate(received);
 }

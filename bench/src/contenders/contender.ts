@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The contenders: this implementation and the reference, each with a driver and programs that have the same arguments. */
 
+import { cpSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -91,12 +92,25 @@ export function referenceContender(reference: Reference): Contender | undefined 
 /** The only default that differs: our driver is SHARED unless configured otherwise. */
 const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 
-/** Resolved at run time, because the packages can differ from those at build time. */
 /** The reference, with one program replaced by ours. */
 export function withOurProgram(reference: Contender, ourProgram: ProgramName): Contender {
   return { ...reference, program: (name, ...rest) => (name === ourProgram ? ours : reference).program(name, ...rest) };
 }
 
+/** Runs the programs of this checkout with the packages of another, which is built. It copies them into its bench/dist. */
+export function otherCheckout(root: string | undefined): Pick<Contender, 'name' | 'program'> | undefined {
+  if (root === undefined) {
+    return undefined;
+  }
+  const folder = join(root, 'bench', 'dist', 'compared');
+  cpSync(DIST, folder, { recursive: true });
+  return {
+    name: 'before',
+    program: (name, args) => ({ command: process.execPath, args: [join(folder, `${name}.js`), ...pairs(args)] }),
+  };
+}
+
+/** Resolved at run time, because the packages can differ from those at build time. */
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
 }

@@ -19,6 +19,7 @@ const NS_PER_SECOND = 1e9;
 /** Three terms. The warm-up is as long, so that the publisher has touched its whole log and all code is compiled. */
 const RECORDED_BYTES = 192 * 1024 * 1024;
 const HEADER_LENGTH = 32;
+const DEFAULT_CONTROL_STREAM_ID = 10;
 
 const VARIANTS: readonly Variant[] = [
   { name: 'archive alone', properties: {}, ourProgram: 'archive' },
@@ -95,7 +96,7 @@ function idleArchive(): Workload {
 function withArchive(stage: Stage, use: (driver: RunningDriver, archive: Program) => Promise<Values>): Promise<Values> {
   return stage.withDriver({}, async (driver) => {
     const directory = newDirectory('archive');
-    const program = driver.start('archive', { archive: directory });
+    const program = driver.start('archive', { archive: directory, controlStream: DEFAULT_CONTROL_STREAM_ID });
     try {
       return await use(driver, program);
     } catch (error) {

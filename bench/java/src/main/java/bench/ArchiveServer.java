@@ -16,6 +16,7 @@ final class ArchiveServer
             .aeronDirectoryName(arguments.text("directory"))
             .archiveDir(new File(arguments.text("archive")))
             .controlChannelEnabled(false)
+            .localControlStreamId(arguments.integer("controlStream"))
             .archiveClientContext(new AeronArchive.Context().controlResponseChannel("aeron:udp?endpoint=localhost:0"))
             .replicationChannel("aeron:udp?endpoint=localhost:0")
             .threadingMode(ArchiveThreadingMode.SHARED);
