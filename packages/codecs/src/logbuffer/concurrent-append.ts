@@ -20,11 +20,12 @@
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { alignFrame } from './frame-descriptor.ts';
-import { type ReservedValueSupplier, writeHeader, writeMessage, writePadding, writeParts } from './frame-writer.ts';
+import { type ReservedValueSupplier, writeMessage, writePadding, writeParts } from './frame-writer.ts';
 import {
   LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET,
   LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET,
 } from './generated/log-metadata.ts';
+import { writeHeader } from './header-writer.ts';
 import type { MessagePart } from './message-parts.ts';
 import { ADMIN_ACTION, MAX_POSITION_EXCEEDED } from './offer-result.ts';
 import { checkMessageRange, type PayloadSource } from './payload-copy.ts';

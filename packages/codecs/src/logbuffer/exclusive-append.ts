@@ -19,8 +19,9 @@ import {
   DATA_HEADER_TYPE_OFFSET,
 } from '../protocol/generated/data-header.ts';
 import { alignFrame, DATA_FRAME_TYPE, FRAME_ALIGNMENT } from './frame-descriptor.ts';
-import { type ReservedValueSupplier, writeHeader, writeMessage, writePadding, writeParts } from './frame-writer.ts';
+import { type ReservedValueSupplier, writeMessage, writePadding, writeParts } from './frame-writer.ts';
 import { LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET } from './generated/log-metadata.ts';
+import { writeHeader } from './header-writer.ts';
 import type { MessagePart } from './message-parts.ts';
 import { activeTermCount } from './metadata.ts';
 import { ADMIN_ACTION, MAX_POSITION_EXCEEDED } from './offer-result.ts';

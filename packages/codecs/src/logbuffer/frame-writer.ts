@@ -13,15 +13,14 @@
  *
  * @hot
  */
-import { AtomicBuffer, copyFragment, LONG_MESSAGE_LENGTH, storeInt32Release } from '@aeron/core/internal';
+import { type AtomicBuffer, LONG_MESSAGE_LENGTH, storeInt32Release } from '@aeron/core/internal';
 import {
-  DATA_HEADER_BEGIN_FLAG,
-  DATA_HEADER_END_FLAG,
-  DATA_HEADER_FLAGS_OFFSET,
   DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH,
   DATA_HEADER_RESERVED_VALUE_OFFSET,
 } from '../protocol/generated/data-header.ts';
 import { alignFrame, PADDING_FRAME_TYPE, putFrameType } from './frame-descriptor.ts';
+import { putFragmentFlags, writeHeader } from './header-writer.ts';
+import { writeLongMessage } from './long-message.ts';
 import type { MessagePart } from './message-parts.ts';
 import { copyPayload, type PayloadSource } from './payload-copy.ts';
 import { framedLength, type PublicationLog } from './publication-log.ts';
@@ -35,33 +34,6 @@ import { framedLength, type PublicationLog } from './publication-log.ts';
  * @source aeron-client/ReservedValueSupplier
  */
 export type ReservedValueSupplier = (termBuffer: AtomicBuffer, frameOffset: number, frameLength: number) => bigint;
-
-/**
- * Writes a header with a negative length at `offset`.
- *
- * @source aeron-client/HeaderWriter
- */
-export function writeHeader(
-  log: PublicationLog,
-  termBuffer: AtomicBuffer,
-  termId: number,
-  offset: number,
-  frameLength: number,
-): void {
-  const words = termBuffer.int32;
-  words[offset >> 2] = -frameLength;
-  writeHeaderFields(log, words, termId, offset);
-}
-
-/** Writes a header at `offset`, except for the frame length. @param words the term. */
-function writeHeaderFields(log: PublicationLog, words: Int32Array, termId: number, offset: number): void {
-  const index = offset >> 2;
-  words[index + 1] = log.versionFlagsType;
-  words[index + 2] = offset;
-  words[index + 3] = log.sessionId;
-  words[index + 4] = log.streamId;
-  words[index + 5] = termId;
-}
 
 /** Writes a padding frame of `frameLength` bytes, including the header, at `offset` of the log's term. */
 export function writePadding(log: PublicationLog, offset: number, frameLength: number): void {
@@ -101,21 +73,19 @@ function writeFragments(
   length: number,
   supplier: ReservedValueSupplier | undefined,
 ): void {
+  if (length >= LONG_MESSAGE_LENGTH && supplier === undefined) {
+    writeLongMessage(log, source, offset, length);
+    return;
+  }
   const { termBuffer, termId, maxPayloadLength } = log;
   let frameOffset = log.frameOffset;
   const claimEnd = frameOffset + framedLength(log, length);
-  const isLong = length >= LONG_MESSAGE_LENGTH && source instanceof AtomicBuffer;
   let remaining = length;
   do {
     const payloadLength = Math.min(remaining, maxPayloadLength);
     const frameLength = payloadLength + DATA_HEADER_LENGTH;
     writeHeader(log, termBuffer, termId, frameOffset, frameLength);
-    const sourceOffset = offset + length - remaining;
-    if (isLong) {
-      copyFragment(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, payloadLength);
-    } else {
-      copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, sourceOffset, payloadLength);
-    }
+    copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + length - remaining, payloadLength);
     putFragmentFlags(termBuffer, frameOffset, remaining === length, remaining === payloadLength);
     if (supplier !== undefined) {
       supplyReservedValue(termBuffer, frameOffset, claimEnd, supplier);
@@ -165,11 +135,6 @@ export function writeParts(
     frameOffset += alignFrame(frameLength);
     remaining -= payloadLength;
   } while (remaining > 0);
-}
-
-function putFragmentFlags(termBuffer: AtomicBuffer, frameOffset: number, isFirst: boolean, isLast: boolean): void {
-  const flags = (isFirst ? DATA_HEADER_BEGIN_FLAG : 0) | (isLast ? DATA_HEADER_END_FLAG : 0);
-  termBuffer.bytes[frameOffset + DATA_HEADER_FLAGS_OFFSET] = flags;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import fc from 'fast-check';
 import { appendMessage, claimTail, locateTail } from '../testing/append.ts';
 import { framesOf, newTestLog, putTestFrame, TEST_TERM_LENGTH } from '../testing/test-log.ts';
-import { writeHeader } from './frame-writer.ts';
+import { writeHeader } from './header-writer.ts';
 import { activeTermCount } from './metadata.ts';
 import { ADMIN_ACTION } from './offer-result.ts';
 import { framedLength, PublicationLog } from './publication-log.ts';
