@@ -228,3 +228,39 @@ describe('a segment that somebody deletes while it is written', () => {
     expect(received).toEqual(sent);
   });
 });
+
+describe('one duty cycle with two streams that have eight blocks waiting', () => {
+  const BLOCK_LENGTH = 2048;
+
+  function recordedShares(isRecorderAlone: boolean, clockStepNs: number): number[] {
+    const stage = startStage({ fileIoMaxLength: BLOCK_LENGTH });
+    stage.isRecorderAlone = isRecorderAlone;
+    const recordings = [1, 2].map((recordingId) => {
+      const stream = newStream(stage, recordingId);
+      const counter = stage.record(stream, { ...RECORDING, recordingId });
+      stream.offerMany(8 * BLOCK_LENGTH, new SeededRandom(1));
+      return { stream, counter };
+    });
+    let nowNs = 0;
+    jest.spyOn(platform.clock, 'nanoTime').mockImplementation(() => {
+      nowNs += clockStepNs;
+      return nowNs;
+    });
+    stage.doWork();
+    return recordings.map(({ stream, counter }) => stage.valueOf(counter) / stream.position);
+  }
+
+  it('writes all of them if the recorder has its thread to itself', () => {
+    expect(recordedShares(true, 0)).toEqual([1, 1]);
+  });
+
+  it.each([
+    ['other agents wait', false, 0],
+    ['the disk is slow', true, NS_PER_MS],
+  ])('writes one block of each if %s', (_reason, isRecorderAlone, clockStepNs) => {
+    for (const share of recordedShares(isRecorderAlone, clockStepNs)) {
+      expect(share).toBeGreaterThan(0);
+      expect(share).toBeLessThanOrEqual(1 / 8);
+    }
+  });
+});

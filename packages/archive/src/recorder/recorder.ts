@@ -33,12 +33,18 @@ const COMMANDS_PER_CYCLE = 10;
 const WATCH_INTERVAL_NS = 100_000_000;
 /** The same while nothing is written. */
 const QUIET_WATCH_INTERVAL_NS = 500_000_000;
+/** How long a duty cycle goes on while frames keep coming. The rest of a cycle takes half as long as a short write, and would delay each. */
+const BUSY_CYCLE_NS = 500_000;
+/** The cycle ends after this many polls in a row without a frame: about two microseconds. */
+const EMPTY_POLLS_MAX = 100;
 
 /** What the thread of the recorder provides. */
 export interface RecorderServices extends Omit<RecordingServices, 'protection'> {
   readonly config: RecordingServices['config'] &
     SyncServices['config'] &
     Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
+  /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
+  readonly hasThreadToItself?: () => boolean;
 }
 
 /** How the recorder is connected to the conductor. */
@@ -52,10 +58,12 @@ export class Recorder implements Agent {
   readonly #services: RecordingServices;
   readonly #queues: RecorderQueues;
   readonly #onError: ErrorHandler;
-  readonly #sessions = new Map<number, RecordingSession>();
+  readonly #hasThreadToItself: RecorderServices['hasThreadToItself'];
   readonly #durable: DurablePositions;
   readonly #space: SpaceWatch;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
+  /** Replaced and never changed, so that a session may end during a loop. */
+  #sessions: readonly RecordingSession[] = [];
   #lastWatchNs = 0;
   #nextWatchNs = 0;
 
@@ -64,6 +72,7 @@ export class Recorder implements Agent {
     this.#services = { ...services, protection: protectionOf(services.config) };
     this.#queues = queues;
     this.#onError = onError;
+    this.#hasThreadToItself = services.hasThreadToItself;
     this.#space = new SpaceWatch(services.files, services.config);
     this.#durable = new DurablePositions(services, {
       onDurable: (recordingId, position) => queues.replies.send({ type: 'recordingDurable', recordingId, position }),
@@ -72,7 +81,7 @@ export class Recorder implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#sessions.size === 0;
+    return this.#sessions.length === 0;
   }
 
   hasPendingWork(): boolean {
@@ -83,9 +92,7 @@ export class Recorder implements Agent {
     const nowNs = this.#services.clock.nanoTime();
     this.#queues.replies.flush();
     let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
-    for (const session of this.#sessions.values()) {
-      workCount += this.#record(session, nowNs);
-    }
+    workCount += this.#recordAll(nowNs);
     workCount += this.#durable.doWork(nowNs);
     if (workCount > 0) {
       this.#nextWatchNs = Math.min(this.#nextWatchNs, this.#lastWatchNs + WATCH_INTERVAL_NS);
@@ -99,7 +106,7 @@ export class Recorder implements Agent {
   }
 
   onClose(): void {
-    for (const session of this.#sessions.values()) {
+    for (const session of this.#sessions) {
       this.#end(session);
     }
   }
@@ -113,7 +120,7 @@ export class Recorder implements Agent {
       this.#durable.syncStopped(command);
       return;
     }
-    const session = this.#sessions.get(command.recordingId);
+    const session = this.#find(command.recordingId);
     if (session !== undefined) {
       this.#end(session);
     }
@@ -123,7 +130,7 @@ export class Recorder implements Agent {
     const { recordingId, joinPosition } = command;
     try {
       const session = new RecordingSession(command, this.#services);
-      this.#sessions.set(recordingId, session);
+      this.#sessions = [...this.#sessions, session];
       const nowNs = this.#services.clock.nanoTime();
       this.#durable.onStarted(session.geometry, joinPosition, command.durablePosition, nowNs);
     } catch (error) {
@@ -132,12 +139,35 @@ export class Recorder implements Agent {
     }
   }
 
+  #find(recordingId: number): RecordingSession | undefined {
+    return this.#sessions.find((session) => session.recordingId === recordingId);
+  }
+
+  /** Gives each session a turn, and further turns while frames keep coming. @returns bytes recorded. */
+  #recordAll(nowNs: number): number {
+    const mayGoOn = this.#hasThreadToItself?.() === true;
+    let totalLength = 0;
+    let emptyPolls = 0;
+    let isLate = false;
+    do {
+      for (const session of this.#sessions) {
+        const length = this.#record(session, nowNs);
+        totalLength += length;
+        emptyPolls = length > 0 ? 0 : emptyPolls + 1;
+        isLate ||= session.writtenNs - nowNs > BUSY_CYCLE_NS;
+      }
+    } while (mayGoOn && totalLength > 0 && emptyPolls < EMPTY_POLLS_MAX && !isLate && !this.isDormant);
+    for (const session of this.#sessions) {
+      if (session.writtenNs >= nowNs) {
+        this.#durable.onWritten(session.recordingId, session.position);
+      }
+    }
+    return totalLength;
+  }
+
   #record(session: RecordingSession, nowNs: number): number {
     try {
       const length = session.doWork(nowNs);
-      if (length > 0) {
-        this.#durable.onWritten(session.recordingId, session.position);
-      }
       if (session.isEnded) {
         this.#end(session);
       }
@@ -151,11 +181,12 @@ export class Recorder implements Agent {
 
   #end(session: RecordingSession, error?: ArchiveFailure): void {
     const { recordingId, position } = session;
-    this.#sessions.delete(recordingId);
+    this.#sessions = this.#sessions.filter((other) => other !== session);
     if (error?.code === 'STORAGE_SPACE') {
       this.#watchSpace(true); // the disk may have filled up since the last look
     }
     this.#attempt(() => session.close());
+    this.#durable.onWritten(recordingId, position);
     this.#durable.onStopped(recordingId);
     const reply = { type: 'recordingStopped', recordingId, position } as const;
     this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
@@ -163,7 +194,7 @@ export class Recorder implements Agent {
 
   /** After a failed sync the operating system may drop the unwritten data. The recording ends, so that it has no gap. */
   #onSyncFailed(recordingId: number, error: Error): void {
-    const session = this.#sessions.get(recordingId);
+    const session = this.#find(recordingId);
     if (session === undefined) {
       this.#onError(error);
     } else {
@@ -173,8 +204,8 @@ export class Recorder implements Agent {
 
   #watch(): void {
     this.#services.fileIo?.publish();
-    this.#watchSpace([...this.#sessions.values()].some((session) => session.isSpaceShort));
-    for (const session of this.#sessions.values()) {
+    this.#watchSpace(this.#sessions.some((session) => session.isSpaceShort));
+    for (const session of this.#sessions) {
       this.#attempt(() => {
         const segmentFile = session.restoreDeletedSegment();
         if (segmentFile !== undefined) {

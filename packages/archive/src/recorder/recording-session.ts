@@ -40,6 +40,8 @@ export interface RecordingServices extends SegmentServices {
 export class RecordingSession {
   /** Which files it is written to. */
   readonly geometry: RecordingGeometry;
+  /** When the last block was written. */
+  writtenNs = Number.NEGATIVE_INFINITY;
   readonly #services: RecordingServices;
   readonly #log: LogBuffers;
   readonly #writer: SegmentWriter;
@@ -110,6 +112,7 @@ export class RecordingSession {
     const endNs = clock.nanoTime();
     this.#recordingPosition.set(writer.position, endNs);
     this.#isEnded = !this.#subscriberPosition.set(writer.position, endNs);
+    this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
     return length;
   }

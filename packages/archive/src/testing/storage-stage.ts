@@ -35,6 +35,8 @@ export class StorageStage {
   readonly recorderReplies: RecorderReply[] = [];
   readonly replayerReplies: ReplayerReply[] = [];
   readonly errors: Error[] = [];
+  /** What the recorder is told about its thread. */
+  isRecorderAlone = false;
   readonly #platform: Platform;
   readonly #fileIoMaxLength: number;
   readonly #toRecorder = new ThreadLocalQueue<RecorderCommand>();
@@ -72,7 +74,7 @@ export class StorageStage {
       this.errors.push(error);
     };
     this.#recorder = new Recorder(
-      { files, mapper, clock, counters, config },
+      { files, mapper, clock, counters, config, hasThreadToItself: () => this.isRecorderAlone },
       { commands: this.#toRecorder, replies: new AgentOutbox(this.#fromRecorder, () => undefined) },
       onError,
     );

@@ -28,6 +28,8 @@ const REPLIES_PER_CYCLE = 100;
 
 export class ArchiveConductor implements Agent {
   readonly roleName: string;
+  /** Whether its last cycle found no work, and it leaves the thread to recorder and replayer. */
+  isPausing = false;
   readonly #archive: ServerOperations;
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
@@ -92,7 +94,8 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    if (workCount === 0) {
+    this.isPausing = workCount === 0 && this.#idlePauseNs > 0;
+    if (this.isPausing) {
       this.#pauseDeadlineNs = nowNs + this.#idlePauseNs;
     }
     return workCount;

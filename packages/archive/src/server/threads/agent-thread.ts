@@ -50,7 +50,7 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
   const services = { platform, config, counters, fileIoCounterIds, queues: new RingQueues(data.queues), onError };
-  const agent = thread === 'recorder' ? createRecorder(services) : createReplayer(services);
+  const agent = thread === 'recorder' ? createRecorder(services, () => true) : createReplayer(services);
   const tracker = cycleTracker(counters, cycleCounterIds, config[`${thread}CycleThresholdNs`]);
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');

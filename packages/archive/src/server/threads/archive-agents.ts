@@ -2,12 +2,13 @@
 /** The agents beside the conductor, and the queues between them. They run in its thread or in threads of their own. */
 
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
-import { AgentOutbox, type AgentProxy, type AgentQueues, type Platform } from '@aeron/core/internal';
+import { AgentOutbox, type AgentProxy, type AgentQueues, CompositeAgent, type Platform } from '@aeron/core/internal';
 import { Recorder } from '../../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-commands.ts';
 import { Replayer } from '../../replayer/replayer.ts';
 import type { ReplayerCommand, ReplayerReply } from '../../replayer/replayer-commands.ts';
 import { FileIoCounters } from '../../status/file-io-counters.ts';
+import type { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ServerCounters } from '../status/server-counters.ts';
 
@@ -37,18 +38,15 @@ export interface AgentServices {
   readonly onError: ErrorHandler;
 }
 
-export function createRecorder({
-  platform,
-  config,
-  counters,
-  fileIoCounterIds,
-  queues,
-  onError,
-}: AgentServices): Agent {
+/** @param hasThreadToItself whether nothing else in its thread is urgent. */
+export function createRecorder(
+  { platform, config, counters, fileIoCounterIds, queues, onError }: AgentServices,
+  hasThreadToItself: () => boolean,
+): Agent {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-recorder'), replies: outbox(queues.proxy('from-recorder')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.recorder);
-  return new Recorder({ files, mapper, clock, counters, fileIo, config }, ends, onError);
+  return new Recorder({ files, mapper, clock, counters, fileIo, config, hasThreadToItself }, ends, onError);
 }
 
 export function createReplayer({
@@ -63,6 +61,14 @@ export function createReplayer({
   const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
   return new Replayer({ files, mapper, clock, counters, fileIo, config }, ends, onError);
+}
+
+/** All agents as one, for the modes with a single thread. */
+export function createSharedAgent(services: AgentServices, conductor: ArchiveConductor): Agent {
+  const replayer = createReplayer(services);
+  const recorder = createRecorder(services, () => conductor.isPausing && replayer.isDormant === true);
+  // In the order in which agents close: the conductor needs to know where recordings and replays have ended.
+  return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
 }
 
 /** A command that finds the queue full waits for room. The archive has no counter for this. */

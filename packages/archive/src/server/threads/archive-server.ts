@@ -11,7 +11,6 @@ import { archiveEvents, findEvents, ServedDirectory } from '@aeron/codecs/intern
 import {
   type AgentQueues,
   AgentThreads,
-  CompositeAgent,
   createRingQueueMemory,
   INT32_MAX,
   type MarkFile,
@@ -39,13 +38,7 @@ import { hasRetention, Retention } from '../segments/retention.ts';
 import { createOperations } from '../server-operations.ts';
 import { addServerCounters } from '../status/server-counters.ts';
 import { agentThreadPlans } from './agent-thread.ts';
-import {
-  ARCHIVE_QUEUE_NAMES,
-  type ArchiveQueueContents,
-  createRecorder,
-  createReplayer,
-  outbox,
-} from './archive-agents.ts';
+import { ARCHIVE_QUEUE_NAMES, type ArchiveQueueContents, createSharedAgent, outbox } from './archive-agents.ts';
 import type { ArchiveSetup } from './archive-setup.ts';
 import { addControlSubscriptions, addRecordingEvents, connectToDriver } from './connect-to-driver.ts';
 
@@ -137,13 +130,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
     };
     return {
       archiveId,
-      // In the order in which agents close: the conductor needs to know where recordings and replays have ended.
-      agent: isDedicated
-        ? conductor
-        : new CompositeAgent(
-            [createRecorder(agentServices), createReplayer(agentServices), conductor],
-            conductor.roleName,
-          ),
+      agent: isDedicated ? conductor : createSharedAgent(agentServices, conductor),
       idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
       dormantParkPeriodNs: config.dormantParkPeriodNs,
       threads,

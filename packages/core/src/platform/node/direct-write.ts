@@ -27,7 +27,8 @@ export const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, 
 
 function bind(koffi: Koffi): DirectWrite {
   const library = koffi.load(null);
-  const pwrite = library.func('int64_t pwrite(int, uintptr_t, size_t, int64_t)');
+  // Linux writes less than 2^31 bytes at a time, and koffi returns an `int` faster.
+  const pwrite = library.func('int pwrite(int, uintptr_t, size_t, int64_t)');
   const addresses = new MemoryAddresses({ addressOf: library.func('uintptr_t memset(void *, int, size_t)') });
   const register = new Float64Array(1);
   return (descriptor, source, offset, length, position) => {
