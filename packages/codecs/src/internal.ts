@@ -10,6 +10,7 @@ export * from './cnc/read-loss-report.ts';
 export * from './command/commands.ts';
 export * from './command/control-protocol-version.ts';
 export * from './command/error-code.ts';
+export * from './command/event-flyweights.ts';
 export * from './command/events.ts';
 export * from './command/generated/index.ts';
 export * from './command/null-value.ts';

@@ -3,21 +3,7 @@
  * Acts on what the driver broadcasts: completes the command that an event answers, opens and closes images, and calls the
  * application's handlers. Answers to commands that are not pending in this client are ignored.
  */
-import {
-  ErrorCode,
-  type OnAvailableImageFlyweight,
-  type OnClientTimeoutFlyweight,
-  type OnCounterFlyweight,
-  type OnErrorFlyweight,
-  type OnNextAvailableSessionIdFlyweight,
-  type OnOperationSuccessFlyweight,
-  type OnPublicationErrorFlyweight,
-  type OnPublicationReadyFlyweight,
-  type OnStaticCounterFlyweight,
-  type OnSubscriptionReadyFlyweight,
-  type OnUnavailableImageFlyweight,
-  publicationErrorFrame,
-} from '@aeron/codecs/internal';
+import { ErrorCode, type EventFlyweights, publicationErrorFrame } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
 import { Counter } from '../counter/counter.ts';
@@ -29,11 +15,12 @@ import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import type { ClientConductor } from './client-conductor.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
+import type { EventHandlers } from './driver-events-adapter.ts';
 import { BLOCKED_ADVICE } from './liveness.ts';
 import type { PublicationParameters } from './ports.ts';
 import type { ResourcePort } from './resource-port.ts';
 
-export class DriverEventsHandler {
+export class DriverEventsHandler implements EventHandlers {
   readonly #conductor: ClientConductor;
   readonly #port: ResourcePort;
 
@@ -42,7 +29,7 @@ export class DriverEventsHandler {
     this.#port = port;
   }
 
-  onError({ offendingCommandCorrelationId, errorCode, message }: OnErrorFlyweight): void {
+  ON_ERROR({ offendingCommandCorrelationId, errorCode, message }: EventFlyweights['ON_ERROR']): void {
     if (errorCode === ErrorCode.CHANNEL_ENDPOINT_ERROR) {
       this.#onChannelEndpointError(offendingCommandCorrelationId | 0, message);
     }
@@ -52,14 +39,14 @@ export class DriverEventsHandler {
     }
   }
 
-  onPublicationReady(event: OnPublicationReadyFlyweight): void {
+  ON_PUBLICATION_READY(event: EventFlyweights['ON_PUBLICATION_READY']): void {
     const command = this.#conductor.commands.take(event.correlationId, 'ON_PUBLICATION_READY');
     if (command !== undefined) {
       this.#openPublication(command, event, (parameters) => new ConcurrentPublication(parameters));
     }
   }
 
-  onExclusivePublicationReady(event: OnPublicationReadyFlyweight): void {
+  ON_EXCLUSIVE_PUBLICATION_READY(event: EventFlyweights['ON_EXCLUSIVE_PUBLICATION_READY']): void {
     const command = this.#conductor.commands.take(event.correlationId, 'ON_EXCLUSIVE_PUBLICATION_READY');
     if (command === undefined) {
       return;
@@ -72,7 +59,7 @@ export class DriverEventsHandler {
     this.#openPublication(command, event, (parameters) => new ExclusivePublication(parameters));
   }
 
-  onSubscriptionReady({ correlationId, channelStatusCounterId }: OnSubscriptionReadyFlyweight): void {
+  ON_SUBSCRIPTION_READY({ correlationId, channelStatusCounterId }: EventFlyweights['ON_SUBSCRIPTION_READY']): void {
     const { commands, resources, callbacks } = this.#conductor;
     const command = commands.take(correlationId, 'ON_SUBSCRIPTION_READY');
     const subscription = resources.find(correlationId, Subscription);
@@ -83,7 +70,7 @@ export class DriverEventsHandler {
     }
   }
 
-  onAvailableImage(event: OnAvailableImageFlyweight): void {
+  ON_AVAILABLE_IMAGE(event: EventFlyweights['ON_AVAILABLE_IMAGE']): void {
     const { resources, callbacks } = this.#conductor;
     const subscription = resources.find(event.subscriptionRegistrationId, Subscription);
     if (subscription !== undefined) {
@@ -93,7 +80,7 @@ export class DriverEventsHandler {
     }
   }
 
-  onUnavailableImage({ correlationId, subscriptionRegistrationId }: OnUnavailableImageFlyweight): void {
+  ON_UNAVAILABLE_IMAGE({ correlationId, subscriptionRegistrationId }: EventFlyweights['ON_UNAVAILABLE_IMAGE']): void {
     const { config, resources, logs, callbacks } = this.#conductor;
     const subscription = resources.find(subscriptionRegistrationId, Subscription);
     const image = subscription?.removeImage(correlationId);
@@ -104,12 +91,12 @@ export class DriverEventsHandler {
     }
   }
 
-  onOperationSuccess({ correlationId }: OnOperationSuccessFlyweight): void {
+  ON_OPERATION_SUCCESS({ correlationId }: EventFlyweights['ON_OPERATION_SUCCESS']): void {
     this.#conductor.commands.take(correlationId)?.waiter?.resolve(correlationId);
   }
 
   /** Sent to all clients: the counter may belong to another one. */
-  onCounterReady({ correlationId, counterId }: OnCounterFlyweight): void {
+  ON_COUNTER_READY({ correlationId, counterId }: EventFlyweights['ON_COUNTER_READY']): void {
     const { commands, counters, callbacks } = this.#conductor;
     const command = commands.take(correlationId, 'ON_COUNTER_READY');
     if (command !== undefined) {
@@ -119,12 +106,12 @@ export class DriverEventsHandler {
   }
 
   /** Sent to all clients: the counter may belong to another one. */
-  onUnavailableCounter({ correlationId, counterId }: OnCounterFlyweight): void {
+  ON_UNAVAILABLE_COUNTER({ correlationId, counterId }: EventFlyweights['ON_UNAVAILABLE_COUNTER']): void {
     const { counters, callbacks } = this.#conductor;
     callbacks.onUnavailableCounter(counters, correlationId, counterId);
   }
 
-  onStaticCounter({ correlationId, counterId }: OnStaticCounterFlyweight): void {
+  ON_STATIC_COUNTER({ correlationId, counterId }: EventFlyweights['ON_STATIC_COUNTER']): void {
     const command = this.#conductor.commands.take(correlationId, 'ON_STATIC_COUNTER');
     if (command !== undefined) {
       this.#openCounter(command, counterId, false);
@@ -132,7 +119,7 @@ export class DriverEventsHandler {
   }
 
   /** Sent to all clients. */
-  onClientTimeout({ clientId }: OnClientTimeoutFlyweight): void {
+  ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(
         new ClientTimeoutError(`client timeout from driver: clientId=${clientId}: ${BLOCKED_ADVICE}`),
@@ -140,7 +127,7 @@ export class DriverEventsHandler {
     }
   }
 
-  onPublicationError(event: OnPublicationErrorFlyweight): void {
+  ON_PUBLICATION_ERROR(event: EventFlyweights['ON_PUBLICATION_ERROR']): void {
     const { resources, callbacks } = this.#conductor;
     const frame = publicationErrorFrame(event);
     for (const publication of resources.publications()) {
@@ -150,14 +137,17 @@ export class DriverEventsHandler {
     }
   }
 
-  onNextAvailableSessionId({ correlationId, nextSessionId }: OnNextAvailableSessionIdFlyweight): void {
+  ON_NEXT_AVAILABLE_SESSION_ID({
+    correlationId,
+    nextSessionId,
+  }: EventFlyweights['ON_NEXT_AVAILABLE_SESSION_ID']): void {
     this.#conductor.commands.take(correlationId, 'ON_NEXT_AVAILABLE_SESSION_ID')?.waiter?.resolve(nextSessionId);
   }
 
   /** Opens the log of a publication. If that fails, the driver removes the publication again. */
   #openPublication(
     command: PendingCommand,
-    event: OnPublicationReadyFlyweight,
+    event: EventFlyweights['ON_PUBLICATION_READY'],
     create: (parameters: PublicationParameters) => Publication,
   ): void {
     const { commands, resources, logs, counters, callbacks } = this.#conductor;
@@ -191,7 +181,7 @@ export class DriverEventsHandler {
     }
   }
 
-  #openImage(event: OnAvailableImageFlyweight, subscription: Subscription): Image {
+  #openImage(event: EventFlyweights['ON_AVAILABLE_IMAGE'], subscription: Subscription): Image {
     const { logs, counters, callbacks } = this.#conductor;
     const { correlationId } = event;
     const logBuffers = logs.acquire(correlationId, event.logFileName, subscription.channel);

@@ -87,7 +87,7 @@ export function linkPublication(
   { clients, clientProxy, publicationLinks }: ConductorServices,
 ): void {
   publicationLinks.add(new PublicationLink(correlationId, clients.getOrAdd(clientId), publication));
-  clientProxy.onPublicationReady({
+  clientProxy.send(isExclusive ? 'ON_EXCLUSIVE_PUBLICATION_READY' : 'ON_PUBLICATION_READY', {
     correlationId,
     registrationId: publication.registrationId,
     sessionId: publication.sessionId,
@@ -95,6 +95,5 @@ export function linkPublication(
     publicationLimitCounterId: publication.publisherLimitCounterId,
     channelStatusCounterId: publication.channelStatusCounterId,
     logFileName: publication.log.path,
-    isExclusive,
   });
 }

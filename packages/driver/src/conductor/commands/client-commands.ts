@@ -22,7 +22,10 @@ export function nextAvailableSessionId(
   { correlationId, streamId }: GetNextAvailableSessionIdFlyweight,
   { clientProxy, sessionIds }: ConductorServices,
 ): void {
-  clientProxy.onNextAvailableSessionId(correlationId, sessionIds.nextAvailableOnStream(streamId));
+  clientProxy.send('ON_NEXT_AVAILABLE_SESSION_ID', {
+    correlationId,
+    nextSessionId: sessionIds.nextAvailableOnStream(streamId),
+  });
 }
 
 /** Never answered, also if the token is wrong. @source aeron-driver/DriverConductor (onTerminateDriver) */

@@ -22,7 +22,7 @@ export function addCounter(
   counters.setCounterRegistrationId(counter.id, correlationId);
   counters.setCounterOwnerId(counter.id, clientId);
   counterLinks.add(new CounterLink(correlationId, counter, client, clientProxy));
-  clientProxy.onCounterReady(correlationId, counter.id);
+  clientProxy.send('ON_COUNTER_READY', { correlationId, counterId: counter.id });
 }
 
 /**
@@ -34,7 +34,7 @@ export function addStaticCounter(message: AddStaticCounterFlyweight, services: C
   checkKey(message.key);
   services.clients.getOrAdd(message.clientId);
   const counterId = findStaticCounter(message, services) ?? newStaticCounter(message, services);
-  services.clientProxy.onStaticCounter(message.correlationId, counterId);
+  services.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveCounter) */
@@ -46,8 +46,8 @@ export function removeCounter(
   if (link === undefined) {
     throw new ControlProtocolError(ErrorCode.UNKNOWN_COUNTER, `unknown counter: ${registrationId}`);
   }
-  clientProxy.onOperationSuccess(correlationId);
-  clientProxy.onUnavailableCounter(registrationId, link.counterId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: registrationId, counterId: link.counterId });
   link.close();
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Client commands on existing publications, subscriptions and images of any medium. */
+
 import {
   ErrorCode,
   type RejectImageFlyweight,
@@ -8,6 +9,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { ConductorServices } from '../conductor-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
+import { notifyUnavailable } from '../streams/link-subscriptions.ts';
 import type { DestinationRequest } from './requests.ts';
 
 const REASON_MAX_LENGTH = 1023;
@@ -27,7 +29,7 @@ export function removePublication(
     link.revoke();
   }
   link.close();
-  clientProxy.onOperationSuccess(correlationId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** Removes all its destinations, too. The client closes the images by itself. @source aeron-driver/DriverConductor (onRemoveSubscription) */
@@ -43,7 +45,7 @@ export function removeSubscription(
   for (; link !== undefined; link = next()) {
     link.close();
   }
-  clientProxy.onOperationSuccess(correlationId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /**
@@ -53,8 +55,9 @@ export function removeSubscription(
  */
 export function removeLocalDestination(
   { correlationId, registrationId, channel }: DestinationRequest,
-  { clientProxy, subscriptionLinks }: ConductorServices,
+  services: ConductorServices,
 ): undefined {
+  const { clientProxy, subscriptionLinks } = services;
   const link = subscriptionLinks.take(
     (candidate) => candidate.registrationId === registrationId && candidate.channel === channel,
   );
@@ -63,14 +66,9 @@ export function removeLocalDestination(
   }
   const streams = link.linked;
   link.close();
-  clientProxy.onOperationSuccess(correlationId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
   for (const stream of streams) {
-    clientProxy.onUnavailableImage({
-      correlationId: stream.registrationId,
-      subscriptionRegistrationId: registrationId,
-      streamId: link.streamId,
-      channel,
-    });
+    notifyUnavailable(stream, link, services);
   }
 }
 
@@ -97,7 +95,7 @@ export function rejectImage(
     );
   }
   services.increment('IMAGES_REJECTED');
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 function unknownSubscription(registrationId: number): ControlProtocolError {

@@ -18,7 +18,10 @@ export function addIpcSubscription(request: AddSubscriptionRequest, services: Co
   const link = new SubscriptionLink({ kind: 'ipc', registrationId, streamId, channel, client, params }, events);
   subscriptionLinks.add(link);
   // The client must know the subscription before its images.
-  clientProxy.onSubscriptionReady(registrationId, NO_CHANNEL_STATUS_ID);
+  clientProxy.send('ON_SUBSCRIPTION_READY', {
+    correlationId: registrationId,
+    channelStatusCounterId: NO_CHANNEL_STATUS_ID,
+  });
   linkStreams(link, ipcPublications.items, services);
 }
 
@@ -30,6 +33,6 @@ export function addIpcDestination(request: DestinationRequest, services: Conduct
   const { streamId, client } = findMultiDestinationSubscription(registrationId, services);
   const link = new SubscriptionLink({ kind: 'ipc', registrationId, streamId, channel, client, params }, events);
   subscriptionLinks.add(link);
-  clientProxy.onOperationSuccess(correlationId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
   linkStreams(link, ipcPublications.items, services);
 }

@@ -33,8 +33,7 @@ class Environment {
       sessionIds: { remove: note('ended') },
       natives: { free: note('free log') },
       clientProxy: {
-        onUnavailableImage: note('unavailable'),
-        onAvailableImage: note('available'),
+        send: (name: string) => note(name.replace(/^ON_|_IMAGE$/g, '').toLowerCase())(),
         onPublicationError: ({ message }: { readonly message: string }) => note(`rejected ${message}`)(),
       },
       increment: (name: string) => note(name)(),

@@ -44,7 +44,10 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, service
     subscriptionLinks.add(link);
     addToReceiver(link, endpoint, services);
     // The client must know the subscription before its images.
-    clientProxy.onSubscriptionReady(registrationId, endpoint.status.counterId);
+    clientProxy.send('ON_SUBSCRIPTION_READY', {
+      correlationId: registrationId,
+      channelStatusCounterId: endpoint.status.counterId,
+    });
     linkStreams(link, images.items, services);
   } finally {
     receiveEndpoints.closeIfUnused(endpoint);

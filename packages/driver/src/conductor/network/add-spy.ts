@@ -21,7 +21,10 @@ export function* addSpySubscription(request: AddSubscriptionRequest, services: C
   const link = new SubscriptionLink(fields, events);
   subscriptionLinks.add(link);
   // The client must know the subscription before its images.
-  clientProxy.onSubscriptionReady(registrationId, NO_CHANNEL_STATUS_ID);
+  clientProxy.send('ON_SUBSCRIPTION_READY', {
+    correlationId: registrationId,
+    channelStatusCounterId: NO_CHANNEL_STATUS_ID,
+  });
   linkStreams(link, networkPublications.items, services);
 }
 
@@ -35,6 +38,6 @@ export function* addSpyDestination(request: DestinationRequest, services: Conduc
   const fields = { kind: 'spy', registrationId, streamId, channel, client, params, spiedChannel } as const;
   const link = new SubscriptionLink(fields, events);
   subscriptionLinks.add(link);
-  clientProxy.onOperationSuccess(correlationId);
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
   linkStreams(link, networkPublications.items, services);
 }

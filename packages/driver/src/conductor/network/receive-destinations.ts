@@ -17,7 +17,7 @@ export function* addReceiveDestination(request: DestinationRequest, services: Co
   const udpChannel = yield* resultOf(services.natives.resolveChannel(channel, true));
   const { endpoint } = findMultiDestinationSubscription(registrationId, services);
   yield* whenOpen(services.receiveEndpoints.openDestination(endpoint, udpChannel, registrationId));
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (RemoveRcvNetworkDestinationCommand) */
@@ -26,7 +26,7 @@ export function* removeReceiveDestination(request: DestinationRequest, services:
   const endpoint = findManualEndpoint(registrationId, services);
   const udpChannel = yield* resultOf(services.natives.resolveChannel(channel, true));
   services.receiveEndpoints.removeDestination(endpoint, udpChannel);
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 function findManualEndpoint(registrationId: number, { subscriptionLinks }: ConductorServices): ReceiveEndpointRecord {

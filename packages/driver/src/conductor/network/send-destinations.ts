@@ -17,7 +17,7 @@ export function* addSendDestination(request: DestinationRequest, services: Condu
   const { address } = yield* resultOf(services.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId } = findManualEndpoint(registrationId, services);
   services.sender.send({ kind: 'add-send-destination', endpointId, destinationId: correlationId, uri, address });
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (RemoveSendDestinationCommand) */
@@ -28,7 +28,7 @@ export function* removeSendDestination(request: DestinationRequest, services: Co
   const { address } = yield* resultOf(services.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId } = findManualEndpoint(registrationId, services);
   services.sender.send({ kind: 'remove-send-destination', endpointId, uri, address });
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveSendDestination) */
@@ -42,7 +42,7 @@ export function removeSendDestinationById(
     endpointId,
     destinationId: destinationRegistrationId,
   });
-  services.clientProxy.onOperationSuccess(correlationId);
+  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (findExistingManualSendChannelEndpoint) */

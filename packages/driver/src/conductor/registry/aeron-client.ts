@@ -72,9 +72,9 @@ export class AeronClient implements ManagedResource {
     this.#hasTimedOut = true;
     if (!this.#isClosedByCommand) {
       this.#services.increment('CLIENT_TIMEOUTS');
-      clientProxy.onClientTimeout(this.clientId);
+      clientProxy.send('ON_CLIENT_TIMEOUT', { clientId: this.clientId });
     }
-    clientProxy.onUnavailableCounter(this.clientId, this.#heartbeat.id);
+    clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: this.clientId, counterId: this.#heartbeat.id });
   }
 
   close(): void {

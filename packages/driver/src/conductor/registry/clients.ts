@@ -40,7 +40,7 @@ export class Clients extends ManagedResources<AeronClient> {
     const heartbeat = newClientHeartbeat(counters, clientId, clock.epochMs());
     const client = new AeronClient(clientId, heartbeat, this.#services);
     this.add(client);
-    clientProxy.onCounterReady(clientId, heartbeat.id);
+    clientProxy.send('ON_COUNTER_READY', { correlationId: clientId, counterId: heartbeat.id });
     return client;
   }
 }

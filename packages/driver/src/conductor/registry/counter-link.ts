@@ -28,7 +28,10 @@ export class CounterLink implements ManagedResource {
 
   onTimeEvent(): void {
     if (this.#client.hasTimedOut) {
-      this.#clientProxy.onUnavailableCounter(this.registrationId, this.counterId);
+      this.#clientProxy.send('ON_UNAVAILABLE_COUNTER', {
+        correlationId: this.registrationId,
+        counterId: this.counterId,
+      });
     }
   }
 

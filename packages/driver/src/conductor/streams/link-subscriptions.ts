@@ -92,7 +92,7 @@ export function notifyAvailable(
   link: SubscriptionLink,
   { clientProxy }: ConductorServices,
 ): void {
-  clientProxy.onAvailableImage({
+  clientProxy.send('ON_AVAILABLE_IMAGE', {
     correlationId: stream.registrationId,
     sessionId: stream.sessionId,
     streamId: link.streamId,
@@ -109,5 +109,5 @@ export function notifyUnavailable(
   { registrationId: subscriptionRegistrationId, streamId, channel }: SubscriptionLink,
   { clientProxy }: ConductorServices,
 ): void {
-  clientProxy.onUnavailableImage({ correlationId, subscriptionRegistrationId, streamId, channel });
+  clientProxy.send('ON_UNAVAILABLE_IMAGE', { correlationId, subscriptionRegistrationId, streamId, channel });
 }
