@@ -16,12 +16,23 @@ export const ENDPOINT_ITSELF = -1;
 /** Commands that an agent handles in one pass, so that its other work is not delayed. */
 export const COMMAND_DRAIN_LIMIT = 1;
 
-/** The counters of a channel endpoint; -1 if it has none. */
-export interface EndpointCounters {
-  readonly statusCounterId: number;
-  readonly localAddressCounterId: number;
-  /** Counter `mdc-num-dest`. */
-  readonly destinationsCounterId: number;
+/** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
+export interface SocketBufferLengths {
+  readonly socketSendBufferLength: number;
+  readonly socketReceiveBufferLength: number;
+}
+
+/** A channel endpoint for the sender or the receiver. */
+interface EndpointSpec extends SocketBufferLengths {
+  readonly endpointId: number;
+  readonly channel: UdpChannel;
+}
+
+/** A session of a stream at a receive channel endpoint. */
+interface EndpointSession<SessionId = number> {
+  readonly endpointId: number;
+  readonly streamId: number;
+  readonly sessionId: SessionId;
 }
 
 /** A network publication for the sender, with all of its parameters. The sender maps the log itself. */
@@ -48,15 +59,8 @@ export interface SenderPublicationSpec extends PublicationParams {
 
 /** Conductor → sender. */
 export type SenderCommand =
-  | {
-      readonly kind: 'open-send-endpoint';
-      readonly endpointId: number;
-      readonly channel: UdpChannel;
-      readonly counters: EndpointCounters;
-      /** Bytes; 0: default of the operating system. */
-      readonly socketSendBufferLength: number;
-      readonly socketReceiveBufferLength: number;
-    }
+  /** `destinationsCounterId`: counter `mdc-num-dest`, or -1. */
+  | ({ readonly kind: 'open-send-endpoint'; readonly destinationsCounterId: number } & EndpointSpec)
   | { readonly kind: 'close-send-endpoint'; readonly endpointId: number }
   | { readonly kind: 'add-publication'; readonly publication: SenderPublicationSpec }
   | { readonly kind: 'remove-publication'; readonly registrationId: number }
@@ -84,31 +88,30 @@ export type SenderCommand =
       readonly address: SocketAddress;
     };
 
-/** An image for the receiver, which maps the log itself. */
-export interface ReceiverImageSpec {
-  readonly correlationId: number;
-  readonly endpointId: number;
-  /** Index of the transport that received the SETUP frame. */
+/** Properties of a stream as the receiver found them in its SETUP frame. */
+export interface ImageSetup extends EndpointSession {
+  /** Index of the transport that received the frame. */
   readonly transportIndex: number;
-  readonly streamId: number;
-  readonly sessionId: number;
   readonly initialTermId: number;
   readonly activeTermId: number;
-  readonly initialTermOffset: number;
+  readonly termOffset: number;
   readonly termLength: number;
   readonly mtuLength: number;
+  readonly setupFlags: number;
+  readonly controlAddress: SocketAddress;
+  readonly sourceAddress: SocketAddress;
+}
+
+/** An image for the receiver, which maps the log itself. */
+export interface ReceiverImageSpec extends ImageSetup {
+  readonly correlationId: number;
   readonly logPath: string;
   /** Slot of its SharedImageState. */
   readonly stateIndex: number;
   readonly hwmCounterId: number;
   readonly rebuildPositionCounterId: number;
   readonly naksSentCounterId: number;
-  readonly controlAddress: SocketAddress;
-  readonly sourceAddress: SocketAddress;
   readonly isReliable: boolean;
-  /** Whether the publisher requested a response. */
-  readonly isResponseRequested: boolean;
-  readonly groupTag: bigint | undefined;
   readonly initialWindowLength: number;
   /** Maximum window of congestion control. Packets further behind are invalid, not duplicates. */
   readonly maxWindowLength: number;
@@ -116,57 +119,22 @@ export interface ReceiverImageSpec {
 
 /** Conductor → receiver. */
 export type ReceiverCommand =
-  | {
-      readonly kind: 'open-receive-endpoint';
-      readonly endpointId: number;
-      readonly channel: UdpChannel;
-      readonly counters: EndpointCounters;
-      readonly receiverId: bigint;
-      readonly socketSendBufferLength: number;
-      readonly socketReceiveBufferLength: number;
-    }
+  | ({ readonly kind: 'open-receive-endpoint'; readonly receiverId: bigint } & EndpointSpec)
   | { readonly kind: 'close-receive-endpoint'; readonly endpointId: number }
   /** `sessionId` undefined: all sessions. */
-  | {
-      readonly kind: 'add-interest';
-      readonly endpointId: number;
-      readonly streamId: number;
-      readonly sessionId: number | undefined;
-      readonly isResponse: boolean;
-    }
-  | {
-      readonly kind: 'remove-interest';
-      readonly endpointId: number;
-      readonly streamId: number;
-      readonly sessionId: number | undefined;
-    }
+  | ({ readonly kind: 'add-interest' } & EndpointSession<number | undefined>)
+  | ({ readonly kind: 'remove-interest' } & EndpointSession<number | undefined>)
   /** For a subscription to one session with explicit control. */
-  | {
-      readonly kind: 'request-setup';
-      readonly endpointId: number;
-      readonly streamId: number;
-      readonly sessionId: number;
-    }
+  | ({ readonly kind: 'request-setup' } & EndpointSession)
   | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
   /** Answer to `create-image` if there is no image. */
-  | {
-      readonly kind: 'image-refused';
-      readonly endpointId: number;
-      readonly streamId: number;
-      readonly sessionId: number;
-    }
-  | {
-      readonly kind: 'remove-cool-down';
-      readonly endpointId: number;
-      readonly streamId: number;
-      readonly sessionId: number;
-    }
+  | ({ readonly kind: 'image-refused' } & EndpointSession)
+  | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
   | {
       readonly kind: 'add-receive-destination';
       readonly endpointId: number;
       readonly destinationId: number;
       readonly channel: UdpChannel;
-      readonly localAddressCounterId: number;
     }
   | { readonly kind: 'remove-receive-destination'; readonly endpointId: number; readonly destinationId: number }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
@@ -206,21 +174,7 @@ export type ConductorCommand =
   | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
   | { readonly kind: 'publication-released'; readonly registrationId: number }
   | { readonly kind: 'image-released'; readonly correlationId: number }
-  | {
-      readonly kind: 'create-image';
-      readonly endpointId: number;
-      readonly transportIndex: number;
-      readonly streamId: number;
-      readonly sessionId: number;
-      readonly initialTermId: number;
-      readonly activeTermId: number;
-      readonly termOffset: number;
-      readonly termLength: number;
-      readonly mtuLength: number;
-      readonly setupFlags: number;
-      readonly controlAddress: SocketAddress;
-      readonly sourceAddress: SocketAddress;
-    }
+  | ({ readonly kind: 'create-image' } & ImageSetup)
   /** No packets were received within the re-resolution interval, so the name must be resolved again. */
   | {
       readonly kind: 're-resolve';

@@ -34,7 +34,7 @@ export function readPublicationParams(
 }
 
 function findByTag(publications: PublicationList, entityTag: bigint): Publication | undefined {
-  return publications.items.find((publication) => publication.entityTag === entityTag);
+  return publications.items.find((publication) => publication.params.entityTag === entityTag);
 }
 
 /** Whether clients can share the publication, if their channels match. */
@@ -43,7 +43,7 @@ export function isShareable(publication: Publication, streamId: number, params: 
     !publication.isExclusive &&
     publication.state === 'ACTIVE' &&
     publication.streamId === streamId &&
-    publication.responseCorrelationId === params.responseCorrelationId
+    publication.params.responseCorrelationId === params.responseCorrelationId
   );
 }
 

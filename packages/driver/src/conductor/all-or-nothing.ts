@@ -1,24 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
+/** Registers a resource that is closed if the creation fails. @returns the resource. */
+export type Keep = <R extends { close(): void }>(resource: R) => R;
+
 /**
- * Creates something that consists of several resources. If `create` throws, the resources that it has registered are released, the last one
+ * Creates something that consists of several resources. If `create` throws, the resources that it has passed to `keep` are closed, the last one
  * first.
  *
- *     allOrNothing((onFailure) => {
- *       const counter = counters.newCounter(…);
- *       onFailure(() => counter.close());
+ *     allOrNothing((keep) => {
+ *       const counter = keep(counters.newCounter(…));
  *       …
  *     });
  */
-export function allOrNothing<T>(create: (onFailure: (release: () => void) => void) => T): T {
-  const releases: (() => void)[] = [];
+export function allOrNothing<T>(create: (keep: Keep) => T): T {
+  const resources: { close(): void }[] = [];
   try {
-    return create((release) => {
-      releases.push(release);
+    return create((resource) => {
+      resources.push(resource);
+      return resource;
     });
   } catch (error) {
-    for (const release of releases.reverse()) {
-      release();
+    for (const resource of resources.reverse()) {
+      resource.close();
     }
     throw error;
   }

@@ -46,8 +46,8 @@ export class ImageFeedback {
   #responseSessionId: number | undefined;
 
   constructor(context: ImageContext) {
-    const { activeTermId, initialTermOffset, termLength, initialTermId } = context.spec;
-    const position = computePosition(activeTermId, initialTermOffset, termLength, initialTermId);
+    const { activeTermId, termOffset, termLength, initialTermId } = context.spec;
+    const position = computePosition(activeTermId, termOffset, termLength, initialTermId);
     this.#context = context;
     this.#startPosition = position;
     this.lastSmPosition = position;

@@ -63,7 +63,6 @@ function addDestination(harness: ReceiverHarness, destinationId: number, channel
     endpointId: ENDPOINT_ID,
     destinationId,
     channel,
-    localAddressCounterId: -1,
   });
   harness.run(2 * MS);
 }
@@ -558,7 +557,6 @@ describe('a multi-destination subscription', () => {
         endpointId: ENDPOINT_ID,
         destinationId: i + 1,
         channel: destination(0),
-        localAddressCounterId: -1,
       });
       harness.work();
     }

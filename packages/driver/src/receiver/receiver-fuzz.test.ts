@@ -52,7 +52,7 @@ describe.each([11, 12])('datagrams of all kinds, seed %d', (seed) => {
     expect(harness.images.length).toBeGreaterThan(3);
     let frameCount = 0;
     for (const { log, hwmPosition, spec } of harness.images) {
-      const { activeTermId, initialTermOffset, termLength, initialTermId } = spec;
+      const { activeTermId, termOffset: initialTermOffset, termLength, initialTermId } = spec;
       const start = ((activeTermId - initialTermId) | 0) * termLength + initialTermOffset;
       expect(hwmPosition.get()).toBeLessThanOrEqual(start + termLength / 2);
       for (const term of log.terms) {

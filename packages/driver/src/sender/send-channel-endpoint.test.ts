@@ -19,11 +19,10 @@ import { MAX_DYNAMIC_DESTINATIONS } from './multi-destination.ts';
 const ROUND_TRIP = 3 * MS;
 const SETUP_FLAG = 0x80;
 const GROUP = { isMulticastSemantics: true };
-const NO_COUNTERS = { statusCounterId: -1, localAddressCounterId: -1, destinationsCounterId: -1 };
 
 function openCommand(channel: UdpChannel, endpointId = ENDPOINT_ID) {
   const lengths = { socketSendBufferLength: 300_000, socketReceiveBufferLength: 200_000 };
-  return { kind: 'open-send-endpoint', endpointId, channel, counters: NO_COUNTERS, ...lengths } as const;
+  return { kind: 'open-send-endpoint', endpointId, channel, destinationsCounterId: -1, ...lengths } as const;
 }
 
 describe('a send channel endpoint', () => {

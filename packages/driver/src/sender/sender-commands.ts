@@ -139,12 +139,11 @@ export class SenderCommands {
     }
   }
 
-  #createEndpoint({ endpointId, channel, counters, ...lengths }: OpenCommand): SendChannelEndpoint {
+  #createEndpoint({ endpointId, channel, destinationsCounterId, ...lengths }: OpenCommand): SendChannelEndpoint {
     const { datagrams, config, clock, counterValues, endpointLoss } = this.#resources;
     const multicastTtl = channel.isMulticast ? channel.multicastTtl || config.socketMulticastTtl : 0;
     const { controlMode, sendTimestampOffset } = channel;
     const isMultiDestination = controlMode === 'manual' || controlMode === 'dynamic';
-    const { destinationsCounterId } = counters;
     const countIndicator =
       destinationsCounterId === NO_COUNTER ? undefined : new AtomicCounter(counterValues, destinationsCounterId);
     const loss = endpointLoss?.(channel) ?? NO_LOSS;

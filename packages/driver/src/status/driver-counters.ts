@@ -10,8 +10,6 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicCounter, type CountersManager } from '@aeron/core/internal';
 
-type StreamCounterRow = Extract<(typeof DRIVER_COUNTERS)[keyof typeof DRIVER_COUNTERS], { readonly key: 'stream' }>;
-
 /**
  * Allocates a counter of a publication or an image.
  *
@@ -21,7 +19,7 @@ type StreamCounterRow = Extract<(typeof DRIVER_COUNTERS)[keyof typeof DRIVER_COU
  */
 export function newStreamCounter(
   counters: CountersManager,
-  row: StreamCounterRow | DriverCounterRow,
+  row: DriverCounterRow,
   ownerId: number,
   stream: StreamIdentity,
 ): AtomicCounter {

@@ -149,14 +149,13 @@ export class ReceiverHarness {
       endpointId,
       channel,
       receiverId: RECEIVER_ID,
-      counters: { statusCounterId: -1, localAddressCounterId: -1, destinationsCounterId: -1 },
       socketSendBufferLength: 0,
       socketReceiveBufferLength: 1024 * 1024,
     });
   }
 
   addInterest(sessionId?: number, streamId = STREAM_ID): void {
-    this.command({ kind: 'add-interest', endpointId: ENDPOINT_ID, streamId, sessionId, isResponse: false });
+    this.command({ kind: 'add-interest', endpointId: ENDPOINT_ID, streamId, sessionId });
   }
 
   removeInterest(sessionId?: number, streamId = STREAM_ID): void {
@@ -232,26 +231,14 @@ export class ReceiverHarness {
       (i) => FIRST_COUNTER_ID + index * COUNTERS_OF_IMAGE + i,
     ) as [number, number, number];
     const spec: ReceiverImageSpec = {
+      ...created,
       correlationId,
-      endpointId: created.endpointId,
-      transportIndex: created.transportIndex,
-      streamId,
-      sessionId,
-      initialTermId,
-      activeTermId,
-      initialTermOffset: termOffset,
-      termLength,
-      mtuLength,
       logPath,
       stateIndex: index,
       hwmCounterId,
       rebuildPositionCounterId,
       naksSentCounterId,
-      controlAddress: created.controlAddress,
-      sourceAddress: created.sourceAddress,
       isReliable: true,
-      isResponseRequested: false,
-      groupTag: undefined,
       initialWindowLength: WINDOW_LENGTH,
       maxWindowLength: WINDOW_LENGTH,
       ...options,

@@ -239,11 +239,7 @@ export class SenderHarness {
       kind: 'open-send-endpoint',
       endpointId,
       channel,
-      counters: {
-        statusCounterId: -1,
-        localAddressCounterId: -1,
-        destinationsCounterId: channel.controlMode === 'none' ? -1 : DESTINATIONS_COUNTER_ID,
-      },
+      destinationsCounterId: channel.controlMode === 'none' ? -1 : DESTINATIONS_COUNTER_ID,
       socketSendBufferLength,
       socketReceiveBufferLength: 0,
     });

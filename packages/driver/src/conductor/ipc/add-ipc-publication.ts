@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_PUBLICATION for IPC channels: the client shares an existing publication or gets a new one. Conductor only. */
-import { DRIVER_COUNTERS, initialiseLog } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, type DriverCounterRow, initialiseLog } from '@aeron/codecs/internal';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import {
@@ -56,31 +56,27 @@ function newPublication(
 ): IpcPublication {
   const { clients, config, counters, natives } = services;
   const stream = { registrationId, sessionId, streamId, channel };
-  return allOrNothing((onFailure) => {
-    onFailure(() => natives.free({ logKind: 'publication', registrationId }, log));
+  return allOrNothing((keep) => {
+    keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
     clients.getOrAdd(clientId); // first, because it may fail, and nobody would remove a publication without a client
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
-    const newCounter = (row: Parameters<typeof newStreamCounter>[1]) => {
-      const counter = newStreamCounter(counters, row, clientId, stream);
-      onFailure(() => counter.close());
-      return counter;
-    };
+    const newCounter = (row: DriverCounterRow) => keep(newStreamCounter(counters, row, clientId, stream));
     const publisherPosition = newCounter(
       isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
-    const fields = { ...stream, isExclusive, params, start, log, publisherPosition, publisherLimit };
+    const fields = { ...stream, isExclusive, params, start, log, counters: { publisherPosition, publisherLimit } };
     return new IpcPublication(fields, services);
   });
 }
 
 /** A request publication created this response publication. Its response subscription gets the images of this session only. */
 function bindResponseSubscription(
-  { responseCorrelationId, sessionId }: IpcPublication,
+  { params: { responseCorrelationId }, sessionId }: IpcPublication,
   { ipcPublications, subscriptionLinks }: ConductorServices,
 ): void {
   if (responseCorrelationId !== NO_RESPONSE_CORRELATION_ID) {
-    const subscriptionId = ipcPublications.byId(responseCorrelationId)?.responseCorrelationId;
+    const subscriptionId = ipcPublications.byId(responseCorrelationId)?.params.responseCorrelationId;
     subscriptionLinks
       .find((link) => link.kind === 'ipc' && link.registrationId === subscriptionId)
       ?.bindSession(sessionId);

@@ -65,8 +65,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       params: PLAIN_PARAMS,
       start: log.start,
       log: log.mapped,
-      publisherPosition: log.newCounter(),
-      publisherLimit: log.newCounter(),
+      counters: { publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
     },
     environment.services,
   );

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A publication whose subscribers read its log in shared memory. Conductor only. */
+
 import { ErrorCode, NO_CHANNEL_STATUS_ID, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, type AtomicCounter } from '@aeron/core/internal';
+import { AeronError } from '@aeron/core/internal';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { linkSubscriptions, notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
-import { Publication, type PublicationFields } from '../streams/publication.ts';
+import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
 import { IpcFlow } from './ipc-flow.ts';
 
 /** All IPC channels are the same channel. */
 export const IPC_CANONICAL_CHANNEL = 'ipc';
 
 const LOOPBACK = Uint8Array.of(127, 0, 0, 1);
-
-export interface IpcPublicationFields extends Omit<PublicationFields, 'counters' | 'publisherLimitCounterId'> {
-  readonly publisherPosition: AtomicCounter;
-  readonly publisherLimit: AtomicCounter;
-}
 
 /** @source aeron-driver/IpcPublication */
 export class IpcPublication extends Publication<IpcFlow> {
@@ -25,15 +21,8 @@ export class IpcPublication extends Publication<IpcFlow> {
   /** After a rejection no subscription is linked until then. */
   #coolDownDeadlineNs: number | undefined;
 
-  constructor(fields: IpcPublicationFields, services: ConductorServices) {
-    const { params, start, log, publisherPosition, publisherLimit } = fields;
-    const { initialTermId } = start;
-    const windowLength = params.publicationWindowLength;
-    super(
-      { ...fields, counters: [publisherPosition, publisherLimit], publisherLimitCounterId: publisherLimit.id },
-      new IpcFlow({ log, initialTermId, windowLength, publisherPosition, publisherLimit }),
-      services,
-    );
+  constructor(fields: PublicationFields, services: ConductorServices) {
+    super(fields, new IpcFlow(publisherFlowFields(fields)), services);
   }
 
   override get isAcceptingSubscriptions(): boolean {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_PUBLICATION for UDP channels: the client shares an existing publication or gets a new one. Conductor only. */
+
 import { initialiseLog } from '@aeron/codecs/internal';
 import { hasGroupSemantics, type UdpChannel } from '../../media/udp-channel.ts';
 import {
@@ -26,6 +27,7 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 import { checkMtuFitsSendBuffer, checkSameSocketBuffers } from '../rules/socket-buffers.ts';
 import { linkSubscriptions } from '../streams/link-subscriptions.ts';
 import { networkLogParameters } from '../streams/log-parameters.ts';
+import { bufferLengthsOf } from './endpoint-record.ts';
 import type { NetworkPublication } from './network-publication.ts';
 import { createNetworkPublication } from './new-network-publication.ts';
 import type { PublicationImage } from './publication-image.ts';
@@ -60,16 +62,14 @@ export function* addNetworkPublication(request: AddPublicationRequest, services:
     endpoint = sendEndpoints.find(channel);
     checkMtu(channel, params, endpoint, services);
     const stream = { registrationId, streamId, isExclusive, params, ...session };
-    const bufferLengths = endpoint?.bufferLengths ?? sendEndpoints.bufferLengthsOf(channel);
+    const bufferLengths = bufferLengthsOf(endpoint?.channel ?? channel, services);
     const parameters = networkLogParameters(stream, hasGroupSemantics(channel), bufferLengths, resources);
     initialiseLog(log.metadata, parameters);
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, services);
-    publication = createNetworkPublication(
-      { ...request, ...session, channel, params, flowControl, endpoint, log },
-      services,
-    );
+    const spec = { ...request, ...stream, canonicalChannel: channel.canonicalForm, flowControl, endpoint, log };
+    publication = createNetworkPublication(spec, services);
     answer(request, publication, image, services);
     linkSubscriptions(publication, services);
   } finally {
@@ -107,11 +107,11 @@ function checkMtu(
   channel: UdpChannel,
   { mtuLength }: PublicationParams,
   endpoint: SendEndpointRecord | undefined,
-  { sendEndpoints, resources }: ConductorServices,
+  services: ConductorServices,
 ): void {
-  const lengths = endpoint?.bufferLengths ?? sendEndpoints.bufferLengthsOf(channel);
+  const lengths = bufferLengthsOf(endpoint?.channel ?? channel, services);
   const channels = { channel, existing: endpoint?.channel };
-  checkMtuFitsSendBuffer(mtuLength, lengths, resources.socketBufferLimits, channels);
+  checkMtuFitsSendBuffer(mtuLength, lengths, services.resources.socketBufferLimits, channels);
 }
 
 /** If the publication sends responses: the image that contains the requests. */

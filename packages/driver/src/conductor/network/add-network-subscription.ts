@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_SUBSCRIPTION for UDP channels. Conductor only. */
+
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import type { AddSubscriptionRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
@@ -15,6 +16,7 @@ import { parseChannel } from '../rules/parse-channel.ts';
 import { checkSameSocketBuffers, checkWindowFitsReceiveBuffer } from '../rules/socket-buffers.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
 import { linkStreams } from '../streams/link-subscriptions.ts';
+import { bufferLengthsOf } from './endpoint-record.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
 
@@ -28,7 +30,9 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, service
   congestionControlName(uri, config.congestionControlSupplier);
   const params = subscriptionParams(uri, config);
   const existing = receiveEndpoints.find(udpChannel);
-  checkWindow(udpChannel, params, existing, services);
+  const lengths = bufferLengthsOf(existing?.channel ?? udpChannel, services);
+  const channels = { channel: udpChannel, existing: existing?.channel };
+  checkWindowFitsReceiveBuffer(params.receiverWindowLength, lengths, services.resources.socketBufferLimits, channels);
   if (existing !== undefined) {
     checkReceiveTimestampOffset(udpChannel, existing.channel);
     checkSameSocketBuffers(udpChannel, existing.channel, existing.bufferLengths);
@@ -52,17 +56,6 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, service
   } finally {
     receiveEndpoints.closeIfUnused(endpoint);
   }
-}
-
-function checkWindow(
-  channel: UdpChannel,
-  { receiverWindowLength }: SubscriptionParams,
-  endpoint: ReceiveEndpointRecord | undefined,
-  { receiveEndpoints, resources }: ConductorServices,
-): void {
-  const lengths = endpoint?.bufferLengths ?? receiveEndpoints.bufferLengthsOf(channel);
-  const channels = { channel, existing: endpoint?.channel };
-  checkWindowFitsReceiveBuffer(receiverWindowLength, lengths, resources.socketBufferLimits, channels);
 }
 
 /** Subscriptions that share images must have the same options. */

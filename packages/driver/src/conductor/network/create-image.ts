@@ -3,9 +3,10 @@
  * Creates an image of a stream after the receiver got its SETUP frame. If nobody subscribes to the stream or it is invalid the receiver is
  * told so, and may ask again. Conductor only.
  */
-import { parameterProblem, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
+
+import { parameterProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import type { ConductorCommand } from '../../agents/agent-commands.ts';
+import type { ImageSetup } from '../../agents/agent-commands.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
@@ -16,11 +17,8 @@ import { newPublicationImage } from './new-publication-image.ts';
 import type { PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
-/** Properties of the stream as the receiver found them. */
-export type ImageRequest = Extract<ConductorCommand, { readonly kind: 'create-image' }>;
-
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
-export function* createImage(request: ImageRequest, services: ConductorServices): Steps {
+export function* createImage(request: ImageSetup, services: ConductorServices): Steps {
   let image: PublicationImage | undefined;
   try {
     image = yield* createIfWanted(request, services);
@@ -32,7 +30,7 @@ export function* createImage(request: ImageRequest, services: ConductorServices)
   }
 }
 
-function* createIfWanted(request: ImageRequest, services: ConductorServices): Steps<PublicationImage | undefined> {
+function* createIfWanted(request: ImageSetup, services: ConductorServices): Steps<PublicationImage | undefined> {
   const { endpointId, termLength, setupFlags } = request;
   const { config, natives } = services;
   const endpoint = services.receiveEndpoints.byId(endpointId);
@@ -42,12 +40,13 @@ function* createIfWanted(request: ImageRequest, services: ConductorServices): St
   const params = subscriptionParams(parseChannel(endpoint.channel.uri, 'udp'), config, termLength);
   checkRequest(request, params);
   const firstLinks = matchingSubscriptions(endpoint, request, services);
-  if (!hasAny(firstLinks)) {
+  if (firstLinks[0] === undefined) {
     return undefined;
   }
   const { isReliable, group } = firstLinks[0].params;
   const isGroup = hasMulticastSemantics(endpoint.channel, group, setupFlags);
-  const { isSparse } = oldest(firstLinks).params;
+  const oldest = firstLinks.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
+  const { isSparse } = oldest.params;
   const correlationId = services.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
   const log = yield* resultOf(natives.newLog(logId, termLength, isSparse));
@@ -56,16 +55,13 @@ function* createIfWanted(request: ImageRequest, services: ConductorServices): St
     natives.free(logId, log);
     return undefined;
   }
-  const isResponseRequested = (setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
-  return newPublicationImage(
-    { ...request, correlationId, endpoint, params, isReliable, isGroup, isSparse, isResponseRequested, log, links },
-    services,
-  );
+  const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, links };
+  return newPublicationImage(spec, services);
 }
 
 function matchingSubscriptions(
   endpoint: ReceiveEndpointRecord,
-  { streamId, sessionId }: ImageRequest,
+  { streamId, sessionId }: ImageSetup,
   { subscriptionLinks }: ConductorServices,
 ): readonly SubscriptionLink[] {
   return endpoint.status.state === 'ACTIVE'
@@ -74,7 +70,7 @@ function matchingSubscriptions(
 }
 
 /** The values come from the network, so they are validated. */
-function checkRequest(request: ImageRequest, { receiverWindowLength }: SubscriptionParams): void {
+function checkRequest(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
   const { mtuLength, termLength } = request;
   const mtuProblem = parameterProblem('mtu', mtuLength);
   const problem = mtuProblem ?? parameterProblem('termLength', termLength);
@@ -86,18 +82,10 @@ function checkRequest(request: ImageRequest, { receiverWindowLength }: Subscript
   }
 }
 
-function refuse({ streamId, sessionId, sourceAddress }: ImageRequest, problem: string): never {
+function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: string): never {
   const source = `${sourceAddress.address}:${sourceAddress.port}`;
   throw new AeronError(
     'INVALID_ARGUMENT',
     `can't create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
   );
-}
-
-function hasAny<T>(items: readonly T[]): items is readonly [T, ...T[]] {
-  return items.length > 0;
-}
-
-function oldest(links: readonly [SubscriptionLink, ...SubscriptionLink[]]): SubscriptionLink {
-  return links.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
 }

@@ -3,37 +3,16 @@
  * The conductor's records of channel endpoints of one direction. Streams of the same channel share an endpoint: it is opened for the first
  * one and closed after the last one. Conductor only.
  */
+
 import { ErrorCode } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
-import type { EndpointStatus } from './endpoint-status.ts';
-
-/** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
-export interface SocketBufferLengths {
-  readonly socketSendBufferLength: number;
-  readonly socketReceiveBufferLength: number;
-}
-
-export interface RegisteredEndpoint {
-  readonly endpointId: number;
-  readonly channel: UdpChannel;
-  readonly status: EndpointStatus;
-  /** Whether no stream uses it. */
-  readonly isUnused: boolean;
-  /**
-   * Whether the channel has the tag of this endpoint.
-   *
-   * @throws AeronError INVALID_ARGUMENT if it does, but contradicts the channel of the endpoint.
-   */
-  matchesTag(channel: UdpChannel): boolean;
-  /** Frees the counters. */
-  close(): void;
-}
+import type { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
-export abstract class EndpointRegistry<Endpoint extends RegisteredEndpoint> {
+export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly services: ConductorServices;
   readonly #name: string;
   readonly #endpoints: Endpoint[] = [];
@@ -73,15 +52,6 @@ export abstract class EndpointRegistry<Endpoint extends RegisteredEndpoint> {
         `${this.#name} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
       );
     }
-  }
-
-  /** The lengths that an endpoint of this channel has: those in the URI, else the settings. */
-  bufferLengthsOf({ socketSendBufferLength, socketReceiveBufferLength }: UdpChannel): SocketBufferLengths {
-    const { config } = this.services;
-    return {
-      socketSendBufferLength: socketSendBufferLength || config.socketSendBufferLength,
-      socketReceiveBufferLength: socketReceiveBufferLength || config.socketReceiveBufferLength,
-    };
   }
 
   /** The sockets could not be opened. @returns whether the endpoint belongs to this registry. */

@@ -87,7 +87,7 @@ describe('an image', () => {
     }
     expect(scene.driver.counterValue(image.hwmCounterId)).toBe(join);
     expect(scene.driver.counterValue(image.rebuildPositionCounterId)).toBe(join);
-    expect(image).toMatchObject({ isReliable: true, initialWindowLength: WINDOW, initialTermOffset: 96 });
+    expect(image).toMatchObject({ isReliable: true, initialWindowLength: WINDOW, termOffset: 96 });
   });
 
   it('has a log with the parameters of the stream', () => {

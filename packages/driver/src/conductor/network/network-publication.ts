@@ -5,17 +5,18 @@
  *
  * When it is DONE the sender is asked to release it. It is removed after the sender has done so.
  */
+
 import { unblockLog } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
-import { Publication, type PublicationFields } from '../streams/publication.ts';
+import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
 import { PublicationFlow } from './publication-flow.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
-export interface NetworkPublicationFields extends Omit<PublicationFields, 'counters' | 'publisherLimitCounterId'> {
+export interface NetworkPublicationFields extends PublicationFields {
   readonly endpoint: SendEndpointRecord;
   readonly state: SharedPublicationState;
   readonly stateIndex: number;
@@ -42,27 +43,13 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   #isSenderReleased = false;
 
   constructor(fields: NetworkPublicationFields, services: ConductorServices) {
-    const { params, start, log, state } = fields;
-    const { publisherPosition, publisherLimit, senderPosition } = fields.counters;
-    const { initialTermId } = start;
-    const windowLength = params.publicationWindowLength;
-    super(
-      {
-        ...fields,
-        counters: Object.values(fields.counters).filter((counter) => counter !== undefined),
-        publisherLimitCounterId: publisherLimit.id,
-      },
-      new PublicationFlow({
-        log,
-        initialTermId,
-        windowLength,
-        publisherPosition,
-        publisherLimit,
-        senderPosition,
-        state,
-      }),
-      services,
-    );
+    const { counters, state } = fields;
+    const flow = new PublicationFlow({
+      ...publisherFlowFields(fields),
+      senderPosition: counters.senderPosition,
+      state,
+    });
+    super(fields, flow, services);
     this.endpoint = fields.endpoint;
     this.stateIndex = fields.stateIndex;
     this.#shared = state;

@@ -4,34 +4,27 @@
  * sender. Conductor only.
  */
 
-import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import type { AtomicCounter } from '@aeron/core/internal';
+import { computePosition, DRIVER_COUNTERS, type DriverCounterRow } from '@aeron/codecs/internal';
 import type { SenderPublicationSpec } from '../../agents/agent-commands.ts';
 import { NO_COUNTER } from '../../agents/agent-commands.ts';
 import { multicastFlowControlStrategy } from '../../config/network-rules.ts';
 import { flowControlName } from '../../flow-control/create-flow-control.ts';
-import type { UdpChannel } from '../../media/udp-channel.ts';
-import type { MappedLog } from '../../resources/mapped-log.ts';
+import { hasGroupSemantics } from '../../media/udp-channel.ts';
 import { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
 import { stateSlot } from '../../shared-state/state-table.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
-import { allOrNothing } from '../all-or-nothing.ts';
-import type { AddPublicationRequest } from '../commands/requests.ts';
+import { allOrNothing, type Keep } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
-import type { PublicationParams } from '../rules/publication-params.ts';
-import type { StreamPosition } from '../rules/stream-position.ts';
+import type { PublicationFields } from '../streams/publication.ts';
 import { NetworkPublication, type NetworkPublicationCounters } from './network-publication.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
-export interface NetworkPublicationSpec extends Omit<AddPublicationRequest, 'channel'> {
-  readonly channel: UdpChannel;
-  readonly params: PublicationParams;
-  readonly sessionId: number;
-  readonly start: StreamPosition;
+export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
+  readonly clientId: number;
+  readonly canonicalChannel: string;
   /** The `fc` parameter. */
   readonly flowControl: string | undefined;
   readonly endpoint: SendEndpointRecord;
-  readonly log: MappedLog;
 }
 
 /** Owner of counters without client. */
@@ -43,25 +36,20 @@ export function createNetworkPublication(
   services: ConductorServices,
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = services;
-  return allOrNothing((onFailure) => {
+  return allOrNothing((keep) => {
     clients.getOrAdd(spec.clientId); // first, because it may fail, and nobody would remove a publication without a client
-    const counters = allocateCounters(spec, services, onFailure);
+    const counters = allocateCounters(spec, services, keep);
+    const { termId, termOffset, initialTermId } = spec.start;
+    const startPosition = computePosition(termId, termOffset, spec.params.termLength, initialTermId);
+    counters.senderPosition.set(startPosition);
+    counters.senderLimit.set(startPosition);
     const stateIndex = stateSlots.allocate();
-    onFailure(() => stateSlots.free(stateIndex));
-    const publication = new NetworkPublication(
-      {
-        ...spec,
-        registrationId: spec.correlationId,
-        channel: spec.channel.uri,
-        counters,
-        stateIndex,
-        state: new SharedPublicationState(stateSlot(resources.stateMemory, stateIndex)),
-      },
-      services,
-    );
+    keep({ close: () => stateSlots.free(stateIndex) });
+    const state = new SharedPublicationState(stateSlot(resources.stateMemory, stateIndex));
+    const publication = new NetworkPublication({ ...spec, counters, stateIndex, state }, services);
     spec.endpoint.incRef();
     networkPublications.add(publication);
-    sessionIds.add(spec.sessionId, spec.streamId, spec.channel.canonicalForm);
+    sessionIds.add(spec.sessionId, spec.streamId, spec.canonicalChannel);
     sender.send({ kind: 'add-publication', publication: senderSpec(spec, counters, stateIndex) });
     return publication;
   });
@@ -71,43 +59,25 @@ export function createNetworkPublication(
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorServices,
-  onFailure: (release: () => void) => void,
+  keep: Keep,
 ): NetworkPublicationCounters {
-  const { correlationId: registrationId, sessionId, streamId, clientId, isExclusive } = spec;
-  const stream = { registrationId, sessionId, streamId, channel: spec.channel.uri };
-  const newCounter = (row: Parameters<typeof newStreamCounter>[1], ownerId = clientId): AtomicCounter => {
-    const counter = newStreamCounter(counters, row, ownerId, stream);
-    onFailure(() => counter.close());
-    return counter;
-  };
-  const request = { isMulticastSemantics: spec.endpoint.hasGroupSemantics, flowControl: spec.flowControl };
+  const { clientId, isExclusive } = spec;
+  const newCounter = (row: DriverCounterRow, ownerId = clientId) =>
+    keep(newStreamCounter(counters, row, ownerId, spec));
+  const request = { isMulticastSemantics: hasGroupSemantics(spec.endpoint.channel), flowControl: spec.flowControl };
   const strategy = flowControlName(request, { multicastStrategy: multicastFlowControlStrategy(config) });
   const tracksReceivers = strategy === 'min' || strategy === 'tagged';
-  const flowControlReceivers = tracksReceivers
-    ? newCounter(DRIVER_COUNTERS.FLOW_CONTROL_RECEIVERS, NO_CLIENT)
-    : undefined;
-  const publisherPosition = newCounter(
-    isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
-  );
-  const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
-  const senderPosition = newCounter(DRIVER_COUNTERS.SENDER_POSITION);
-  const senderLimit = newCounter(DRIVER_COUNTERS.SENDER_LIMIT);
-  const start = startPosition(spec);
-  senderPosition.set(start);
-  senderLimit.set(start);
   return {
-    flowControlReceivers,
-    publisherPosition,
-    publisherLimit,
-    senderPosition,
-    senderLimit,
+    flowControlReceivers: tracksReceivers ? newCounter(DRIVER_COUNTERS.FLOW_CONTROL_RECEIVERS, NO_CLIENT) : undefined,
+    publisherPosition: newCounter(
+      isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
+    ),
+    publisherLimit: newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT),
+    senderPosition: newCounter(DRIVER_COUNTERS.SENDER_POSITION),
+    senderLimit: newCounter(DRIVER_COUNTERS.SENDER_LIMIT),
     senderBackPressure: newCounter(DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS),
     senderNaksReceived: newCounter(DRIVER_COUNTERS.SENDER_NAKS_RECEIVED),
   };
-}
-
-function startPosition({ start, params }: NetworkPublicationSpec): number {
-  return ((start.termId - start.initialTermId) | 0) * params.termLength + start.termOffset;
 }
 
 function senderSpec(
@@ -118,9 +88,9 @@ function senderSpec(
   const { endpoint, params, start, log } = spec;
   return {
     ...params,
-    registrationId: spec.correlationId,
+    registrationId: spec.registrationId,
     endpointId: endpoint.endpointId,
-    channel: spec.channel.uri,
+    channel: spec.channel,
     streamId: spec.streamId,
     sessionId: spec.sessionId,
     initialTermId: start.initialTermId,
@@ -132,6 +102,6 @@ function senderSpec(
     senderNaksReceivedCounterId: counters.senderNaksReceived.id,
     flowControlReceiversCounterId: counters.flowControlReceivers?.id ?? NO_COUNTER,
     flowControl: spec.flowControl,
-    isMulticastSemantics: endpoint.hasGroupSemantics,
+    isMulticastSemantics: hasGroupSemantics(endpoint.channel),
   };
 }

@@ -8,17 +8,19 @@
  *
  * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
  */
+
+import { SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
 import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { NO_CHANGE, type SharedImageState } from '../../shared-state/shared-image-state.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
-import type { UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
 import { closeCounters, StreamSubscribers } from '../streams/stream-subscribers.ts';
 import type { ImageFlow } from './image-flow.ts';
+import type { NewImageSpec } from './new-publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
 export type PublicationImageState = 'INIT' | 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
@@ -34,17 +36,9 @@ const ALLOWED: Transitions<PublicationImageState> = {
 /** Number of status message intervals in which the end of the image is sent. Status messages can get lost. */
 const SM_EOS_MULTIPLE = 5;
 
-export interface PublicationImageFields {
-  readonly correlationId: number;
-  readonly endpoint: ReceiveEndpointRecord;
-  readonly streamId: number;
-  readonly sessionId: number;
+export interface PublicationImageFields extends NewImageSpec {
   /** `host:port` of the sender. */
   readonly sourceIdentity: string;
-  /** Whether the publisher requested a response. */
-  readonly isResponseRequested: boolean;
-  readonly untethered: UntetheredTimeouts;
-  readonly log: MappedLog;
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
@@ -59,6 +53,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly streamId: number;
   readonly sessionId: number;
   readonly sourceIdentity: string;
+  /** Whether the publisher requested a response. */
   readonly isResponseRequested: boolean;
   readonly log: MappedLog;
   readonly stateIndex: number;
@@ -80,16 +75,16 @@ export class PublicationImage implements TrackedStream, Subscribable {
   constructor(fields: PublicationImageFields, services: ConductorServices) {
     this.registrationId = fields.correlationId;
     this.endpoint = fields.endpoint;
-    this.streamId = fields.streamId;
-    this.sessionId = fields.sessionId;
+    this.streamId = fields.setup.streamId;
+    this.sessionId = fields.setup.sessionId;
     this.sourceIdentity = fields.sourceIdentity;
-    this.isResponseRequested = fields.isResponseRequested;
+    this.isResponseRequested = (fields.setup.setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
     this.#services = services;
     this.#shared = fields.state;
     this.#flow = fields.flow;
-    this.#subscribers = new StreamSubscribers(this, fields.flow, fields.untethered, services);
+    this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, services);
     this.#counters = fields.counters;
     this.#timeOfLastStateChangeNs = services.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');

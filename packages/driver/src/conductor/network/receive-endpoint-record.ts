@@ -5,30 +5,18 @@
  */
 
 import { type AtomicCounter, assert, type SocketAddress } from '@aeron/core/internal';
-import type { EndpointCounters } from '../../agents/agent-commands.ts';
-import { NO_COUNTER } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
+import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
+import type { Keep } from '../all-or-nothing.ts';
+import type { ConductorServices } from '../conductor-services.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
-import type { RegisteredEndpoint, SocketBufferLengths } from './endpoint-registry.ts';
-import type { EndpointStatus } from './endpoint-status.ts';
+import { EndpointRecord } from './endpoint-record.ts';
 import type { ReceiveDestination } from './receive-destination.ts';
 
-export interface ReceiveEndpointFields {
-  readonly endpointId: number;
-  readonly channel: UdpChannel;
-  readonly status: EndpointStatus;
+/** @source aeron-driver/ReceiveChannelEndpoint (reference counts, counters) */
+export class ReceiveEndpointRecord extends EndpointRecord {
   /** Undefined if the destinations have the sockets. */
   readonly localAddress: AtomicCounter | undefined;
-  readonly bufferLengths: SocketBufferLengths;
-}
-
-/** @source aeron-driver/ReceiveChannelEndpoint (reference counts, counters) */
-export class ReceiveEndpointRecord implements RegisteredEndpoint {
-  readonly endpointId: number;
-  readonly channel: UdpChannel;
-  readonly status: EndpointStatus;
-  readonly localAddress: AtomicCounter | undefined;
-  readonly bufferLengths: SocketBufferLengths;
   readonly destinations: ReceiveDestination[] = [];
   /** The current address of the `control` parameter. */
   controlAddress: SocketAddress;
@@ -36,21 +24,15 @@ export class ReceiveEndpointRecord implements RegisteredEndpoint {
   #waitingResponseCount = 0;
   #imageCount = 0;
 
-  constructor(fields: ReceiveEndpointFields) {
-    this.endpointId = fields.endpointId;
-    this.channel = fields.channel;
-    this.status = fields.status;
-    this.localAddress = fields.localAddress;
-    this.bufferLengths = fields.bufferLengths;
-    this.controlAddress = fields.channel.localControl;
-  }
-
-  get counters(): EndpointCounters {
-    return {
-      statusCounterId: this.status.counterId,
-      localAddressCounterId: this.localAddress?.id ?? NO_COUNTER,
-      destinationsCounterId: NO_COUNTER,
-    };
+  /** Allocates the counters. */
+  constructor(channel: UdpChannel, registrationId: number, services: ConductorServices, keep: Keep) {
+    const { counters } = services;
+    const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
+    super(channel, status, services);
+    this.controlAddress = channel.localControl;
+    this.localAddress = this.hasDestinationControl
+      ? undefined
+      : keep(newLocalSocketAddress(counters, 'RECEIVE_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
   }
 
   /** Whether clients can add destinations. */
@@ -108,7 +90,6 @@ export class ReceiveEndpointRecord implements RegisteredEndpoint {
     this.#imageCount--;
   }
 
-  /** Frees the counters. */
   close(): void {
     this.status.close();
     this.localAddress?.close();

@@ -8,16 +8,10 @@ import type { ConductorCommand } from '../../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
 import { logChannel } from '../../events/stream-events.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
-import {
-  formatSocketAddress,
-  newChannelCounter,
-  newLocalSocketAddress,
-  showBoundAddress,
-} from '../../status/endpoint-counters.ts';
+import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
-import { EndpointStatus } from './endpoint-status.ts';
 import { ReceiveDestination } from './receive-destination.ts';
 import { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
@@ -42,13 +36,13 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
     const { events, receiver } = this.services;
-    const endpoint = this.#create(channel, registrationId);
-    const { endpointId, counters, bufferLengths } = endpoint;
+    const endpoint = allOrNothing((keep) => new ReceiveEndpointRecord(channel, registrationId, this.services, keep));
+    const { endpointId, bufferLengths } = endpoint;
     const receiverId = this.#nextReceiverId;
     this.#nextReceiverId = BigInt.asIntN(64, receiverId + 1n);
     logChannel(events, 'RECEIVE_CHANNEL_CREATION', channel);
     this.add(endpoint);
-    receiver.send({ kind: 'open-receive-endpoint', endpointId, channel, counters, receiverId, ...bufferLengths });
+    receiver.send({ kind: 'open-receive-endpoint', endpointId, channel, receiverId, ...bufferLengths });
     return endpoint;
   }
 
@@ -68,13 +62,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     );
     const destination = new ReceiveDestination(this.services.nextId(), channel, localAddress);
     endpoint.destinations.push(destination);
-    receiver.send({
-      kind: 'add-receive-destination',
-      endpointId,
-      destinationId: destination.destinationId,
-      channel,
-      localAddressCounterId: localAddress.id,
-    });
+    receiver.send({ kind: 'add-receive-destination', endpointId, destinationId: destination.destinationId, channel });
     return destination;
   }
 
@@ -128,27 +116,5 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   protected override closeSockets({ endpointId, channel }: ReceiveEndpointRecord): void {
     logChannel(this.services.events, 'RECEIVE_CHANNEL_CLOSE', channel);
     this.services.receiver.send({ kind: 'close-receive-endpoint', endpointId });
-  }
-
-  #create(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
-    const { services } = this;
-    const { counters } = services;
-    return allOrNothing((onFailure) => {
-      const status = newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri);
-      onFailure(() => status.close());
-      // With destinations, each of them has a socket of its own.
-      const localAddress =
-        channel.controlMode === 'manual'
-          ? undefined
-          : newLocalSocketAddress(counters, 'RECEIVE_LOCAL_SOCKET_ADDRESS', registrationId, status.id);
-      onFailure(() => localAddress?.close());
-      return new ReceiveEndpointRecord({
-        endpointId: services.nextId(),
-        channel,
-        status: new EndpointStatus(status, channel.uri),
-        localAddress,
-        bufferLengths: this.bufferLengthsOf(channel),
-      });
-    });
   }
 }

@@ -63,10 +63,10 @@ export function removeFromReceiver(
 }
 
 function addInterest(link: SubscriptionLink, endpoint: ReceiveEndpointRecord, { receiver }: ConductorServices): void {
-  const { streamId, sessionId, params } = link;
+  const { streamId, sessionId } = link;
   if (endpoint.addInterest(streamId, sessionId)) {
     const { endpointId } = endpoint;
-    receiver.send({ kind: 'add-interest', endpointId, streamId, sessionId, isResponse: params.isResponse });
+    receiver.send({ kind: 'add-interest', endpointId, streamId, sessionId });
   }
 }
 

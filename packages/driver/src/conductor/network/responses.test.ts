@@ -25,7 +25,6 @@ describe('the sender of requests', () => {
       endpointId,
       streamId: RESPONSES,
       sessionId: SESSION,
-      isResponse: true,
     });
     onSetup(); // its image does not exist yet
     expect(scene.agents.of('add-interest')).toHaveLength(1);
@@ -89,7 +88,7 @@ describe('the sender of responses', () => {
     const scene = new NetworkScene();
     const { endpointId } = scene.subscription();
     const { spec } = scene.activeImage(endpointId, { setupFlags: SETUP_SEND_RESPONSE_FLAG });
-    expect(spec.isResponseRequested).toBe(true);
+    expect(spec.setupFlags).toBe(SETUP_SEND_RESPONSE_FLAG);
     const { correlationId } = spec;
     const channel = `${RESPONSE}|response-correlation-id=${correlationId}`;
     const response = scene.publication(channel, { streamId: RESPONSES });

@@ -5,56 +5,32 @@
  */
 
 import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
-import type { EndpointCounters } from '../../agents/agent-commands.ts';
-import { NO_COUNTER } from '../../agents/agent-commands.ts';
-import { hasGroupSemantics, type UdpChannel } from '../../media/udp-channel.ts';
+import { isMultiDestination, type UdpChannel } from '../../media/udp-channel.ts';
+import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
+import type { Keep } from '../all-or-nothing.ts';
+import type { ConductorServices } from '../conductor-services.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
-import type { RegisteredEndpoint, SocketBufferLengths } from './endpoint-registry.ts';
-import type { EndpointStatus } from './endpoint-status.ts';
-
-export interface SendEndpointFields {
-  readonly endpointId: number;
-  readonly channel: UdpChannel;
-  readonly status: EndpointStatus;
-  readonly localAddress: AtomicCounter;
-  /** Only for multi-destination channels. */
-  readonly destinationCount: AtomicCounter | undefined;
-  readonly bufferLengths: SocketBufferLengths;
-}
+import { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/SendChannelEndpoint (reference count, counters) */
-export class SendEndpointRecord implements RegisteredEndpoint {
-  readonly endpointId: number;
-  readonly channel: UdpChannel;
-  readonly status: EndpointStatus;
+export class SendEndpointRecord extends EndpointRecord {
   readonly localAddress: AtomicCounter;
-  readonly bufferLengths: SocketBufferLengths;
   /** The current address of the `endpoint` parameter. */
   remoteAddress: SocketAddress;
-  readonly #destinationCount: AtomicCounter | undefined;
+  /** Only for multi-destination channels. */
+  readonly destinationCount: AtomicCounter | undefined;
   #refCount = 0;
 
-  constructor(fields: SendEndpointFields) {
-    this.endpointId = fields.endpointId;
-    this.channel = fields.channel;
-    this.status = fields.status;
-    this.localAddress = fields.localAddress;
-    this.bufferLengths = fields.bufferLengths;
-    this.remoteAddress = fields.channel.remoteData;
-    this.#destinationCount = fields.destinationCount;
-  }
-
-  get counters(): EndpointCounters {
-    return {
-      statusCounterId: this.status.counterId,
-      localAddressCounterId: this.localAddress.id,
-      destinationsCounterId: this.#destinationCount?.id ?? NO_COUNTER,
-    };
-  }
-
-  /** Whether there may be several receivers. */
-  get hasGroupSemantics(): boolean {
-    return hasGroupSemantics(this.channel);
+  /** Allocates the counters. */
+  constructor(channel: UdpChannel, registrationId: number, services: ConductorServices, keep: Keep) {
+    const { counters } = services;
+    const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
+    super(channel, status, services);
+    this.remoteAddress = channel.remoteData;
+    this.localAddress = keep(newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
+    this.destinationCount = isMultiDestination(channel)
+      ? keep(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
+      : undefined;
   }
 
   get isUnused(): boolean {
@@ -76,10 +52,9 @@ export class SendEndpointRecord implements RegisteredEndpoint {
     });
   }
 
-  /** Frees the counters. */
   close(): void {
     this.status.close();
     this.localAddress.close();
-    this.#destinationCount?.close();
+    this.destinationCount?.close();
   }
 }

@@ -1,20 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only. */
-import type { AtomicCounter } from '@aeron/core/internal';
+
 import type { ConductorCommand } from '../../agents/agent-commands.ts';
+import { NO_COUNTER } from '../../agents/agent-commands.ts';
 import { logChannel } from '../../events/stream-events.ts';
-import { isMultiDestination, type UdpChannel } from '../../media/udp-channel.ts';
-import {
-  formatSocketAddress,
-  newChannelCounter,
-  newLocalSocketAddress,
-  showBoundAddress,
-} from '../../status/endpoint-counters.ts';
+import type { UdpChannel } from '../../media/udp-channel.ts';
+import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
-import { EndpointStatus } from './endpoint-status.ts';
 import { SendEndpointRecord } from './send-endpoint-record.ts';
 
 type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
@@ -43,11 +38,12 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
     const { events, sender } = this.services;
-    const endpoint = this.#create(channel, registrationId);
-    const { endpointId, counters, bufferLengths } = endpoint;
+    const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.services, keep));
+    const { endpointId, bufferLengths } = endpoint;
+    const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
     logChannel(events, 'SEND_CHANNEL_CREATION', channel);
     this.add(endpoint);
-    sender.send({ kind: 'open-send-endpoint', endpointId, channel, counters, ...bufferLengths });
+    sender.send({ kind: 'open-send-endpoint', endpointId, channel, destinationsCounterId, ...bufferLengths });
     return endpoint;
   }
 
@@ -63,31 +59,5 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {
     logChannel(this.services.events, 'SEND_CHANNEL_CLOSE', channel);
     this.services.sender.send({ kind: 'close-send-endpoint', endpointId });
-  }
-
-  #create(channel: UdpChannel, registrationId: number): SendEndpointRecord {
-    const { services } = this;
-    const { counters } = services;
-    return allOrNothing((onFailure) => {
-      const keep = (counter: AtomicCounter): AtomicCounter => {
-        onFailure(() => counter.close());
-        return counter;
-      };
-      const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
-      const localAddress = keep(
-        newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id),
-      );
-      const destinationCount = isMultiDestination(channel)
-        ? keep(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
-        : undefined;
-      return new SendEndpointRecord({
-        endpointId: services.nextId(),
-        channel,
-        status: new EndpointStatus(status, channel.uri),
-        localAddress,
-        destinationCount,
-        bufferLengths: this.bufferLengthsOf(channel),
-      });
-    });
   }
 }

@@ -72,13 +72,13 @@ describe('a setting that the channel does not override', () => {
       sparse: false,
       group: true,
     });
-    expect(spec).toMatchObject({ isReliable: false, initialWindowLength: 16 * 1024, groupTag: 9n });
+    expect(spec).toMatchObject({ isReliable: false, initialWindowLength: 16 * 1024 });
   });
 
   it('is replaced by the parameter of a channel', () => {
-    const scene = new NetworkScene({ receiverGroupTag: 9n, reliableStream: false });
-    const { spec } = scene.image(scene.subscription(`${ENDPOINT}|gtag=-3|reliable=true`).endpointId);
-    expect(spec).toMatchObject({ isReliable: true, groupTag: -3n });
+    const scene = new NetworkScene({ reliableStream: false });
+    const { spec } = scene.image(scene.subscription(`${ENDPOINT}|reliable=true`).endpointId);
+    expect(spec).toMatchObject({ isReliable: true });
   });
 });
 

@@ -27,7 +27,7 @@ const SETTINGS: PublicationSettings = {
   untetheredLingerTimeoutNs: undefined,
   untetheredRestingTimeoutNs: 10e9,
 };
-const TAGGED = { sessionId: 77, mtuLength: 4096, termLength: 128 * KIB, channel: 'aeron:ipc?tags=1,9' };
+const TAGGED = { sessionId: 77, params: { mtuLength: 4096, termLength: 128 * KIB }, channel: 'aeron:ipc?tags=1,9' };
 const FACTS: PublicationFacts = {
   streamId: 10,
   findByTag: (tag) => (tag === 9n ? TAGGED : undefined),

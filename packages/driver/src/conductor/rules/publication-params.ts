@@ -5,9 +5,11 @@
  *
  * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, a field here, and use it.
  */
+
 import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
 import type { DriverConfig } from '../../config/driver-config.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
+import type { SharedPublication } from './shared-publication.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
 import { type UntetheredSettings, type UntetheredTimeouts, untetheredTimeouts } from './untethered-timeouts.ts';
 
@@ -55,12 +57,7 @@ export type PublicationSettings = UntetheredSettings &
   >;
 
 /** An existing publication that a URI refers to by tag. */
-export interface TaggedPublication {
-  readonly sessionId: number;
-  readonly mtuLength: number;
-  readonly termLength: number;
-  readonly channel: string;
-}
+export type TaggedPublication = Omit<SharedPublication, 'start'>;
 
 /** Existing state that the parameters are checked against. */
 export interface PublicationFacts {
@@ -83,9 +80,10 @@ export function publicationParams(
   const sessionId = uriParameter(uri, 'sessionId');
   const tagged = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, facts) : undefined;
   const termLength =
-    sharedLength(uri, 'termLength', tagged?.termLength) ??
+    sharedLength(uri, 'termLength', tagged?.params.termLength) ??
     (isIpc ? settings.ipcTermBufferLength : settings.publicationTermBufferLength);
-  const mtuLength = sharedLength(uri, 'mtu', tagged?.mtuLength) ?? (isIpc ? settings.ipcMtuLength : settings.mtuLength);
+  const mtuLength =
+    sharedLength(uri, 'mtu', tagged?.params.mtuLength) ?? (isIpc ? settings.ipcMtuLength : settings.mtuLength);
   checkMtu(uri, mtuLength, termLength);
   const defaultWindowLength = isIpc ? settings.ipcPublicationTermWindowLength : settings.publicationTermWindowLength;
   return {

@@ -6,11 +6,8 @@ import { sharedPublicationMismatch } from './shared-publication.ts';
 const EXISTING = {
   channel: 'aeron:ipc?mtu=1408',
   sessionId: 5,
-  mtuLength: 1408,
-  termLength: 65536,
-  initialTermId: 1,
-  startingTermId: 2,
-  startingTermOffset: 64,
+  params: { mtuLength: 1408, termLength: 65536 },
+  start: { initialTermId: 1, termId: 2, termOffset: 64 },
 };
 
 /** Parameters that all differ from what exists, so that only those that are stated may count. */

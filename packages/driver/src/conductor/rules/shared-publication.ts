@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides whether a client can share an existing publication: the parameters in its URI must agree. Pure. */
+
 import type { ChannelUri } from '@aeron/codecs/internal';
 import type { PublicationParams } from './publication-params.ts';
+import type { StreamPosition } from './stream-position.ts';
 
 export interface SharedPublication {
   readonly channel: string;
   readonly sessionId: number;
-  readonly mtuLength: number;
-  readonly termLength: number;
-  readonly initialTermId: number;
+  readonly params: Pick<PublicationParams, 'mtuLength' | 'termLength'>;
   /** The start of the stream, not its current position. */
-  readonly startingTermId: number;
-  readonly startingTermOffset: number;
+  readonly start: StreamPosition;
 }
 
 /**
@@ -24,12 +23,12 @@ export function sharedPublicationMismatch(
   existing: SharedPublication,
 ): string | undefined {
   const candidates: readonly [name: string, existing: number, requested: number | undefined][] = [
-    ['mtu', existing.mtuLength, requested.mtuLength],
-    ['term-length', existing.termLength, requested.termLength],
+    ['mtu', existing.params.mtuLength, requested.mtuLength],
+    ['term-length', existing.params.termLength, requested.termLength],
     ['session-id', existing.sessionId, requested.sessionId],
-    ['init-term-id', existing.initialTermId, requested.position?.initialTermId],
-    ['term-id', existing.startingTermId, requested.position?.termId],
-    ['term-offset', existing.startingTermOffset, requested.position?.termOffset],
+    ['init-term-id', existing.start.initialTermId, requested.position?.initialTermId],
+    ['term-id', existing.start.termId, requested.position?.termId],
+    ['term-offset', existing.start.termOffset, requested.position?.termOffset],
   ];
   const mismatch = candidates.find(([name, has, wants]) => uri.get(name) !== undefined && has !== wants);
   return mismatch === undefined

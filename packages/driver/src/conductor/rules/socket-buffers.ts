@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks the lengths of socket buffers: an MTU must fit into the send buffer, a receiver window into the receive buffer. Pure. */
+
 import { AeronError } from '@aeron/core/internal';
+import type { SocketBufferLengths } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
-
-/** Bytes; 0 for the operating system's default. */
-interface BufferLengths {
-  readonly socketSendBufferLength: number;
-  readonly socketReceiveBufferLength: number;
-}
 
 /** Defaults of the operating system, bytes; 0 if unknown, which disables the checks. */
 export interface DefaultSocketBuffers {
@@ -28,7 +24,7 @@ export interface ChannelPair {
  */
 export function checkMtuFitsSendBuffer(
   mtuLength: number,
-  { socketSendBufferLength }: BufferLengths,
+  { socketSendBufferLength }: SocketBufferLengths,
   { defaultSend }: DefaultSocketBuffers,
   channels: ChannelPair,
 ): void {
@@ -49,7 +45,7 @@ export function checkMtuFitsSendBuffer(
  */
 export function checkWindowFitsReceiveBuffer(
   windowLength: number,
-  { socketReceiveBufferLength }: BufferLengths,
+  { socketReceiveBufferLength }: SocketBufferLengths,
   { defaultReceive }: DefaultSocketBuffers,
   channels: ChannelPair,
 ): void {
@@ -69,7 +65,7 @@ export function checkWindowFitsReceiveBuffer(
  *
  * @throws AeronError INVALID_URI.
  */
-export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: BufferLengths): void {
+export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
   const asked: readonly [name: string, asked: number, existing: number][] = [
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
     ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Contents of the log metadata of publications and images. Tools and clients of both implementations read them. Pure. */
+
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
+import type { ImageSetup, SocketBufferLengths } from '../../agents/agent-commands.ts';
 import type { DriverResources } from '../../driver-resources.ts';
-import type { SocketBufferLengths } from '../network/endpoint-registry.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
@@ -76,15 +77,8 @@ export function networkLogParameters(
   };
 }
 
-export interface ImageLogStream {
+export interface ImageLogStream extends ImageSetup {
   readonly correlationId: number;
-  readonly sessionId: number;
-  readonly streamId: number;
-  readonly initialTermId: number;
-  readonly activeTermId: number;
-  readonly termOffset: number;
-  readonly termLength: number;
-  readonly mtuLength: number;
   readonly isReliable: boolean;
   readonly isSparse: boolean;
   /** Whether other receivers may lose the same data. */

@@ -5,6 +5,7 @@
  *     ACTIVE ──last publisher closed──▶ DRAINING ──everything consumed──▶ LINGER ──▶ DONE
  *        └──────────────── revoked, or corrupt log ─────────────────────────▲
  */
+
 import {
   isConnected,
   isPublicationRevoked,
@@ -19,11 +20,11 @@ import type { MappedLog } from '../../resources/mapped-log.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
-import type { SharedPublication } from '../rules/shared-publication.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { BlockedPublisherCheck } from './blocked-publisher-check.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
-import type { PublisherFlow } from './publisher-flow.ts';
+import type { PublicationLogStream } from './log-parameters.ts';
+import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { TrackedStream } from './stream-list.ts';
 import { closeCounters, StreamSubscribers } from './stream-subscribers.ts';
 
@@ -36,7 +37,24 @@ const ALLOWED: Transitions<PublicationState> = {
   DONE: [],
 };
 
-export interface PublicationFields {
+export interface PublicationFields extends PublicationLogStream {
+  readonly channel: string;
+  readonly log: MappedLog;
+  /** Closed with the publication. */
+  readonly counters: PublisherCounters;
+}
+
+export interface PublisherCounters {
+  readonly publisherPosition: AtomicCounter;
+  readonly publisherLimit: AtomicCounter;
+}
+
+export function publisherFlowFields({ log, start, params, counters }: PublicationFields): PublisherFlowFields {
+  return { ...counters, log, initialTermId: start.initialTermId, windowLength: params.publicationWindowLength };
+}
+
+/** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication */
+export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> implements TrackedStream, Subscribable {
   readonly registrationId: number;
   readonly channel: string;
   readonly streamId: number;
@@ -44,22 +62,6 @@ export interface PublicationFields {
   readonly isExclusive: boolean;
   readonly params: PublicationParams;
   readonly start: StreamPosition;
-  readonly log: MappedLog;
-  /** Closed with the publication. */
-  readonly counters: readonly AtomicCounter[];
-  readonly publisherLimitCounterId: number;
-}
-
-/** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication */
-export abstract class Publication<Flow extends PublisherFlow = PublisherFlow>
-  implements TrackedStream, Subscribable, SharedPublication
-{
-  readonly registrationId: number;
-  readonly channel: string;
-  readonly streamId: number;
-  readonly sessionId: number;
-  readonly isExclusive: boolean;
-  readonly params: PublicationParams;
   readonly log: MappedLog;
   readonly publisherLimitCounterId: number;
   readonly sourceIdentity = 'aeron:ipc';
@@ -70,7 +72,6 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow>
   protected readonly blockedCheck: BlockedPublisherCheck;
   /** The log contains nonsense, which clients can cause. The publication ends at the next tick. */
   protected isCorrupt = false;
-  readonly #start: StreamPosition;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
   #refCount = 0;
@@ -86,7 +87,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow>
     this.isExclusive = fields.isExclusive;
     this.params = params;
     this.log = log;
-    this.publisherLimitCounterId = fields.publisherLimitCounterId;
+    this.publisherLimitCounterId = fields.counters.publisherLimit.id;
     this.services = services;
     this.flow = flow;
     this.subscribers = new StreamSubscribers(this, flow, params.untethered, services);
@@ -96,8 +97,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow>
       flow.consumerPosition,
       clock.nanoTime(),
     );
-    this.#start = fields.start;
-    this.#counters = fields.counters;
+    this.start = fields.start;
+    this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
   }
 
@@ -116,34 +117,6 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow>
 
   get state(): PublicationState {
     return this.#state.current;
-  }
-
-  get mtuLength(): number {
-    return this.params.mtuLength;
-  }
-
-  get termLength(): number {
-    return this.log.termLength;
-  }
-
-  get initialTermId(): number {
-    return this.#start.initialTermId;
-  }
-
-  get startingTermId(): number {
-    return this.#start.termId;
-  }
-
-  get startingTermOffset(): number {
-    return this.#start.termOffset;
-  }
-
-  get entityTag(): bigint {
-    return this.params.entityTag;
-  }
-
-  get responseCorrelationId(): number {
-    return this.params.responseCorrelationId;
   }
 
   get isRevoked(): boolean {
