@@ -18,7 +18,7 @@ import * as clusterService from '../../packages/codecs/src/cluster/service.layou
 import * as clusterSession from '../../packages/codecs/src/cluster/session.layout.ts';
 import * as clusterSnapshot from '../../packages/codecs/src/cluster/snapshot.layout.ts';
 import * as cnc from '../../packages/codecs/src/cnc/cnc.layout.ts';
-import * as sharedMemory from '../../packages/codecs/src/cnc/shared-memory.layout.ts';
+import * as lossReport from '../../packages/codecs/src/cnc/loss-report.layout.ts';
 import * as commands from '../../packages/codecs/src/command/commands.layout.ts';
 import * as events from '../../packages/codecs/src/command/events.layout.ts';
 import * as logbuffer from '../../packages/codecs/src/logbuffer/log-metadata.layout.ts';
@@ -45,7 +45,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'session.layout.ts', exports: clusterSession },
   { folder: 'cluster', table: 'snapshot.layout.ts', exports: clusterSnapshot },
   { folder: 'cnc', table: 'cnc.layout.ts', exports: cnc },
-  { folder: 'cnc', table: 'shared-memory.layout.ts', exports: sharedMemory },
+  { folder: 'cnc', table: 'loss-report.layout.ts', exports: lossReport },
   { folder: 'command', table: 'commands.layout.ts', exports: commands },
   { folder: 'command', table: 'events.layout.ts', exports: events },
   { folder: 'logbuffer', table: 'log-metadata.layout.ts', exports: logbuffer },

@@ -3,10 +3,12 @@
 import {
   AeronError,
   type AtomicBuffer,
+  CONSUMER_HEARTBEAT_OFFSET,
   COUNTER_LENGTH,
   COUNTER_METADATA_LENGTH,
   type OpenFile,
   type Platform,
+  RING_BUFFER_TRAILER_LENGTH,
 } from '@aeron/core/internal';
 import {
   type CncMetadata,
@@ -17,7 +19,6 @@ import {
 } from '../cnc/cnc-metadata.ts';
 import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
 import { CNC_BLOCK_LENGTH, CNC_PID_NAMESPACE_OFFSET } from '../cnc/generated/cnc-metadata.ts';
-import { RING_TRAILER_BLOCK_LENGTH, RING_TRAILER_CONSUMER_HEARTBEAT_MS_OFFSET } from '../cnc/generated/ring-trailer.ts';
 import { CounterTable } from './counter-table.ts';
 import { copyRange, copyUsed } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
@@ -43,8 +44,8 @@ export function readCncHeader({ clock, host }: ObserverPorts, file: OpenFile): C
   if (file.length() < minFileLength) {
     throw new AeronError('CNC_CORRUPT', `CnC file too short: length=${file.length()} required=${minFileLength}`);
   }
-  const trailer = copyRange(file, toClients.offset - RING_TRAILER_BLOCK_LENGTH, RING_TRAILER_BLOCK_LENGTH);
-  const ageMs = clock.epochMs() - trailer.getInt64(RING_TRAILER_CONSUMER_HEARTBEAT_MS_OFFSET);
+  const trailer = copyRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
+  const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
   const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
   const hasEnded = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
   return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasEnded };

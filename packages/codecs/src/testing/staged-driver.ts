@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the file of a driver with the counters that a test wants. No driver runs. */
-import { AtomicBuffer, CountersManager, counterOffset, type Files } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  CONSUMER_HEARTBEAT_OFFSET,
+  CountersManager,
+  counterOffset,
+  type Files,
+} from '@aeron/core/internal';
 import { cncFilePath } from '../cnc/aeron-directory.ts';
 import { cncSections, signalCncReady, writeCncMetadata } from '../cnc/cnc-metadata.ts';
-import { RING_TRAILER_CONSUMER_HEARTBEAT_MS_OFFSET } from '../cnc/generated/ring-trailer.ts';
 import { type CounterIdentity, streamCounter } from '../status/counter-identity.ts';
 import { DRIVER_COUNTERS } from '../status/driver-counters.ts';
 import { SYSTEM_COUNTERS } from '../status/system-counters.ts';
@@ -34,7 +39,7 @@ export class StagedDriver {
     });
     signalCncReady(buffer);
     this.buffer = buffer;
-    this.#heartbeatOffset = toDriver.offset + RING_CAPACITY + RING_TRAILER_CONSUMER_HEARTBEAT_MS_OFFSET;
+    this.#heartbeatOffset = toDriver.offset + RING_CAPACITY + CONSUMER_HEARTBEAT_OFFSET;
     this.#counters = new CountersManager(
       buffer.slice(metadata.offset, metadata.length),
       buffer.slice(values.offset, values.length),

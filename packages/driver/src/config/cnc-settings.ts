@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for the command-and-control file, counters, error log, loss report and storage. */
-import { BROADCAST_TRAILER_LENGTH, boolean, duration, INT32_MAX, settingsTable, size } from '@aeron/core/internal';
+import {
+  BROADCAST_TRAILER_LENGTH,
+  boolean,
+  duration,
+  INT32_MAX,
+  RING_BUFFER_TRAILER_LENGTH,
+  settingsTable,
+  size,
+} from '@aeron/core/internal';
 import { powerOfTwo, powerOfTwoPlus } from './checks.ts';
 
-const RING_TRAILER_LENGTH = 768;
-const CONDUCTOR_BUFFER_LENGTH = String(1024 * 1024 + RING_TRAILER_LENGTH);
+const CONDUCTOR_BUFFER_LENGTH = String(1024 * 1024 + RING_BUFFER_TRAILER_LENGTH);
 const TO_CLIENTS_BUFFER_LENGTH = String(1024 * 1024 + BROADCAST_TRAILER_LENGTH);
 
 export const cncSettings = settingsTable(
@@ -14,7 +21,7 @@ export const cncSettings = settingsTable(
       default: CONDUCTOR_BUFFER_LENGTH,
       min: CONDUCTOR_BUFFER_LENGTH,
       max: String(INT32_MAX),
-      check: powerOfTwoPlus(RING_TRAILER_LENGTH),
+      check: powerOfTwoPlus(RING_BUFFER_TRAILER_LENGTH),
       doc: 'Length of the ring buffer for client commands: a power of two plus a trailer of 768 bytes.',
     }),
     toClientsBufferLength: size({
