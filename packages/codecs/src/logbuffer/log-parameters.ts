@@ -18,8 +18,8 @@ import { LogBufferType, type LogBufferTypeCode } from './log-buffer-descriptor.t
 import { putEndOfStreamPosition } from './metadata.ts';
 import { initialiseTails } from './tail.ts';
 
-/** Parameters of a log and its stream. Lengths are in bytes, times in ns. */
-export interface LogParameters {
+/** Parameters of a log and its stream. Lengths are in bytes, times in ns. A missing one is written as 0. */
+export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFields> {
   readonly type: LogBufferTypeCode;
   readonly sessionId: number;
   readonly streamId: number;
@@ -33,30 +33,11 @@ export interface LogParameters {
   readonly termLength: number;
   readonly mtuLength: number;
   readonly pageSize: number;
-  readonly publicationWindowLength: number;
-  readonly receiverWindowLength: number;
-  readonly socketSndbufLength: number;
-  readonly osDefaultSocketSndbufLength: number;
-  readonly osMaxSocketSndbufLength: number;
-  readonly socketRcvbufLength: number;
-  readonly osDefaultSocketRcvbufLength: number;
-  readonly osMaxSocketRcvbufLength: number;
-  readonly maxResend: number;
-  readonly entityTag: bigint;
-  readonly responseCorrelationId: number;
-  readonly lingerTimeoutNs: number;
-  readonly untetheredWindowLimitTimeoutNs: number;
-  readonly untetheredLingerTimeoutNs: number;
-  readonly untetheredRestingTimeoutNs: number;
-  readonly group: boolean;
-  readonly isResponse: boolean;
-  readonly rejoin: boolean;
-  readonly reliable: boolean;
-  readonly sparse: boolean;
-  readonly signalEos: boolean;
-  readonly spiesSimulateConnection: boolean;
-  readonly tether: boolean;
+  readonly entityTag?: bigint;
 }
+
+type NumberFields = Readonly<Record<(typeof INT32_FIELDS | typeof INT64_FIELDS)[number][0], number>>;
+type BooleanFields = Readonly<Record<(typeof BOOLEAN_FIELDS)[number][0], boolean>>;
 
 const INT32_FIELDS = [
   ['initialTermId', offsets.LOG_METADATA_INITIAL_TERM_ID_OFFSET],
@@ -72,7 +53,7 @@ const INT32_FIELDS = [
   ['osDefaultSocketRcvbufLength', offsets.LOG_METADATA_OS_DEFAULT_SOCKET_RCVBUF_LENGTH_OFFSET],
   ['osMaxSocketRcvbufLength', offsets.LOG_METADATA_OS_MAX_SOCKET_RCVBUF_LENGTH_OFFSET],
   ['maxResend', offsets.LOG_METADATA_MAX_RESEND_OFFSET],
-] as const satisfies readonly (readonly [keyof LogParameters, number])[];
+] as const;
 
 const INT64_FIELDS = [
   ['correlationId', offsets.LOG_METADATA_CORRELATION_ID_OFFSET],
@@ -81,7 +62,7 @@ const INT64_FIELDS = [
   ['untetheredWindowLimitTimeoutNs', offsets.LOG_METADATA_UNTETHERED_WINDOW_LIMIT_TIMEOUT_NS_OFFSET],
   ['untetheredLingerTimeoutNs', offsets.LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET],
   ['untetheredRestingTimeoutNs', offsets.LOG_METADATA_UNTETHERED_RESTING_TIMEOUT_NS_OFFSET],
-] as const satisfies readonly (readonly [keyof LogParameters, number])[];
+] as const;
 
 const BOOLEAN_FIELDS = [
   ['group', offsets.LOG_METADATA_GROUP_OFFSET],
@@ -92,7 +73,7 @@ const BOOLEAN_FIELDS = [
   ['signalEos', offsets.LOG_METADATA_SIGNAL_EOS_OFFSET],
   ['spiesSimulateConnection', offsets.LOG_METADATA_SPIES_SIMULATE_CONNECTION_OFFSET],
   ['tether', offsets.LOG_METADATA_TETHER_OFFSET],
-] as const satisfies readonly (readonly [keyof LogParameters, number])[];
+] as const;
 
 /**
  * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release order: when it is not 0, all
@@ -100,15 +81,15 @@ const BOOLEAN_FIELDS = [
  */
 export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters): void {
   for (const [field, offset] of INT32_FIELDS) {
-    metadata.putInt32(offset, parameters[field]);
+    metadata.putInt32(offset, parameters[field] ?? 0);
   }
   for (const [field, offset] of INT64_FIELDS) {
-    metadata.putInt64Unaligned(offset, parameters[field]);
+    metadata.putInt64Unaligned(offset, parameters[field] ?? 0);
   }
   for (const [field, offset] of BOOLEAN_FIELDS) {
     metadata.putUint8(offset, parameters[field] ? 1 : 0);
   }
-  metadata.putBigInt64(offsets.LOG_METADATA_ENTITY_TAG_OFFSET, parameters.entityTag);
+  metadata.putBigInt64(offsets.LOG_METADATA_ENTITY_TAG_OFFSET, parameters.entityTag ?? 0n);
   metadata.putUint8(offsets.LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET, 0);
   metadata.putUint8(offsets.LOG_METADATA_TYPE_OFFSET, parameters.type);
   putDefaultFrameHeader(metadata, parameters);
@@ -119,7 +100,7 @@ export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters)
 }
 
 /** Reads the parameters that `initialiseLog` has written. `termId` and `termOffset` come from the default frame header. */
-export function readLogParameters(metadata: AtomicBuffer): LogParameters {
+export function readLogParameters(metadata: AtomicBuffer): Required<LogParameters> {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
   const fields: Record<string, number | boolean> = {};
   for (const [field, offset] of INT32_FIELDS) {
@@ -132,7 +113,7 @@ export function readLogParameters(metadata: AtomicBuffer): LogParameters {
     fields[field] = metadata.getUint8(offset) === 1;
   }
   return {
-    ...(fields as unknown as LogParameters),
+    ...(fields as unknown as Required<LogParameters>),
     type: metadata.getUint8(offsets.LOG_METADATA_TYPE_OFFSET) as LogBufferTypeCode,
     entityTag: metadata.getBigInt64(offsets.LOG_METADATA_ENTITY_TAG_OFFSET),
     sessionId: metadata.getInt32(header + DATA_HEADER_SESSION_ID_OFFSET),

@@ -12,7 +12,7 @@ import { initialiseLog, type LogParameters } from '../logbuffer/log-parameters.t
  */
 export function createLog(mapper: FileMapper, path: string, parameters: LogParameters): LogBuffers {
   const length = computeLogLength(parameters.termLength, parameters.pageSize);
-  const file = mapper.create(path, length, { sparse: parameters.sparse });
+  const file = mapper.create(path, length, { sparse: parameters.sparse ?? false });
   try {
     initialiseLog(wrapMetadata(file), parameters);
     const log = new LogBuffers(file);

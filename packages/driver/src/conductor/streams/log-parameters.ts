@@ -17,32 +17,19 @@ export interface PublicationLogStream {
   readonly start: StreamPosition;
 }
 
-const NO_SOCKETS = {
-  socketSndbufLength: 0,
-  osDefaultSocketSndbufLength: 0,
-  osMaxSocketSndbufLength: 0,
-  socketRcvbufLength: 0,
-  osDefaultSocketRcvbufLength: 0,
-  osMaxSocketRcvbufLength: 0,
-};
-
 /** @source aeron-driver/DriverConductor (initLogMetadata) */
 export function ipcLogParameters(stream: PublicationLogStream, filePageSize: number): LogParameters {
   const { params, start } = stream;
   return {
-    ...NO_SOCKETS,
     type: stream.isExclusive ? LogBufferType.EXCLUSIVE_PUBLICATION : LogBufferType.CONCURRENT_PUBLICATION,
     sessionId: stream.sessionId,
     streamId: stream.streamId,
     correlationId: stream.registrationId,
-    initialTermId: start.initialTermId,
-    termId: start.termId,
-    termOffset: start.termOffset,
+    ...start,
     termLength: params.termLength,
     mtuLength: params.mtuLength,
     pageSize: filePageSize,
     publicationWindowLength: params.publicationWindowLength,
-    receiverWindowLength: 0,
     maxResend: params.maxResend,
     entityTag: params.entityTag,
     responseCorrelationId: params.responseCorrelationId,
@@ -50,14 +37,10 @@ export function ipcLogParameters(stream: PublicationLogStream, filePageSize: num
     untetheredWindowLimitTimeoutNs: params.untethered.windowLimitNs,
     untetheredLingerTimeoutNs: params.untethered.lingerNs,
     untetheredRestingTimeoutNs: params.untethered.restingNs,
-    group: false,
     isResponse: params.isResponse,
-    rejoin: false,
-    reliable: false,
     sparse: params.isSparse,
     signalEos: params.signalEos,
     spiesSimulateConnection: params.spiesSimulateConnection,
-    tether: false,
   };
 }
 
@@ -106,12 +89,7 @@ export function imageLogParameters(
     termLength: stream.termLength,
     mtuLength: stream.mtuLength,
     pageSize: resources.config.filePageSize,
-    publicationWindowLength: 0,
     receiverWindowLength: params.receiverWindowLength,
-    maxResend: 0,
-    entityTag: 0n,
-    responseCorrelationId: 0,
-    lingerTimeoutNs: 0,
     untetheredWindowLimitTimeoutNs: params.untethered.windowLimitNs,
     untetheredLingerTimeoutNs: params.untethered.lingerNs,
     untetheredRestingTimeoutNs: params.untethered.restingNs,
@@ -120,8 +98,6 @@ export function imageLogParameters(
     rejoin: params.isRejoin,
     reliable: stream.isReliable,
     sparse: stream.isSparse,
-    signalEos: false,
-    spiesSimulateConnection: false,
     tether: params.isTether,
   };
 }
