@@ -7,7 +7,6 @@ import {
   openExclusive,
   PublicationLog,
   seekTail,
-  TermReader,
   TermScanner,
   tailPosition,
   tryAppendMessage,
@@ -17,6 +16,7 @@ import {
   tryClaimFrameExclusive,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { TermReader } from '../../packages/codecs/src/testing/term-reader.ts';
 import { newTestLog } from '../../packages/codecs/src/testing/test-log.ts';
 import { measure } from './micro.ts';
 

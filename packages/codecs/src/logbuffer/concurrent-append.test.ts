@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { appendMessage, locateTail } from '../testing/append.ts';
 import type { LogWorkerData } from '../testing/log-worker.ts';
+import { TermReader } from '../testing/term-reader.ts';
 import {
   checkMessage,
   framesOf,
@@ -21,7 +22,6 @@ import { ADMIN_ACTION } from './offer-result.ts';
 import { PublicationLog } from './publication-log.ts';
 import { RawTail, tailOffset } from './tail.ts';
 import { cleanPublication } from './term-cleaner.ts';
-import { TermReader } from './term-reader.ts';
 
 const MESSAGE = new Uint8Array(1000);
 

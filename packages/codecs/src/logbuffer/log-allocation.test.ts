@@ -2,6 +2,7 @@
 /** Nothing that happens once per message or per poll leaves garbage, also where positions no longer fit 32 bits. */
 import { AtomicBuffer } from '@aeron/core/internal';
 import { allocationPerCall } from '@aeron/core/testing';
+import { TermReader } from '../testing/term-reader.ts';
 import { newTestLog, putTestFrame } from '../testing/test-log.ts';
 import { seekTail, tryAppendMessage, tryAppendParts, tryClaimFrame } from './concurrent-append.ts';
 import {
@@ -15,7 +16,6 @@ import { PublicationLog } from './publication-log.ts';
 import { tailOffset } from './tail.ts';
 import { scanTermBlock } from './term-block-scanner.ts';
 import { TermGapScanner } from './term-gap-scanner.ts';
-import { TermReader } from './term-reader.ts';
 import { insertPacket } from './term-rebuilder.ts';
 import { TermScanner } from './term-scanner.ts';
 

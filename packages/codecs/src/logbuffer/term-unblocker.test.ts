@@ -3,6 +3,7 @@
 import type { AtomicBuffer } from '@aeron/core/internal';
 import fc from 'fast-check';
 import { appendMessage, claimTail, locateTail } from '../testing/append.ts';
+import { TermReader } from '../testing/term-reader.ts';
 import { framesOf, newTestLog, putTestFrame, TEST_TERM_LENGTH } from '../testing/test-log.ts';
 import { writeHeader } from './header-writer.ts';
 import { activeTermCount } from './metadata.ts';
@@ -10,7 +11,6 @@ import { ADMIN_ACTION } from './offer-result.ts';
 import { framedLength, PublicationLog } from './publication-log.ts';
 import { producerPosition } from './tail.ts';
 import { cleanImage, cleanPublication } from './term-cleaner.ts';
-import { TermReader } from './term-reader.ts';
 import { unblockAbandonedLog, unblockLog } from './term-unblocker.ts';
 
 type Step = { readonly length: number; readonly fate: 'committed' | 'claimed' | 'begun' };

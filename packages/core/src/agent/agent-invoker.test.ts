@@ -61,19 +61,15 @@ describe('AgentInvoker', () => {
     expect(invoker.isClosed).toBe(true);
   });
 
-  it('counts and reports errors of a duty cycle and continues', () => {
-    let increments = 0;
-    const errorCounter = { isClosed: false, increment: () => ++increments };
+  it('reports errors of a duty cycle and continues', () => {
     const { agent } = recordingAgent(() => {
       throw 'a string';
     });
-    const invoker = new AgentInvoker({ agent, errorHandler, errorCounter });
+    const invoker = new AgentInvoker({ agent, errorHandler });
     invoker.start();
     invoker.invoke();
-    errorCounter.isClosed = true;
     invoker.invoke();
     expect(invoker.isRunning).toBe(true);
-    expect(increments).toBe(1);
     expect(errors.map((error) => error.message)).toEqual([
       'thrown value is not an Error: a string',
       'thrown value is not an Error: a string',

@@ -9,23 +9,15 @@ import { isAeronError } from '../errors/aeron-error.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Agent, ErrorHandler } from './agent.ts';
 
-export interface ErrorCounter {
-  readonly isClosed: boolean;
-  increment(): unknown;
-}
-
 export interface AgentInvokerOptions {
   readonly agent: Agent;
   /** Takes everything that the agent throws, except an expected termination. */
   readonly errorHandler: ErrorHandler;
-  /** Incremented for each error of `doWork`. */
-  readonly errorCounter?: ErrorCounter | undefined;
 }
 
 export class AgentInvoker {
   readonly agent: Agent;
   readonly #errorHandler: ErrorHandler;
-  readonly #errorCounter: ErrorCounter | undefined;
   #isStarted = false;
   #isRunning = false;
   #isClosed = false;
@@ -33,7 +25,6 @@ export class AgentInvoker {
   constructor(options: AgentInvokerOptions) {
     this.agent = options.agent;
     this.#errorHandler = options.errorHandler;
-    this.#errorCounter = options.errorCounter;
   }
 
   get isStarted(): boolean {
@@ -102,9 +93,6 @@ export class AgentInvoker {
     const isTermination = isAeronError(error, 'TERMINATED');
     try {
       if (!isTermination || (error as { isExpected?: unknown }).isExpected !== true) {
-        if (this.#errorCounter?.isClosed === false) {
-          this.#errorCounter.increment();
-        }
         this.#errorHandler(toError(error));
       }
     } finally {

@@ -3,7 +3,6 @@ import fc from 'fast-check';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
 import { ManyToOneRingBuffer } from './many-to-one-ring-buffer.ts';
-import { ControlledAction } from './message-handler.ts';
 import { INSUFFICIENT_CAPACITY, PADDING_TYPE_ID, RING_BUFFER_TRAILER_LENGTH } from './ring-buffer-descriptor.ts';
 
 const CAPACITY = 1024;
@@ -176,40 +175,6 @@ describe('ManyToOneRingBuffer', () => {
     expect(ring.consumerPosition).toBe(32);
     expect(Buffer.from(memory.subarray(0, 32)).filter((byte) => byte !== 0).length).toBe(0);
     expect(readAll(ring)).toEqual(['1:c']);
-  });
-
-  it('follows the action returned by a controlled handler', () => {
-    const { ring, memory } = newRing();
-    for (const name of ['a', 'b', 'c', 'd', 'e']) {
-      send(ring, 1, name);
-    }
-    const plan: Record<string, ControlledAction> = {
-      a: ControlledAction.CONTINUE,
-      b: ControlledAction.COMMIT,
-      c: ControlledAction.BREAK,
-      d: ControlledAction.ABORT,
-    };
-    const heads: number[] = [];
-    const step = (_typeId: number, buffer: AtomicBuffer, offset: number): ControlledAction => {
-      heads.push(memory.getInt64(HEAD));
-      return plan[buffer.getAscii(offset, 1)] ?? ControlledAction.CONTINUE;
-    };
-    expect(ring.controlledRead(step, 10)).toBe(3);
-    expect(heads).toEqual([0, 0, 32]);
-    expect(ring.consumerPosition).toBe(48);
-    expect(ring.controlledRead(step, 10)).toBe(0);
-    expect(ring.controlledRead(step, 10)).toBe(0);
-    expect(ring.consumerPosition).toBe(48);
-    plan['d'] = ControlledAction.CONTINUE;
-    expect(ring.controlledRead(step, 1)).toBe(1);
-    expect(ring.controlledRead(step, 10)).toBe(1);
-  });
-
-  it('ignores the return value of a plain handler', () => {
-    const { ring } = newRing();
-    send(ring, 1, 'a');
-    send(ring, 1, 'b');
-    expect(ring.read((() => ControlledAction.ABORT) as () => void, 10)).toBe(2);
   });
 
   describe('with corrupt memory', () => {

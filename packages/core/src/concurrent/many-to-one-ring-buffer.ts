@@ -10,7 +10,7 @@
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fenceAfterRelease } from '../buffer/fence.ts';
 import { AeronError } from '../errors/aeron-error.ts';
-import { ControlledAction, type ControlledMessageHandler, type MessageHandler } from './message-handler.ts';
+import type { MessageHandler } from './message-handler.ts';
 import {
   alignRecord,
   CONSUMER_HEARTBEAT_OFFSET,
@@ -123,12 +123,54 @@ export class ManyToOneRingBuffer {
    * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid. The messages before it were delivered.
    */
   read(handler: MessageHandler, limit: number): number {
-    return this.consume(handler, limit, false);
-  }
-
-  /** As `read`, but the handler's result controls how to continue. An aborted message does not count as delivered. */
-  controlledRead(handler: ControlledMessageHandler, limit: number): number {
-    return this.consume(handler, limit, true);
+    const buffer = this.buffer;
+    const capacity = this.capacity;
+    const head = buffer.getInt64(this.headOffset);
+    if (!(head >= 0 && (head & 7) === 0)) {
+      throwCorruptPosition('head', head);
+    }
+    const headIndex = head & this.mask;
+    let tail = 0;
+    let consumed = 0;
+    let messages = 0;
+    let corruptIndex = -1;
+    let length = 0;
+    let typeId = 0;
+    try {
+      while (messages < limit && headIndex + consumed < capacity) {
+        const recordIndex = headIndex + consumed;
+        length = buffer.getInt32Volatile(recordIndex);
+        if (length <= 0) {
+          break;
+        }
+        typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
+        const recordEnd = head + consumed + length;
+        if (recordEnd > tail) {
+          tail = buffer.getInt64Volatile(this.tailOffset);
+        }
+        const isFramed = length >= RECORD_HEADER_LENGTH && length <= capacity - recordIndex && recordEnd <= tail;
+        if (!isFramed || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
+          corruptIndex = recordIndex;
+          consumed += isFramed ? alignRecord(length) : corruptBytes(capacity, head + consumed, tail);
+          break;
+        }
+        consumed += alignRecord(length);
+        if (typeId === PADDING_TYPE_ID) {
+          continue;
+        }
+        handler(typeId, buffer, recordIndex + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
+        messages++;
+      }
+    } finally {
+      if (consumed > 0) {
+        buffer.setMemory(headIndex, consumed, 0);
+        buffer.putInt64Release(this.headOffset, head + consumed);
+      }
+    }
+    if (corruptIndex >= 0) {
+      throwCorruptRecord(corruptIndex, length, typeId, tail);
+    }
+    return messages;
   }
 
   /** Returns a new id that is unique among all users of this ring. */
@@ -176,76 +218,6 @@ export class ManyToOneRingBuffer {
    */
   unblock(): boolean {
     return unblockRing(this.buffer, this.capacity, this.consumerPosition, this.producerPosition);
-  }
-
-  private consume(handler: MessageHandler | ControlledMessageHandler, limit: number, isControlled: boolean): number {
-    const buffer = this.buffer;
-    const capacity = this.capacity;
-    let head = buffer.getInt64(this.headOffset);
-    if (!(head >= 0 && (head & 7) === 0)) {
-      throwCorruptPosition('head', head);
-    }
-    let headIndex = head & this.mask;
-    let tail = 0;
-    let consumed = 0;
-    let messages = 0;
-    let corruptIndex = -1;
-    let length = 0;
-    let typeId = 0;
-    try {
-      while (messages < limit && headIndex + consumed < capacity) {
-        const recordIndex = headIndex + consumed;
-        length = buffer.getInt32Volatile(recordIndex);
-        if (length <= 0) {
-          break;
-        }
-        typeId = buffer.getInt32(recordIndex + RECORD_TYPE_OFFSET);
-        const recordEnd = head + consumed + length;
-        if (recordEnd > tail) {
-          tail = buffer.getInt64Volatile(this.tailOffset);
-        }
-        const isFramed = length >= RECORD_HEADER_LENGTH && length <= capacity - recordIndex && recordEnd <= tail;
-        if (!isFramed || (typeId < 1 && typeId !== PADDING_TYPE_ID)) {
-          corruptIndex = recordIndex;
-          consumed += isFramed ? alignRecord(length) : corruptBytes(capacity, head + consumed, tail);
-          break;
-        }
-        consumed += alignRecord(length);
-        if (typeId === PADDING_TYPE_ID) {
-          continue;
-        }
-        const action = handler(typeId, buffer, recordIndex + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
-        if (isControlled) {
-          if (action === ControlledAction.ABORT) {
-            consumed -= alignRecord(length);
-            break;
-          }
-          if (action === ControlledAction.COMMIT) {
-            this.releaseHead(headIndex, head, consumed);
-            headIndex += consumed;
-            head += consumed;
-            consumed = 0;
-          }
-        }
-        messages++;
-        if (isControlled && action === ControlledAction.BREAK) {
-          break;
-        }
-      }
-    } finally {
-      if (consumed > 0) {
-        this.releaseHead(headIndex, head, consumed);
-      }
-    }
-    if (corruptIndex >= 0) {
-      throwCorruptRecord(corruptIndex, length, typeId, tail);
-    }
-    return messages;
-  }
-
-  private releaseHead(headIndex: number, head: number, consumed: number): void {
-    this.buffer.setMemory(headIndex, consumed, 0);
-    this.buffer.putInt64Release(this.headOffset, head + consumed);
   }
 
   /** Moves the tail by `required` bytes. If they do not fit before the end of the buffer, the rest of it becomes padding. */

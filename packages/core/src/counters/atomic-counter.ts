@@ -14,8 +14,6 @@ const current = new Int64Cell();
 /** Where an AtomicCounter was allocated. */
 export interface CounterOwner {
   free(counterId: number): void;
-  getCounterLabel(counterId: number): string;
-  setCounterLabel(counterId: number, label: string): void;
   appendToLabel(counterId: number, suffix: string): void;
 }
 
@@ -42,15 +40,6 @@ export class AtomicCounter {
 
   get isClosed(): boolean {
     return this.closed;
-  }
-
-  /** The label, or an empty text without an owner. */
-  get label(): string {
-    return this.owner === undefined ? '' : this.owner.getCounterLabel(this.id);
-  }
-
-  updateLabel(label: string): void {
-    this.owner?.setCounterLabel(this.id, label);
   }
 
   appendToLabel(suffix: string): void {

@@ -54,10 +54,6 @@ export class CountersManager extends CountersReader {
     this.labelEncoding = options.labelCharset ?? 'utf8';
   }
 
-  get capacity(): number {
-    return this.maxCounterId + 1;
-  }
-
   /** Number of counters that can be allocated now. */
   get available(): number {
     const nowMs = this.epochClock.epochMs();

@@ -132,7 +132,7 @@ describe('CountersManager', () => {
 
   it('throws when all counters are in use, and when one is freed twice', () => {
     const { manager } = newCounters(2);
-    expect(manager.capacity).toBe(2);
+    expect(manager.maxCounterId).toBe(1);
     manager.allocate('a');
     manager.allocate('b');
     let error: unknown;
@@ -325,9 +325,9 @@ describe('AtomicCounter', () => {
     counter.setPlain(6);
     expect(reader.getCounterValue(1)).toBe(6);
     expect(reader.getCounterValue(0)).toBe(0);
-    counter.updateLabel('renamed');
+    manager.setCounterLabel(counter.id, 'renamed');
     counter.appendToLabel('!');
-    expect(counter.label).toBe('renamed!');
+    expect(reader.getCounterLabel(counter.id)).toBe('renamed!');
     counter.close();
     counter.close();
     expect(counter.isClosed).toBe(true);
@@ -339,7 +339,7 @@ describe('AtomicCounter', () => {
     manager.allocate('a');
     const counter = new AtomicCounter(values, 0);
     counter.close();
-    expect([counter.isClosed, counter.label]).toEqual([true, '']);
+    expect(counter.isClosed).toBe(true);
     expect(reader.getCounterState(0)).toBe(CounterState.ALLOCATED);
     expect(() => new AtomicCounter(values, 1)).toThrow(RangeError);
     expect(() => new AtomicCounter(values, -1)).toThrow(RangeError);

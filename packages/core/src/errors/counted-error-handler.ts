@@ -19,16 +19,15 @@ export interface CountedErrorHandlerOptions {
 }
 
 export class CountedErrorHandler {
+  /** Can be set later, if the counter does not exist from the start. */
+  counter: CountedErrorHandlerOptions['errorCounter'];
   /** Can be passed as a function. */
   readonly onError: ErrorHandler;
   #isClosed = false;
 
   constructor(options: CountedErrorHandlerOptions) {
+    this.counter = options.errorCounter;
     this.onError = (error) => this.#onError(error, options);
-  }
-
-  get isClosed(): boolean {
-    return this.#isClosed;
   }
 
   /** Call it before the memory of the log and the counter is unmapped. */
@@ -41,8 +40,8 @@ export class CountedErrorHandler {
       options.print(`error log is closed\n${errorText(error)}`);
       return;
     }
-    if (options.errorCounter?.isClosed === false) {
-      options.errorCounter.increment();
+    if (this.counter?.isClosed === false) {
+      this.counter.increment();
     }
     record(error, options);
     try {

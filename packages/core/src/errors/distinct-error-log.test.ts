@@ -197,7 +197,6 @@ describe('CountedErrorHandler', () => {
     handler.onError(failAt('too long'));
     handler.close();
     handler.onError(failAt('late'));
-    expect(handler.isClosed).toBe(true);
     expect(errorCounter.count).toBe(1);
     expect(printed.map((text) => text.split('\n').slice(0, 2))).toEqual([
       ['error log is full, consider increasing the length of the error buffer', 'Error: too long'],

@@ -10,7 +10,7 @@ import { toError } from '../errors/to-error.ts';
 /** @source aeron-driver/DriverManagedResource */
 export interface ManagedResource {
   /** Called once per timer tick. */
-  onTimeEvent(nowNs: number, nowMs: number): void;
+  onTimeEvent?(nowNs: number, nowMs: number): void;
   readonly hasReachedEndOfLife: boolean;
   /** Releases what the resource holds. Called once, after it was removed from its list. */
   close(): void;
@@ -51,7 +51,7 @@ export class ManagedResources<T extends ManagedResource> {
         continue;
       }
       try {
-        resource.onTimeEvent(nowNs, nowMs);
+        resource.onTimeEvent?.(nowNs, nowMs);
       } catch (error) {
         this.#report(error);
       }

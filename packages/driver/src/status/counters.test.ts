@@ -65,7 +65,7 @@ describe('a counter of a stream', () => {
   it('has label, key, owner and registration of the reference', () => {
     const manager = newManager();
     const counter = newStreamCounter(manager, DRIVER_COUNTERS.PUBLISHER_LIMIT, 99, STREAM);
-    expect(counter.label).toBe('pub-lmt: 42 -7 1001 aeron:ipc?alias=?');
+    expect(manager.getCounterLabel(counter.id)).toBe('pub-lmt: 42 -7 1001 aeron:ipc?alias=?');
     expect(manager.getCounterTypeId(counter.id)).toBe(1);
     expect(manager.getCounterOwnerId(counter.id)).toBe(99);
     expect(manager.getCounterRegistrationId(counter.id)).toBe(42);
@@ -77,7 +77,7 @@ describe('a counter of a stream', () => {
     const manager = newManager();
     const subscriber = { ...STREAM, joinPosition: 4096, referenceId: 17 };
     const counter = newSubscriberPosition(manager, 99, subscriber);
-    expect(counter.label).toBe('sub-pos: 42 -7 1001 aeron:ipc?alias=? @4096');
+    expect(manager.getCounterLabel(counter.id)).toBe('sub-pos: 42 -7 1001 aeron:ipc?alias=? @4096');
     expect(manager.getCounterReferenceId(counter.id)).toBe(17);
   });
 
@@ -93,7 +93,7 @@ describe('the heartbeat of a client', () => {
   it('is found by the client id and contains the time', () => {
     const manager = newManager();
     const counter = newClientHeartbeat(manager, 23, 1_700_000_000_000);
-    expect(counter.label).toBe('client-heartbeat: id=23');
+    expect(manager.getCounterLabel(counter.id)).toBe('client-heartbeat: id=23');
     expect(counter.get()).toBe(1_700_000_000_000);
     expect(manager.getCounterTypeId(counter.id)).toBe(11);
     expect(manager.getCounterOwnerId(counter.id)).toBe(23);

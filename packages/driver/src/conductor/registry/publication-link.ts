@@ -17,12 +17,9 @@ export class PublicationLink implements ManagedResource {
     publication.incRef();
   }
 
+  /** Its client is checked before it in the same tick. */
   get hasReachedEndOfLife(): boolean {
     return this.#client.hasTimedOut;
-  }
-
-  onTimeEvent(): void {
-    // It depends on its client, which is checked before it in the same tick.
   }
 
   revoke(): void {

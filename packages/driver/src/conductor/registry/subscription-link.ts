@@ -112,12 +112,9 @@ export class SubscriptionLink implements ManagedResource {
     return isSameTag || (this.wantsSession(sessionId) && spied.canonicalForm === channel.canonicalForm);
   }
 
+  /** Its client is checked before it in the same tick. */
   get hasReachedEndOfLife(): boolean {
     return this.client.hasTimedOut;
-  }
-
-  onTimeEvent(): void {
-    // It depends on its client, which is checked before it in the same tick.
   }
 
   get linked(): readonly Subscribable[] {

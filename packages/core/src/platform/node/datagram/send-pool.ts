@@ -9,12 +9,6 @@ const SLOT_LENGTH_MIN = 2048;
 /** Callback of dgram, with an error or null. */
 export type Completion = (error: Error | null) => void;
 
-/** One datagram in progress. */
-export interface SendSlot {
-  readonly content: Uint8Array;
-  readonly completion: Completion;
-}
-
 /** Has at most `countMax` slots. Each grows to the length of its longest datagram. */
 export class SendPool {
   readonly #free: Slot[] = [];
@@ -28,7 +22,7 @@ export class SendPool {
   }
 
   /** Copies the datagram into a free slot. @returns undefined if there is none. */
-  take(source: Uint8Array, offset: number, length: number): SendSlot | undefined {
+  take(source: Uint8Array, offset: number, length: number): Slot | undefined {
     let slot = this.#free.pop();
     if (slot === undefined) {
       if (this.#created >= this.#countMax) {
@@ -47,12 +41,13 @@ export class SendPool {
   }
 
   /** Releases a slot after dgram has rejected its datagram. */
-  giveBack(slot: SendSlot): void {
-    this.#free.push(slot as Slot);
+  giveBack(slot: Slot): void {
+    this.#free.push(slot);
   }
 }
 
-class Slot implements SendSlot {
+/** One datagram in progress. */
+class Slot {
   readonly completion: Completion;
   content: Uint8Array = new Uint8Array(0);
   #memory = new ArrayBuffer(0);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the committed frames of a term, for tools and tests. Subscriptions read with `Image`.
+ * Reads the committed frames of a term, for tests and benchmarks. Subscriptions read with `Image`.
  *
  * @hot
  * @source aeron-client/TermReader
  */
 import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
+import { alignFrame, isPaddingFrame } from '../logbuffer/frame-descriptor.ts';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
-import { alignFrame, isPaddingFrame } from './frame-descriptor.ts';
 
 /** Receives a data frame. The payload starts 32 bytes after `frameOffset`. */
 export type FrameHandler = (termBuffer: AtomicBuffer, frameOffset: number, frameLength: number) => void;
