@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps of ADD_PUBLICATION that are the same for IPC and the network. Conductor only. */
+
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import type { AddPublicationRequest } from './commands/requests.ts';
@@ -10,10 +11,7 @@ import { type PublicationParams, publicationParams } from './rules/publication-p
 import { type SharedPublication, sharedPublicationMismatch } from './rules/shared-publication.ts';
 import type { StreamPosition } from './rules/stream-position.ts';
 import type { Publication } from './streams/publication.ts';
-
-interface PublicationList {
-  readonly items: readonly Publication[];
-}
+import type { StreamList } from './streams/stream-list.ts';
 
 /**
  * Parameters of the URI, checked against the existing publications.
@@ -23,7 +21,7 @@ interface PublicationList {
 export function readPublicationParams(
   uri: ChannelUri,
   streamId: number,
-  medium: PublicationList,
+  medium: StreamList<Publication>,
   { config, ipcPublications, networkPublications }: ConductorServices,
 ): PublicationParams {
   return publicationParams(uri, config, {
@@ -33,8 +31,8 @@ export function readPublicationParams(
   });
 }
 
-function findByTag(publications: PublicationList, entityTag: bigint): Publication | undefined {
-  return publications.items.find((publication) => publication.params.entityTag === entityTag);
+function findByTag(publications: StreamList<Publication>, entityTag: bigint): Publication | undefined {
+  return publications.find((publication) => publication.params.entityTag === entityTag);
 }
 
 /** Whether clients can share the publication, if their channels match. */

@@ -3,22 +3,17 @@
  * A client that dies while it writes a command blocks all commands behind it. This check finds and skips such a command. Conductor only, at
  * each timer tick.
  */
-
-export interface UnblockableRing {
-  readonly consumerPosition: number;
-  readonly producerPosition: number;
-  unblock(): boolean;
-}
+import type { ManyToOneRingBuffer } from '@aeron/core/internal';
 
 /** @source aeron-driver/DriverConductor (checkForBlockedToDriverCommands) */
 export class BlockedCommandsCheck {
-  readonly #ring: UnblockableRing;
+  readonly #ring: ManyToOneRingBuffer;
   readonly #timeoutNs: number;
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
   /** @param timeoutNs the client liveness timeout; no living client takes as long to write a command. */
-  constructor(ring: UnblockableRing, timeoutNs: number, nowNs: number) {
+  constructor(ring: ManyToOneRingBuffer, timeoutNs: number, nowNs: number) {
     this.#ring = ring;
     this.#timeoutNs = timeoutNs;
     this.#lastPosition = ring.consumerPosition;

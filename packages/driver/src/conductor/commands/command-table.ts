@@ -21,12 +21,11 @@ import {
   RemoveSubscriptionFlyweight,
   TerminateDriverFlyweight,
 } from '@aeron/codecs/internal';
+import { addIpcLink, addSpyLink } from '../add-local-subscription.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { addIpcPublication } from '../ipc/add-ipc-publication.ts';
-import { addIpcDestination, addIpcSubscription } from '../ipc/add-ipc-subscription.ts';
 import { addNetworkPublication } from '../network/add-network-publication.ts';
 import { addNetworkSubscription } from '../network/add-network-subscription.ts';
-import { addSpyDestination, addSpySubscription } from '../network/add-spy.ts';
 import { addReceiveDestination, removeReceiveDestination } from '../network/receive-destinations.ts';
 import { addSendDestination, removeSendDestination, removeSendDestinationById } from '../network/send-destinations.ts';
 import { clientClose, clientKeepalive, nextAvailableSessionId, terminateDriver } from './client-commands.ts';
@@ -87,7 +86,7 @@ function addPublication(isExclusive: boolean): CommandHandler {
 }
 
 function addSubscription(): CommandHandler {
-  const media = { ipc: addIpcSubscription, spy: addSpySubscription, network: addNetworkSubscription };
+  const media = { ipc: addIpcLink, spy: addSpyLink, network: addNetworkSubscription };
   return handler(new AddSubscriptionFlyweight(), ({ clientId, correlationId, streamId, channel }, services) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel }, services),
   );
@@ -117,11 +116,7 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
     ADD_DESTINATION: sendDestination(addSendDestination),
     REMOVE_DESTINATION: sendDestination(removeSendDestination),
     REMOVE_DESTINATION_BY_ID: immediate(new RemoveDestinationByIdFlyweight(), removeSendDestinationById),
-    ADD_RCV_DESTINATION: destination({
-      ipc: addIpcDestination,
-      spy: addSpyDestination,
-      network: addReceiveDestination,
-    }),
+    ADD_RCV_DESTINATION: destination({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
     REMOVE_RCV_DESTINATION: destination({
       ipc: removeLocalDestination,
       spy: removeLocalDestination,

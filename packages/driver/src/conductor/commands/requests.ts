@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The fields of those client commands that take several duty cycles, copied out of the ring buffer. */
 
-export interface AddPublicationRequest {
-  readonly clientId: number;
-  readonly correlationId: number;
-  readonly streamId: number;
-  readonly channel: string;
+export interface AddPublicationRequest extends AddSubscriptionRequest {
   readonly isExclusive: boolean;
 }
 

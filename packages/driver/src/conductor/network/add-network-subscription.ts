@@ -42,7 +42,10 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, service
   try {
     yield* whenOpen(endpoint.status);
     const client = clients.getOrAdd(clientId);
-    const onRemoved = (removed: SubscriptionLink) => removeFromReceiver(removed, endpoint, services);
+    const onRemoved = (removed: SubscriptionLink) => {
+      removeFromReceiver(removed, endpoint, services);
+      receiveEndpoints.closeIfUnused(endpoint);
+    };
     const fields = { kind: 'network', registrationId, streamId, channel, client, params, endpoint, onRemoved } as const;
     const link = new SubscriptionLink(fields, events);
     subscriptionLinks.add(link);

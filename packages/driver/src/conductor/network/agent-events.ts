@@ -14,7 +14,7 @@ import type { Steps } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { createImage } from './create-image.ts';
 import { reResolve } from './re-resolve.ts';
-import { bindResponseSession, rebindResponseSession } from './receiver-interest.ts';
+import { bindResponseSession } from './receiver-interest.ts';
 
 /** Events from each agent in one duty cycle. */
 const EVENT_LIMIT = 1;
@@ -148,7 +148,7 @@ export class AgentEvents {
       streamId,
       receiverId,
       groupTag,
-      sourceAddress: parseIpAddress(address.replace(/%.*$/, '')) ?? new Uint8Array(IPV4_ADDRESS_LENGTH),
+      sourceAddress: parseIpAddress(address) ?? new Uint8Array(IPV4_ADDRESS_LENGTH),
       sourcePort: port,
       errorCode,
       message: event.message,
@@ -173,7 +173,7 @@ export class AgentEvents {
     } else if (sessionId === responseSessionId) {
       receiver.send({ kind: 'request-setup', endpointId: endpoint.endpointId, streamId, sessionId });
     } else if (isResponse && !linked.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
-      rebindResponseSession(link, endpoint, responseSessionId, this.#services);
+      bindResponseSession(link, endpoint, responseSessionId, this.#services);
     }
   }
 

@@ -4,7 +4,7 @@
  * one and closed after the last one. Conductor only.
  */
 
-import { ErrorCode } from '@aeron/codecs/internal';
+import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import type { ConductorServices } from '../conductor-services.ts';
@@ -85,6 +85,17 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   closeAll(): void {
     for (const endpoint of [...this.#endpoints]) {
       this.onClosed(endpoint.endpointId);
+    }
+  }
+
+  /** Logs in the format of the reference. */
+  protected log(event: `${'SEND' | 'RECEIVE'}_CHANNEL_${'CREATION' | 'CLOSE'}`, channel: UdpChannel): void {
+    const { events } = this.services;
+    if (events.isOn[event]) {
+      const { localData, remoteData, multicastTtl } = channel;
+      const local = formatAddressAndPort(localData.address, localData.port);
+      const remote = formatAddressAndPort(remoteData.address, remoteData.port);
+      events.log(event, { value: `localData: ${local}, remoteData: ${remote}, ttl: ${multicastTtl}` });
     }
   }
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_RCV_DESTINATION and REMOVE_RCV_DESTINATION for UDP channels. Conductor only. */
+
 import { ErrorCode } from '@aeron/codecs/internal';
 import type { DestinationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
-import { ControlProtocolError, refuseChannel } from '../control-protocol-error.ts';
+import { ControlProtocolError } from '../control-protocol-error.ts';
 import { findMultiDestinationSubscription } from '../registry/multi-destination-subscription.ts';
-import { checkDestinationUri } from '../rules/destination-rules.ts';
+import { checkAllowsManualControl, checkDestinationUri } from '../rules/destination-rules.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
@@ -37,10 +38,6 @@ function findManualEndpoint(registrationId: number, { subscriptionLinks }: Condu
   if (endpoint === undefined) {
     throw new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown subscription: ${registrationId}`);
   }
-  return endpoint.hasDestinationControl
-    ? endpoint
-    : refuseChannel(
-        endpoint.channel.uri,
-        'channel does not allow manual control, destinations need control-mode=manual',
-      );
+  checkAllowsManualControl(endpoint.channel);
+  return endpoint;
 }

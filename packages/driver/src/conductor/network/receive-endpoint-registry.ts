@@ -6,7 +6,6 @@
 
 import type { ConductorCommand } from '../../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
-import { logChannel } from '../../events/stream-events.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
@@ -35,12 +34,12 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
-    const { events, receiver } = this.services;
+    const { receiver } = this.services;
     const endpoint = allOrNothing((keep) => new ReceiveEndpointRecord(channel, registrationId, this.services, keep));
     const { endpointId, bufferLengths } = endpoint;
     const receiverId = this.#nextReceiverId;
     this.#nextReceiverId = BigInt.asIntN(64, receiverId + 1n);
-    logChannel(events, 'RECEIVE_CHANNEL_CREATION', channel);
+    this.log('RECEIVE_CHANNEL_CREATION', channel);
     this.add(endpoint);
     receiver.send({ kind: 'open-receive-endpoint', endpointId, channel, receiverId, ...bufferLengths });
     return endpoint;
@@ -114,7 +113,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   protected override closeSockets({ endpointId, channel }: ReceiveEndpointRecord): void {
-    logChannel(this.services.events, 'RECEIVE_CHANNEL_CLOSE', channel);
+    this.log('RECEIVE_CHANNEL_CLOSE', channel);
     this.services.receiver.send({ kind: 'close-receive-endpoint', endpointId });
   }
 }

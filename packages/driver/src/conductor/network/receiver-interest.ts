@@ -14,59 +14,36 @@ export function addToReceiver(
   endpoint: ReceiveEndpointRecord,
   services: ConductorServices,
 ): void {
+  const { streamId, sessionId } = link;
   if (isWaitingForResponse(link)) {
     endpoint.addWaitingResponse();
-  } else {
-    addInterest(link, endpoint, services);
+  } else if (endpoint.addInterest(streamId, sessionId)) {
+    services.receiver.send({ kind: 'add-interest', endpointId: endpoint.endpointId, streamId, sessionId });
   }
 }
 
-/** Gives a response subscription the session of a restarted responder. */
-export function rebindResponseSession(
-  link: SubscriptionLink,
-  endpoint: ReceiveEndpointRecord,
-  sessionId: number,
-  services: ConductorServices,
-): void {
-  const { streamId, sessionId: before } = link;
-  if (endpoint.removeInterest(streamId, before)) {
-    const { endpointId } = endpoint;
-    services.receiver.send({ kind: 'remove-interest', endpointId, streamId, sessionId: before });
-  }
-  link.bindSession(sessionId);
-  addInterest(link, endpoint, services);
-}
-
+/** Gives a response subscription its first session, or that of a restarted responder. */
 export function bindResponseSession(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,
   sessionId: number,
   services: ConductorServices,
 ): void {
+  removeFromReceiver(link, endpoint, services);
   link.bindSession(sessionId);
-  addInterest(link, endpoint, services);
-  endpoint.removeWaitingResponse();
+  addToReceiver(link, endpoint, services);
 }
 
 export function removeFromReceiver(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,
-  { receiver, receiveEndpoints }: ConductorServices,
+  { receiver }: ConductorServices,
 ): void {
   const { streamId, sessionId } = link;
   if (isWaitingForResponse(link)) {
     endpoint.removeWaitingResponse();
   } else if (endpoint.removeInterest(streamId, sessionId)) {
     receiver.send({ kind: 'remove-interest', endpointId: endpoint.endpointId, streamId, sessionId });
-  }
-  receiveEndpoints.closeIfUnused(endpoint);
-}
-
-function addInterest(link: SubscriptionLink, endpoint: ReceiveEndpointRecord, { receiver }: ConductorServices): void {
-  const { streamId, sessionId } = link;
-  if (endpoint.addInterest(streamId, sessionId)) {
-    const { endpointId } = endpoint;
-    receiver.send({ kind: 'add-interest', endpointId, streamId, sessionId });
   }
 }
 

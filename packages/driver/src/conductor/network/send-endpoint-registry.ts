@@ -3,7 +3,6 @@
 
 import type { ConductorCommand } from '../../agents/agent-commands.ts';
 import { NO_COUNTER } from '../../agents/agent-commands.ts';
-import { logChannel } from '../../events/stream-events.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
@@ -37,11 +36,11 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
-    const { events, sender } = this.services;
+    const { sender } = this.services;
     const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.services, keep));
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
-    logChannel(events, 'SEND_CHANNEL_CREATION', channel);
+    this.log('SEND_CHANNEL_CREATION', channel);
     this.add(endpoint);
     sender.send({ kind: 'open-send-endpoint', endpointId, channel, destinationsCounterId, ...bufferLengths });
     return endpoint;
@@ -57,7 +56,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   }
 
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {
-    logChannel(this.services.events, 'SEND_CHANNEL_CLOSE', channel);
+    this.log('SEND_CHANNEL_CLOSE', channel);
     this.services.sender.send({ kind: 'close-send-endpoint', endpointId });
   }
 }

@@ -15,8 +15,8 @@ export interface ReservedSessionIds {
 /** @source aeron-driver/DriverConductor */
 export class SessionIds {
   readonly #reserved: ReservedSessionIds;
-  /** streamId → sessionId → canonical channels on which it is active. */
-  readonly #active = new Map<number, Map<number, Set<string>>>();
+  /** By `streamId:sessionId`: the canonical channels on which the session is active. */
+  readonly #active = new Map<string, Set<string>>();
   #nextSessionId: number;
 
   /** @param firstSessionId a random int32. */
@@ -39,35 +39,27 @@ export class SessionIds {
   nextAvailableOnStream(streamId: number): number {
     for (;;) {
       const sessionId = this.#advance();
-      if (!this.#active.get(streamId)?.has(sessionId)) {
+      if (!this.#active.has(`${streamId}:${sessionId}`)) {
         return sessionId;
       }
     }
   }
 
   isActive(sessionId: number, streamId: number, canonicalChannel: string): boolean {
-    return this.#active.get(streamId)?.get(sessionId)?.has(canonicalChannel) ?? false;
+    return this.#active.get(`${streamId}:${sessionId}`)?.has(canonicalChannel) ?? false;
   }
 
   add(sessionId: number, streamId: number, canonicalChannel: string): void {
-    const sessions = this.#active.get(streamId) ?? new Map<number, Set<string>>();
-    const channels = sessions.get(sessionId) ?? new Set<string>();
-    this.#active.set(streamId, sessions.set(sessionId, channels.add(canonicalChannel)));
+    const key = `${streamId}:${sessionId}`;
+    this.#active.set(key, (this.#active.get(key) ?? new Set<string>()).add(canonicalChannel));
   }
 
   /** Ignores an unused id. */
   remove(sessionId: number, streamId: number, canonicalChannel: string): void {
-    const sessions = this.#active.get(streamId);
-    const channels = sessions?.get(sessionId);
-    if (sessions === undefined || channels === undefined) {
-      return;
-    }
-    channels.delete(canonicalChannel);
-    if (channels.size === 0) {
-      sessions.delete(sessionId);
-    }
-    if (sessions.size === 0) {
-      this.#active.delete(streamId);
+    const key = `${streamId}:${sessionId}`;
+    const channels = this.#active.get(key);
+    if (channels?.delete(canonicalChannel) && channels.size === 0) {
+      this.#active.delete(key);
     }
   }
 

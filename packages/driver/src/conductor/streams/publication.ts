@@ -15,7 +15,6 @@ import {
 } from '@aeron/codecs/internal';
 import { type AtomicCounter, StateMachine, type Transitions, toError } from '@aeron/core/internal';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
-import { logPublicationCleanup, logRevoke } from '../../events/stream-events.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
@@ -259,17 +258,23 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   #onRevoked(nowNs: number): void {
+    const { channel, sessionId, streamId } = this;
     const { events } = this.services;
-    const revokedPosition = this.endStream();
+    const revokedPos = this.endStream();
     this.setConnected(false);
     this.end(nowNs);
     this.services.increment('PUBLICATIONS_REVOKED');
-    logRevoke(events, this, revokedPosition);
+    if (events.isOn.PUBLICATION_REVOKE) {
+      events.log('PUBLICATION_REVOKE', { revokedPos, sessionId, streamId, channel });
+    }
   }
 
   #finish(): void {
     this.#state.transition('DONE');
-    logPublicationCleanup(this.services.events, this);
+    const { channel, sessionId, streamId, services } = this;
+    if (services.events.isOn.REMOVE_PUBLICATION_CLEANUP) {
+      services.events.log('REMOVE_PUBLICATION_CLEANUP', { channel, sessionId, streamId });
+    }
     unlinkSubscriptions(this, this.services);
     this.onDone();
   }

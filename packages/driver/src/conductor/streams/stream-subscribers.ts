@@ -4,7 +4,6 @@
  * Conductor only.
  */
 import { type AtomicCounter, type ErrorHandler, toError } from '@aeron/core/internal';
-import { logUntethered } from '../../events/stream-events.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
@@ -33,8 +32,14 @@ export class StreamSubscribers {
       stopFlowControl: (position) => flow.removeSubscriber(position),
       release: (link, position) => this.#release(link, position),
       rejoin: (link, position) => this.#rejoin(link, position),
-      onStateChange: ({ registrationId: subscriptionId }, oldState, newState) =>
-        logUntethered(services.events, stream, { subscriptionId, oldState, newState }),
+      onStateChange: ({ registrationId: subscriptionId }, oldState, newState) => {
+        const { events } = services;
+        const { streamId, sessionId } = stream;
+        if (events.isOn.UNTETHERED_SUBSCRIPTION_STATE_CHANGE) {
+          const values = { oldState, newState, subscriptionId, streamId, sessionId };
+          events.log('UNTETHERED_SUBSCRIPTION_STATE_CHANGE', values);
+        }
+      },
     });
   }
 
