@@ -5,6 +5,7 @@ import {
   type ErrorHandler,
   nodePlatform,
   type Platform,
+  splitOptions,
   type ThreadUse,
 } from '@aeron/core/internal';
 import { adjustSettings } from './config/adjusted-settings.ts';
@@ -45,6 +46,19 @@ export interface DriverWiring {
   readonly platform?: Platform;
 }
 
+const WIRING_KEYS = [
+  'errorHandler',
+  'onTerminationRequested',
+  'validateTermination',
+  'suppliers',
+  'notice',
+  'callingThread',
+  'properties',
+  'environment',
+  'signal',
+  'platform',
+] as const satisfies readonly (keyof DriverWiring)[];
+
 /** All options of a driver. */
 export type MediaDriverOptions = DriverOptions & DriverWiring;
 
@@ -59,7 +73,7 @@ export interface LaunchPlan {
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planLaunch(options: MediaDriverOptions): LaunchPlan {
-  const { settings, wiring } = splitOptions(options);
+  const { settings, wiring } = splitOptions(options, WIRING_KEYS);
   const platform = wiring.platform ?? nodePlatform();
   const sources = {
     options: settings,
@@ -120,37 +134,4 @@ function printNotice(stream: NoticeStream, text: string): void {
   } else {
     console.error(text);
   }
-}
-
-function splitOptions(options: MediaDriverOptions): { settings: DriverOptions; wiring: DriverWiring } {
-  const {
-    errorHandler,
-    onTerminationRequested,
-    validateTermination,
-    suppliers,
-    notice,
-    callingThread,
-    properties,
-    environment,
-    signal,
-    platform,
-    ...settings
-  } = options;
-  const wiring = {
-    errorHandler,
-    onTerminationRequested,
-    validateTermination,
-    suppliers,
-    notice,
-    callingThread,
-    properties,
-    environment,
-    signal,
-    platform,
-  };
-  return { settings, wiring: withoutUndefined(wiring) };
-}
-
-function withoutUndefined(wiring: { [K in keyof DriverWiring]: DriverWiring[K] | undefined }): DriverWiring {
-  return Object.fromEntries(Object.entries(wiring).filter(([, value]) => value !== undefined));
 }

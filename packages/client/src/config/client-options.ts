@@ -2,6 +2,7 @@
 /**
  * The options of `Aeron.connect`: the settings of client-settings.ts, plus handlers, strategies and ports. They are resolved once and then frozen.
  */
+
 import { defaultAeronDirectory, type PublicationErrorFrame } from '@aeron/codecs/internal';
 import {
   BackoffIdleStrategy,
@@ -17,6 +18,7 @@ import {
   type Platform,
   resolveSettings,
   type SettingsOptions,
+  splitOptions,
 } from '@aeron/core/internal';
 import type { AvailableImageHandler, UnavailableImageHandler } from '../conductor/ports.ts';
 import { type ClientSettings, clientSettings } from './client-settings.ts';
@@ -111,16 +113,7 @@ const WIRING_KEYS = [
  * @throws ConfigurationError with all invalid settings.
  */
 export function resolveClientOptions(options: AeronOptions): ClientConfig {
-  const wiring: Record<string, unknown> = {};
-  const data: Record<string, unknown> = { ...options };
-  for (const key of WIRING_KEYS) {
-    wiring[key] = options[key];
-    delete data[key];
-  }
-  return clientConfig(wiring as ClientWiring, data as SettingsOptions<typeof clientSettings>);
-}
-
-function clientConfig(wiring: ClientWiring, data: SettingsOptions<typeof clientSettings>): ClientConfig {
+  const { settings: data, wiring } = splitOptions(options, WIRING_KEYS);
   const platform = wiring.platform ?? nodePlatform();
   const settings = resolveSettings(clientSettings, {
     options: data,

@@ -60,6 +60,19 @@ export function resolveSettings<T extends SettingsTable>(
   return config;
 }
 
+/** Separates the options that are code (wiring) from the settings. Wiring that is undefined is left out. */
+export function splitOptions<T extends object, K extends keyof T>(options: T, wiringKeys: readonly K[]) {
+  const settings = { ...options };
+  const wiring = {} as Pick<T, K>;
+  for (const key of wiringKeys) {
+    if (options[key] !== undefined) {
+      wiring[key] = options[key];
+    }
+    delete settings[key];
+  }
+  return { settings: settings as Omit<T, K>, wiring };
+}
+
 interface Found {
   readonly input: unknown;
   readonly name: string;

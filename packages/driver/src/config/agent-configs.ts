@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings of sender and receiver. Pure. */
+/** The settings of sender and receiver. The settings tables describe them. Pure. */
 import { parsePortRange } from '../media/wildcard-port-manager.ts';
-import type { ReceiverConfig } from '../receiver/receiver-resources.ts';
-import type { SenderConfig } from '../sender/sender-resources.ts';
 import type { DriverConfig } from './driver-config.ts';
 import { flowControlGroupTag, multicastFlowControlStrategy, receiverGroupTag } from './network-rules.ts';
 
-export function senderConfig(config: DriverConfig): SenderConfig {
+export type SenderConfig = Readonly<ReturnType<typeof senderConfig>>;
+export type ReceiverConfig = Readonly<ReturnType<typeof receiverConfig>>;
+
+export function senderConfig(config: DriverConfig) {
   return {
     statusMessageTimeoutNs: config.statusMessageTimeoutNs,
     sendToStatusMessagePollRatio: config.sendToStatusMessagePollRatio,
@@ -30,7 +31,7 @@ export function senderConfig(config: DriverConfig): SenderConfig {
   };
 }
 
-export function receiverConfig(config: DriverConfig): ReceiverConfig {
+export function receiverConfig(config: DriverConfig) {
   return {
     statusMessageTimeoutNs: config.statusMessageTimeoutNs,
     imageLivenessTimeoutNs: config.imageLivenessTimeoutNs,

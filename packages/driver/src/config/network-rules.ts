@@ -29,29 +29,18 @@ export function nameResolverKind({
 }
 
 /** The group tag in status messages. */
-export function receiverGroupTag({
-  receiverGroupTag: tag,
-  applicationSpecificFeedback,
-}: Pick<SubscriptionConfig, 'receiverGroupTag' | 'applicationSpecificFeedback'>): bigint | undefined {
-  return tag ?? tagFromBytes(applicationSpecificFeedback);
+export function receiverGroupTag(config: SubscriptionConfig): bigint | undefined {
+  return config.receiverGroupTag ?? tagFromBytes(config.applicationSpecificFeedback);
 }
 
-export function flowControlGroupTag({
-  flowControlGroupTag: tag,
-  preferredMulticastFlowControlAsf,
-}: Pick<StrategyConfig, 'flowControlGroupTag' | 'preferredMulticastFlowControlAsf'>): bigint {
-  return tag ?? tagFromBytes(preferredMulticastFlowControlAsf) ?? -1n;
+export function flowControlGroupTag(config: StrategyConfig): bigint {
+  return config.flowControlGroupTag ?? tagFromBytes(config.preferredMulticastFlowControlAsf) ?? -1n;
 }
 
 /** For streams to a group if the channel has no `fc` parameter. */
-export function multicastFlowControlStrategy({
-  multicastFlowControlSupplier,
-  multicastFlowControlStrategy: strategy,
-}: Pick<
-  StrategyConfig,
-  'multicastFlowControlSupplier' | 'multicastFlowControlStrategy'
->): StrategyConfig['multicastFlowControlStrategy'] {
-  return multicastFlowControlSupplier === 'default' ? strategy : multicastFlowControlSupplier;
+export function multicastFlowControlStrategy(config: StrategyConfig): StrategyConfig['multicastFlowControlStrategy'] {
+  const supplier = config.multicastFlowControlSupplier;
+  return supplier === 'default' ? config.multicastFlowControlStrategy : supplier;
 }
 
 /** Hexadecimal digits of a little-endian int64. */

@@ -3,33 +3,16 @@
 import { type ChannelUri, URI_PARAMETERS, uriParameter, uriTag } from '@aeron/codecs/internal';
 import { refuseChannel } from '../conductor/control-protocol-error.ts';
 import { parseChannel } from '../conductor/rules/parse-channel.ts';
-import type { ControlMode, UdpChannel } from './udp-channel.ts';
+import type { ControlMode } from './udp-channel.ts';
 
 /** The reserved value field of the frame header, which is before the payload. */
 const RESERVED_VALUE_TIMESTAMP_OFFSET = -8;
 
 /** The parts of a channel that need no name resolution. */
-export interface UdpChannelParameters
-  extends Pick<
-    UdpChannel,
-    | 'uri'
-    | 'controlMode'
-    | 'endpointText'
-    | 'controlText'
-    | 'tag'
-    | 'socketReceiveBufferLength'
-    | 'socketSendBufferLength'
-    | 'receiverWindowLength'
-    | 'groupTag'
-    | 'nakDelayNs'
-    | 'sendTimestampOffset'
-    | 'receiveTimestampOffset'
-  > {
-  readonly interfaceText: string | undefined;
-}
+export type UdpChannelParameters = Readonly<ReturnType<typeof udpChannelParameters>>;
 
 /** @throws AeronError INVALID_URI naming the parameter. */
-export function udpChannelParameters(text: string): UdpChannelParameters {
+export function udpChannelParameters(text: string) {
   const uri = parseChannel(text, 'udp');
   refuseTransportSecurity(uri);
   const controlMode = controlModeOf(uri.get('control-mode'));

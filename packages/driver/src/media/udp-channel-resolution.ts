@@ -77,10 +77,10 @@ export class UdpChannelResolution {
     }
     const remote = endpoint ?? anyAddress(control?.family ?? 'IPv4');
     if (control !== undefined) {
-      return this.#controlled(remote, control);
+      return this.#unicast(remote, control, undefined);
     }
     const found = this.#stepInterface(remote.family, false);
-    return found === undefined ? undefined : this.#unicast(remote, found);
+    return found === undefined ? undefined : this.#unicast(remote, this.#localAddress(remote.family, found), found);
   }
 
   #startAddress(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
@@ -145,37 +145,22 @@ export class UdpChannelResolution {
     });
   }
 
-  #controlled(remote: SocketAddress, control: SocketAddress): UdpChannel {
-    const { controlText = '', endpointText } = this.#parameters;
-    const remoteText = endpointText ?? this.#hostAndPortText(remote);
+  /** @param found the interface; undefined if `local` is the explicit control address. */
+  #unicast(remote: SocketAddress, local: SocketAddress, found: FoundInterface | undefined): UdpChannel {
+    const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
+    const hasExplicitControl = found === undefined;
+    const localText = hasExplicitControl ? controlText : `${found.hostText}:${found.address.port}`;
+    const suffix = this.#uniqueSuffix(hasExplicitControl ? local : undefined);
     return this.#build({
-      canonicalForm: canonicalForm(controlText, remoteText) + this.#uniqueSuffix(control),
+      canonicalForm: canonicalForm(localText, endpointText) + suffix,
       isMulticast: false,
-      hasExplicitControl: true,
-      remoteData: remote,
-      localData: control,
-      remoteControl: remote,
-      localControl: control,
-      interfaceAddress: undefined,
-      interfaceName: undefined,
-      multicastTtl: 0,
-    });
-  }
-
-  #unicast(remote: SocketAddress, found: FoundInterface): UdpChannel {
-    const localText = `${found.hostText}:${found.address.port}`;
-    const remoteText = this.#parameters.endpointText ?? this.#hostAndPortText(remote);
-    const local = this.#localAddress(remote.family, found);
-    return this.#build({
-      canonicalForm: canonicalForm(localText, remoteText) + this.#uniqueSuffix(undefined),
-      isMulticast: false,
-      hasExplicitControl: false,
+      hasExplicitControl,
       remoteData: remote,
       localData: local,
       remoteControl: remote,
       localControl: local,
-      interfaceAddress: found.name === undefined ? undefined : local.address,
-      interfaceName: found.name,
+      interfaceAddress: found?.name === undefined ? undefined : local.address,
+      interfaceName: found?.name,
       multicastTtl: 0,
     });
   }

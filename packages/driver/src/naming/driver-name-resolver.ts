@@ -8,6 +8,7 @@
  *     every 2 s    all names ────▶ neighbors
  *     every 10 s   resolve the names of silent bootstrap neighbors again
  */
+
 import {
   formatIpAddress,
   IPV4_ADDRESS_LENGTH,
@@ -15,17 +16,10 @@ import {
   parseIpAddress,
   type ResolutionEntry,
 } from '@aeron/codecs/internal';
-import {
-  type AtomicBuffer,
-  type Clock,
-  type Datagrams,
-  type ErrorHandler,
-  NS_PER_MS,
-  type SocketAddress,
-} from '@aeron/core/internal';
-import type { DriverEvents } from '../events/driver-events.ts';
+import { type AtomicBuffer, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
 import { isMulticastAddress, isWildcardAddress } from '../media/ip-addresses.ts';
 import { BootstrapNeighbor } from './bootstrap-neighbor.ts';
+import type { NameResolverServices } from './create-name-resolver.ts';
 import { GossipSocket } from './gossip-socket.ts';
 import {
   type NameParameter,
@@ -55,14 +49,10 @@ export interface DriverNameResolverConfig {
   readonly socketReceiveBufferLength: number;
 }
 
-export interface DriverNameResolverServices {
-  readonly clock: Clock;
-  readonly datagrams: Datagrams;
+export interface DriverNameResolverServices extends NameResolverServices {
   /** Resolves the names of hosts. */
   readonly hosts: NameResolver;
   readonly status: ResolverCounters;
-  readonly events: DriverEvents;
-  readonly onError: ErrorHandler;
 }
 
 /** @source aeron-driver/DriverNameResolver */

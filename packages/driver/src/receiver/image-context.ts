@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The log and counters of an image, shared by the parts of its receiver half. Created once per image. */
+
 import { AtomicCounter } from '@aeron/core/internal';
 import type { ReceiverImageSpec } from '../agents/agent-commands.ts';
+import type { ReceiverResources } from '../agents/network-resources.ts';
 import { MappedLog } from '../resources/mapped-log.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
 import { stateSlot } from '../shared-state/state-table.ts';
 import { ImageConnections } from './image-connections.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
-import type { ReceiverResources } from './receiver-resources.ts';
 import type { ReceiverServices } from './receiver-services.ts';
 
 export interface ImageContext {

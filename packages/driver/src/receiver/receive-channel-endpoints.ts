@@ -8,11 +8,11 @@ import type { SocketAddress } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../agents/agent-commands.ts';
 import { ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
+import type { ReceiverResources } from '../agents/network-resources.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceiverImages } from './receiver-images.ts';
-import type { ReceiverResources } from './receiver-resources.ts';
 import type { ReceiverServices } from './receiver-services.ts';
 
 type Command<K extends ReceiverCommand['kind']> = Extract<ReceiverCommand, { readonly kind: K }>;

@@ -3,8 +3,10 @@
  * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
  * requests it. The conductor is always told about the removal. Runs in the receiver.
  */
+
 import type { ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
 import { IdleTurns, MANY_TURNS } from '../agents/idle-turns.ts';
+import type { ReceiverResources } from '../agents/network-resources.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
 import { stateSlot, WakeList } from '../shared-state/state-table.ts';
 import { WakeFlags } from '../shared-state/wake-flags.ts';
@@ -13,7 +15,6 @@ import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import { ReceiverImage } from './receiver-image.ts';
-import type { ReceiverResources } from './receiver-resources.ts';
 import type { ReceiverServices } from './receiver-services.ts';
 
 type RemoveCoolDown = Extract<ReceiverCommand, { kind: 'remove-cool-down' }>;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services shared by the parts of the receiver. */
+
 import type { Clock, Datagrams } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
+import type { ReceiverConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import type { ReceiverCounters } from './receiver-counters.ts';
-import type { ReceiverConfig } from './receiver-resources.ts';
 
 export interface ReceiverServices {
   /** Time of the current pass. */

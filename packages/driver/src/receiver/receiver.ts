@@ -8,13 +8,13 @@ import { type Agent, CachedClock, DutyCycleTracker } from '@aeron/core/internal'
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { ConductorOutbox } from '../agents/conductor-outbox.ts';
+import type { ReceiverResources } from '../agents/network-resources.ts';
 import { NO_DRIVER_EVENTS } from '../events/driver-events.ts';
 import { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import { ReceiveChannelEndpoints } from './receive-channel-endpoints.ts';
 import { executeReceiverCommand, receiverCommandHandlers } from './receiver-commands.ts';
-import { ReceiverCounters } from './receiver-counters.ts';
+import { receiverCounters } from './receiver-counters.ts';
 import { ReceiverImages } from './receiver-images.ts';
-import type { ReceiverResources } from './receiver-resources.ts';
 import type { ReceiverServices } from './receiver-services.ts';
 
 /** @source aeron-driver/Receiver */
@@ -31,7 +31,7 @@ export class Receiver implements Agent {
 
   constructor(resources: ReceiverResources, roleName = 'receiver') {
     const { clock, datagrams, config, events = NO_DRIVER_EVENTS } = resources;
-    const counters = new ReceiverCounters(resources.counterValues);
+    const counters = receiverCounters(resources.counterValues);
     this.roleName = roleName;
     this.#resources = resources;
     this.#services = {

@@ -4,7 +4,14 @@
  * limited number of deletions.
  */
 
-import { type Agent, type AgentInbox, type AgentProxy, type ErrorHandler, toError } from '@aeron/core/internal';
+import {
+  type Agent,
+  type AgentInbox,
+  AgentOutbox,
+  type AgentProxy,
+  type ErrorHandler,
+  toError,
+} from '@aeron/core/internal';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { errorAnswer } from '../conductor/error-answer.ts';
 import { AddressResolution } from '../media/address-resolution.ts';
@@ -40,18 +47,18 @@ export class NativeResourceAgent implements Agent {
   readonly #toFree: LogId[] = [];
   /** In progress. Each one has a timeout. */
   #resolutions: Resolution[] = [];
-  /** Answers that wait for room in the queue, oldest first. */
-  readonly #unsent: NativeResourceAnswer[] = [];
+  readonly #answers: AgentOutbox<NativeResourceAnswer>;
 
   /** @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit). */
   constructor(services: NativeResourceServices, freeLimit: number, roleName: string) {
     this.#services = services;
+    this.#answers = new AgentOutbox(services.answers, () => undefined);
     this.#freeLimit = freeLimit;
     this.roleName = roleName;
   }
 
   get isDormant(): boolean {
-    return this.#toFree.length === 0 && this.#resolutions.length === 0 && this.#unsent.length === 0;
+    return this.#toFree.length === 0 && this.#resolutions.length === 0 && !this.#answers.hasUnsent;
   }
 
   hasPendingWork(): boolean {
@@ -64,7 +71,7 @@ export class NativeResourceAgent implements Agent {
   }
 
   doWork(): number {
-    this.#sendAnswers();
+    this.#answers.flush();
     const commandCount = this.#services.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     return commandCount + this.#services.channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
   }
@@ -72,7 +79,7 @@ export class NativeResourceAgent implements Agent {
   /** Executes the remaining commands and retries all deletions, so that no files stay behind. */
   onClose(): void {
     while (this.#services.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
-      this.#sendAnswers();
+      this.#answers.flush();
     }
     for (const log of this.#toFree.splice(0)) {
       this.#services.store.delete(log);
@@ -84,7 +91,7 @@ export class NativeResourceAgent implements Agent {
     try {
       switch (command.kind) {
         case 'create-log':
-          this.#answer(this.#createLog(command));
+          this.#answers.send(this.#createLog(command));
           break;
         case 'free-log':
           this.#freeLog(command.log);
@@ -137,7 +144,7 @@ export class NativeResourceAgent implements Agent {
     try {
       this.#resolutions.push(begin());
     } catch (error) {
-      this.#answer({ kind: 'failed', requestId, ...errorAnswer(error) });
+      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
     }
   }
 
@@ -159,22 +166,11 @@ export class NativeResourceAgent implements Agent {
       if (answer === undefined) {
         return false;
       }
-      this.#answer(answer);
+      this.#answers.send(answer);
     } catch (error) {
-      this.#answer({ kind: 'failed', requestId: resolution.requestId, ...errorAnswer(error) });
+      this.#answers.send({ kind: 'failed', requestId: resolution.requestId, ...errorAnswer(error) });
     }
     return true;
-  }
-
-  #answer(answer: NativeResourceAnswer): void {
-    this.#unsent.push(answer);
-    this.#sendAnswers();
-  }
-
-  #sendAnswers(): void {
-    for (let next = this.#unsent[0]; next !== undefined && this.#services.answers.offer(next); next = this.#unsent[0]) {
-      this.#unsent.shift();
-    }
   }
 
   #freeLog(log: LogId): void {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands from the conductor to the native-resource agent, and the answers. Plain data, because the agents can run in different threads. */
+
 import type { SocketAddress } from '@aeron/core/internal';
+import type { AddressRequest } from '../media/address-resolution.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
-import type { NameParameter } from '../naming/name-resolver.ts';
 
 export type LogKind = 'publication' | 'image';
 
@@ -29,13 +30,7 @@ export type NativeResourceCommand =
       readonly isDestination: boolean;
     }
   /** Resolves `host:port`. */
-  | {
-      readonly kind: 'resolve-address';
-      readonly requestId: number;
-      readonly text: string;
-      readonly parameter: NameParameter;
-      readonly isReResolution: boolean;
-    }
+  | ({ readonly kind: 'resolve-address'; readonly requestId: number } & AddressRequest)
   /** Has no answer. A deletion is retried until it succeeds. */
   | { readonly kind: 'free-log'; readonly log: LogId };
 

@@ -21,6 +21,7 @@ import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from './multi-destination.ts';
 import type { SendTimestamp } from './send-timestamp.ts';
+import type { SenderShared } from './sender-commands.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
 import { TermRun } from './term-run.ts';
@@ -31,19 +32,15 @@ const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
 /** Parameters of an endpoint. */
-export interface SendChannelEndpointOptions {
+export interface SendChannelEndpointOptions extends SenderShared {
   readonly endpointId: number;
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;
   readonly destinations: MultiDestination | undefined;
   readonly multicastTtl: number;
-  /** Time of the current pass of the sender. */
-  readonly clock: Clock;
-  readonly outbox: ConductorOutbox;
   readonly timestamp: SendTimestamp | undefined;
   readonly dataLoss: LossGenerator | undefined;
   readonly controlLoss: LossGenerator | undefined;
-  readonly events: DriverEvents;
 }
 
 export class SendChannelEndpoint implements DestinationSocket {

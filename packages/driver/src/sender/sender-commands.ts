@@ -11,6 +11,7 @@ import { AeronError, AtomicCounter, type Clock } from '@aeron/core/internal';
 import type { SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF, NO_COUNTER } from '../agents/agent-commands.ts';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
+import type { SenderResources } from '../agents/network-resources.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { createFlowControl } from '../flow-control/create-flow-control.ts';
 import type { FlowControl, FlowControlListener } from '../flow-control/flow-control.ts';
@@ -24,7 +25,6 @@ import { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SendTimestamp } from './send-timestamp.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import { SenderPublication } from './sender-publication.ts';
-import type { SenderResources } from './sender-resources.ts';
 import { StreamOutput } from './stream-output.ts';
 
 type ResolvedCommand = Extract<SenderCommand, { kind: 'send-endpoint-resolved' }>;
@@ -162,9 +162,7 @@ export class SenderCommands {
         ? new MultiDestination(controlMode, this.#shared.clock, countIndicator)
         : undefined,
       multicastTtl,
-      clock: this.#shared.clock,
-      outbox: this.#shared.outbox,
-      events: this.#shared.events,
+      ...this.#shared,
       timestamp: sendTimestampOffset === undefined ? undefined : new SendTimestamp(clock, sendTimestampOffset),
       dataLoss: loss.data,
       controlLoss: loss.control,
@@ -256,26 +254,15 @@ export class SenderCommands {
     try {
       checkLog(spec, log);
       const { counterValues, config } = this.#resources;
-      const counter = (counterId: number): AtomicCounter => new AtomicCounter(counterValues, counterId);
       return new SenderPublication({
+        ...this.#shared,
         spec,
         log,
         state,
-        clock: this.#shared.clock,
-        systemCounters: this.#shared.counters,
+        counterValues,
+        config,
         output: new StreamOutput(endpoint, spec.isResponse),
-        events: this.#shared.events,
         flowControl: this.#createFlowControl(spec, endpoint),
-        counters: {
-          senderPosition: counter(spec.senderPositionCounterId),
-          senderLimit: counter(spec.senderLimitCounterId),
-          backPressureEvents: counter(spec.senderBackPressureCounterId),
-          naksReceived: counter(spec.senderNaksReceivedCounterId),
-        },
-        connectionTimeoutNs: config.publicationConnectionTimeoutNs,
-        retransmitDelayNs: config.retransmitUnicastDelayNs,
-        retransmitLingerNs: config.retransmitUnicastLingerNs,
-        maxMessagesPerSend: config.maxMessagesPerSend,
         onConnected: ({ spec: { isResponse, responseCorrelationId } }) =>
           !isResponse || this.#shared.outbox.offer({ kind: 'response-connected', responseCorrelationId }),
       });

@@ -11,6 +11,7 @@
  * @hot
  * @source aeron-driver/NetworkPublication
  */
+
 import {
   computePosition,
   computeTermIdFromPosition,
@@ -20,8 +21,9 @@ import {
   type LogBuffers,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
-import type { AtomicCounter, Clock } from '@aeron/core/internal';
+import { type AtomicBuffer, AtomicCounter, type Clock } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
 import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
@@ -29,6 +31,7 @@ import { DataSender } from './data-sender.ts';
 import { ReceiverLiveness } from './receiver-liveness.ts';
 import { Resender } from './resender.ts';
 import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
+import type { SenderShared } from './sender-commands.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import { HeartbeatFlags, StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
@@ -43,30 +46,15 @@ const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 /** Interval at which an idle stream checks the timeouts of its receivers. */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
 
-/** The counters of one publication. */
-export interface SenderPublicationCounters {
-  readonly senderPosition: AtomicCounter;
-  readonly senderLimit: AtomicCounter;
-  readonly backPressureEvents: AtomicCounter;
-  readonly naksReceived: AtomicCounter;
-}
-
 /** Parameters of a publication. */
-export interface SenderPublicationOptions {
+export interface SenderPublicationOptions extends SenderShared {
   readonly spec: SenderPublicationSpec;
   readonly log: LogBuffers;
   readonly state: SharedPublicationState;
   readonly output: StreamOutput;
   readonly flowControl: FlowControl;
-  readonly counters: SenderPublicationCounters;
-  readonly systemCounters: SenderCounters;
-  /** Time of the current pass of the sender. */
-  readonly clock: Clock;
-  readonly connectionTimeoutNs: number;
-  readonly retransmitDelayNs: number;
-  readonly retransmitLingerNs: number;
-  readonly maxMessagesPerSend: number;
-  readonly events: DriverEvents;
+  readonly counterValues: AtomicBuffer;
+  readonly config: SenderConfig;
   /** Called for the first receiver. @returns false to be called again in the next pass. */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
@@ -117,7 +105,7 @@ export class SenderPublication {
   #hasRequiredReceivers = false;
 
   constructor(options: SenderPublicationOptions) {
-    const { spec, log, output, counters, systemCounters, clock, events } = options;
+    const { spec, log, output, counters, counterValues, config, clock, events } = options;
     this.spec = spec;
     this.termLength = log.termLength;
     this.output = output;
@@ -125,25 +113,25 @@ export class SenderPublication {
     this.#initialTermId = log.initialTermId;
     this.#state = options.state;
     this.#flowControl = options.flowControl;
-    this.#position = counters.senderPosition;
-    this.#limit = counters.senderLimit;
-    this.#naksReceived = counters.naksReceived;
-    this.#counters = systemCounters;
+    this.#position = new AtomicCounter(counterValues, spec.senderPositionCounterId);
+    this.#limit = new AtomicCounter(counterValues, spec.senderLimitCounterId);
+    this.#naksReceived = new AtomicCounter(counterValues, spec.senderNaksReceivedCounterId);
+    this.#counters = counters;
     this.#clock = clock;
-    this.#connectionTimeoutNs = options.connectionTimeoutNs;
+    this.#connectionTimeoutNs = config.publicationConnectionTimeoutNs;
     this.#onConnected = options.onConnected;
     this.#frames = new StreamFrames(spec, output, output.endpoint.multicastTtl);
     const dataOptions = {
       log,
       mtuLength: spec.mtuLength,
       output,
-      position: counters.senderPosition,
-      limit: counters.senderLimit,
-      counters: systemCounters,
-      backPressureEvents: counters.backPressureEvents,
+      position: this.#position,
+      limit: this.#limit,
+      counters,
+      backPressureEvents: new AtomicCounter(counterValues, spec.senderBackPressureCounterId),
     };
     const resender = new Resender(dataOptions);
-    this.#dataSender = new DataSender({ ...dataOptions, maxSendsPerPass: options.maxMessagesPerSend });
+    this.#dataSender = new DataSender({ ...dataOptions, maxSendsPerPass: config.maxMessagesPerSend });
     this.#resend = (termId, termOffset, length) => {
       if (events.isOn.RESEND) {
         this.#logResend(events, termId, termOffset, length);
@@ -151,11 +139,11 @@ export class SenderPublication {
       resender.resend(termId, termOffset, length);
     };
     this.#retransmits = new RetransmitHandler({
-      delayNs: options.retransmitDelayNs,
-      lingerNs: options.retransmitLingerNs,
+      delayNs: config.retransmitUnicastDelayNs,
+      lingerNs: config.retransmitUnicastLingerNs,
       maxResend: spec.maxResend,
       hasGroupSemantics: spec.isMulticastSemantics,
-      onOverflow: () => systemCounters.onRetransmitOverflow(),
+      onOverflow: () => counters.onRetransmitOverflow(),
     });
     const nowNs = clock.nanoTime();
     this.lastStatusMessageNs = Number.NEGATIVE_INFINITY;

@@ -15,13 +15,13 @@ import { type Agent, type AgentInbox, CachedClock, type Clock, DutyCycleTracker 
 import type { SenderCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
+import type { SenderResources } from '../agents/network-resources.ts';
 import { type DriverEvents, NO_DRIVER_EVENTS } from '../events/driver-events.ts';
 import { ControlTransportPoller } from './control-transport-poller.ts';
 import type { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SenderCommands } from './sender-commands.ts';
 import { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
-import type { SenderResources } from './sender-resources.ts';
 
 export class Sender implements Agent {
   readonly roleName: string;

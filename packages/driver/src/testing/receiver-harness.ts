@@ -15,10 +15,11 @@ import { createLog } from '@aeron/codecs/testing/log-files';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import type { ConductorCommand, ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
+import type { ReceiverResources } from '../agents/network-resources.ts';
 import { ipcLogParameters } from '../conductor/streams/log-parameters.ts';
+import type { ReceiverConfig } from '../config/agent-configs.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { Receiver } from '../receiver/receiver.ts';
-import type { ReceiverConfig, ReceiverResources } from '../receiver/receiver-resources.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
 import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
 import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
@@ -47,6 +48,7 @@ const RECEIVER_CONFIG: ReceiverConfig = {
   reResolutionCheckIntervalNs: SECOND,
   receiverGroupTag: undefined,
   socketMulticastTtl: 0,
+  wildcardPortRange: undefined,
   receiverIoVectorCapacity: 4,
   filePageSize: PAGE_SIZE,
   receiverCycleThresholdNs: 100 * MS,

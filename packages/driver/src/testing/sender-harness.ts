@@ -16,10 +16,11 @@ import { createLog } from '@aeron/codecs/testing/log-files';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import type { ConductorCommand, SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SenderResources } from '../agents/network-resources.ts';
 import { ipcLogParameters } from '../conductor/streams/log-parameters.ts';
+import type { SenderConfig } from '../config/agent-configs.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { Sender } from '../sender/sender.ts';
-import type { SenderConfig, SenderResources } from '../sender/sender-resources.ts';
 import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
 import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
 import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
@@ -56,6 +57,7 @@ const SENDER_CONFIG: SenderConfig = {
   retransmitUnicastDelayNs: 0,
   retransmitUnicastLingerNs: 10 * MS,
   socketMulticastTtl: 0,
+  wildcardPortRange: undefined,
   isUnicastConnected: true,
   senderCycleThresholdNs: 100 * MS,
   flowControl: {

@@ -13,6 +13,7 @@
  *
  * @source aeron-samples/AeronStat.CounterFilter
  */
+
 import {
   DRIVER_COUNTERS,
   readChannelCounterKey,
@@ -21,6 +22,7 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
 } from '@aeron/codecs/internal';
 import type { CounterRow } from '../counters/counter-row.ts';
+import { CHANNEL_STATUS_TYPE_IDS } from '../counters/counter-row.ts';
 
 /** Fields to filter by. */
 export const FILTER_NAMES = ['type', 'identity', 'session', 'stream', 'channel'] as const;
@@ -36,10 +38,6 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.SENDER_LIMIT.typeId,
   DRIVER_COUNTERS.CUBIC_RTT.typeId,
   DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
-]);
-const CHANNEL_TYPE_IDS: ReadonlySet<number> = new Set([
-  DRIVER_COUNTERS.SEND_CHANNEL_STATUS.typeId,
-  DRIVER_COUNTERS.RECEIVE_CHANNEL_STATUS.typeId,
 ]);
 
 /** Whether the counter matches `filter`. */
@@ -59,7 +57,7 @@ export function passesFilter(filter: CounterFilter, { typeId, key }: CounterRow)
       matches(filter.channel, stream?.channel)
     );
   }
-  return !CHANNEL_TYPE_IDS.has(typeId) || matches(filter.channel, readChannelCounterKey(key));
+  return !CHANNEL_STATUS_TYPE_IDS.has(typeId) || matches(filter.channel, readChannelCounterKey(key));
 }
 
 /** A field that can't be read is matched as empty text. */

@@ -68,7 +68,7 @@ export function screenLines(view: ScreenView): ScreenLine[] {
     });
   }
   lines.push({ text: footer(view, page.length), style: 'faint' });
-  return lines.slice(0, rows).map(({ text, style }) => ({ text: cut(text, columns), style }));
+  return lines.slice(0, rows).map(({ text, style }) => ({ text: text.slice(0, columns), style }));
 }
 
 /** Header and rule. The rule says if the driver is not running. */
@@ -120,10 +120,6 @@ function footer({ snapshot, filter, top }: ScreenView, shown: number): string {
   const filters = filterText(filter);
   const range = total === 0 ? 'no counters' : `${top + 1}-${top + shown} of ${total}`;
   return [filters === '' ? range : `${range} for ${filters}`, KEYS].join('   ');
-}
-
-function cut(text: string, columns: number): string {
-  return text.length > columns ? text.slice(0, columns) : text;
 }
 
 /** Keys that scroll. */

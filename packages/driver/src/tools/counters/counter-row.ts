@@ -51,7 +51,7 @@ export function readCounterRows(counters: CountersReader): CounterRow[] {
 
 /** Key layout by type id. */
 const KEY_KINDS = new Map<number, string>(Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]));
-const CHANNEL_STATUS_TYPE_IDS: ReadonlySet<number> = new Set([
+export const CHANNEL_STATUS_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.SEND_CHANNEL_STATUS.typeId,
   DRIVER_COUNTERS.RECEIVE_CHANNEL_STATUS.typeId,
 ]);

@@ -2,14 +2,14 @@
 /**
  * Takes repeated snapshots of a driver. After a restart in the same directory it follows the new driver. Reads only. One per tool.
  */
-import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
+import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
 import { type DriverFileCall, goneText, openCncFile } from '../driver-files.ts';
 import type { ToolCall, ToolPorts } from '../tool-call.ts';
 import { type CounterRow, readCounterRows } from './counter-row.ts';
 
-/** The state of a driver at one moment. Times are epoch ms. */
-export interface DriverSnapshot {
+/** The facts in a driver's file at one moment. Times are epoch ms. */
+export interface DriverFacts {
   readonly timestampMs: number;
   /** Path of the command-and-control file. */
   readonly path: string;
@@ -19,6 +19,9 @@ export interface DriverSnapshot {
   readonly startTimestampMs: number;
   /** Time of the driver's last heartbeat. 0: none yet. -1: the driver was closed. */
   readonly heartbeatMs: number;
+}
+
+export interface DriverSnapshot extends DriverFacts {
   readonly maxCounterId: number;
   readonly counters: readonly CounterRow[];
 }
@@ -28,18 +31,16 @@ const SUSPICIOUS_HEARTBEAT_AGE_MS = 2_000;
 
 export class DriverView {
   readonly #ports: ToolPorts;
-  readonly #path: string;
   #cnc: CncFile;
 
-  private constructor(ports: ToolPorts, path: string, cnc: CncFile) {
+  private constructor(ports: ToolPorts, cnc: CncFile) {
     this.#ports = ports;
-    this.#path = path;
     this.#cnc = cnc;
   }
 
   /** @throws AeronError as `openCncFile`. */
   static async open(call: DriverFileCall): Promise<DriverView> {
-    return new DriverView(call.ports, cncFilePath(call.directory), await openCncFile(call));
+    return new DriverView(call.ports, await openCncFile(call));
   }
 
   /** Takes a snapshot. */
@@ -50,12 +51,7 @@ export class DriverView {
     const cnc = this.#cnc;
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     return {
-      timestampMs: this.#ports.clock.epochMs(),
-      path: this.#path,
-      cncVersion: cnc.version,
-      pid: cnc.pid,
-      startTimestampMs: cnc.startTimestampMs,
-      heartbeatMs: heartbeatOf(cnc),
+      ...driverFacts(cnc, this.#ports),
       maxCounterId: counters.maxCounterId,
       counters: readCounterRows(counters),
     };
@@ -69,7 +65,7 @@ export class DriverView {
   #followRestart(): void {
     let found: CncFile;
     try {
-      found = mapCncFile(this.#ports, this.#path, { access: 'read-only', acceptOlder: true });
+      found = mapCncFile(this.#ports, this.#cnc.path, { access: 'read-only', acceptOlder: true });
     } catch (error) {
       if (isAeronError(error)) {
         return; // no driver, or one that is starting: retry at the next snapshot
@@ -108,6 +104,11 @@ export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: Dri
   if (isDriverGone(snapshot)) {
     remark(goneText(snapshot));
   }
+}
+
+export function driverFacts(cnc: CncFile, { clock }: ToolPorts): DriverFacts {
+  const { path, version: cncVersion, pid, startTimestampMs } = cnc;
+  return { timestampMs: clock.epochMs(), path, cncVersion, pid, startTimestampMs, heartbeatMs: heartbeatOf(cnc) };
 }
 
 function heartbeatOf(cnc: CncFile): number {

@@ -4,8 +4,10 @@
  *
  * @source aeron-samples/DriverTool, driver_tool.c
  */
+
 import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
-import { AeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
+import { AeronError } from '@aeron/core/internal';
+import { type DriverFacts, driverFacts } from '../counters/driver-snapshot.ts';
 import { checkDriverLives, openCncFile } from '../driver-files.ts';
 import { formatDateTime, formatTime } from '../text/dates.ts';
 import { jsonLine } from '../text/json.ts';
@@ -13,16 +15,6 @@ import { type ToolCall, textOf } from '../tool-call.ts';
 
 /** The tasks of the tool. */
 export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
-
-/** The facts in the driver's file. Times are epoch ms. */
-export interface DriverFacts {
-  readonly timestampMs: number;
-  readonly path: string;
-  readonly cncVersion: number;
-  readonly pid: number;
-  readonly startTimestampMs: number;
-  readonly heartbeatMs: number;
-}
 
 /**
  * @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the task but is not;
@@ -63,14 +55,7 @@ async function readFacts(call: ToolCall, task: DriverToolTask): Promise<DriverFa
     if (task === 'terminate' || task === 'alive') {
       checkDriverLives(call.ports, cnc);
     }
-    return {
-      timestampMs: call.ports.clock.epochMs(),
-      path: cnc.path,
-      cncVersion: cnc.version,
-      pid: cnc.pid,
-      startTimestampMs: cnc.startTimestampMs,
-      heartbeatMs: new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs,
-    };
+    return driverFacts(cnc, call.ports);
   } finally {
     cnc.close();
   }
