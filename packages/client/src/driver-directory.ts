@@ -8,6 +8,7 @@
 import {
   type CncFile,
   cncFilePath,
+  DRIVER_TIMEOUT_MS,
   defaultAeronDirectory,
   heartbeatAgeMs,
   isDriverActive,
@@ -24,8 +25,6 @@ import {
   type Platform,
   savedErrorsPath,
 } from '@aeron/core/internal';
-
-const DEFAULT_DRIVER_TIMEOUT_MS = 10_000;
 
 /** Options of a {@link DriverDirectory}. */
 export interface DriverDirectoryOptions {
@@ -89,7 +88,7 @@ export class DriverDirectory {
    * reason.
    */
   isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
-    const { driverTimeoutMs = DEFAULT_DRIVER_TIMEOUT_MS, ...look } = options;
+    const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...look } = options;
     return isDriverActive(this.#platform, this.path, driverTimeoutMs, look);
   }
 

@@ -5,7 +5,7 @@ import type { CommandFields } from './driver-proxy.ts';
 import type { WaitOptions } from './ports.ts';
 
 /** @throws AeronError INVALID_ARGUMENT. */
-export function checkChannel(channel: string): void {
+export function checkChannel(channel: unknown): asserts channel is string {
   if (typeof channel !== 'string') {
     throw invalid(`channel must be a string: channel=${String(channel)}`);
   }

@@ -5,6 +5,7 @@
  * - Handlers run during the conductor's duty cycle. Client calls inside them fail with REENTRANT_CALL.
  * - Events are queued and emitted after the duty cycle. Their listeners may call the client.
  */
+
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
@@ -84,36 +85,24 @@ export class Callbacks {
     }
   };
 
-  onAvailableImage(subscription: Subscription, image: Image): void {
-    this.diagnostics.onImage('available', subscription, image);
-    this.#queue.push(() => this.#emit('availableImage', image));
-    const handler = subscription.availableImageHandler;
+  onImage(change: 'available' | 'unavailable', subscription: Subscription, image: Image): void {
+    this.diagnostics.onImage(change, subscription, image);
+    this.#queue.push(() => this.#emit(`${change}Image`, image));
+    const handler = subscription[`${change}ImageHandler`];
     if (handler !== undefined) {
       this.guard.callBack(() => handler(image));
     }
   }
 
-  onUnavailableImage(subscription: Subscription, image: Image): void {
-    this.diagnostics.onImage('unavailable', subscription, image);
-    this.#queue.push(() => this.#emit('unavailableImage', image));
-    const handler = subscription.unavailableImageHandler;
-    if (handler !== undefined) {
-      this.guard.callBack(() => handler(image));
-    }
-  }
-
-  onAvailableCounter(counters: CountersReader, registrationId: number, counterId: number): void {
-    this.diagnostics.onAnyCounter('available', registrationId, counterId);
-    this.#queue.push(() => this.#emit('availableCounter', registrationId, counterId));
-    for (const handler of this.availableCounterHandlers.all()) {
-      this.guard.callBack(() => handler(counters, registrationId, counterId));
-    }
-  }
-
-  onUnavailableCounter(counters: CountersReader, registrationId: number, counterId: number): void {
-    this.diagnostics.onAnyCounter('unavailable', registrationId, counterId);
-    this.#queue.push(() => this.#emit('unavailableCounter', registrationId, counterId));
-    for (const handler of this.unavailableCounterHandlers.all()) {
+  onCounter(
+    change: 'available' | 'unavailable',
+    counters: CountersReader,
+    registrationId: number,
+    counterId: number,
+  ): void {
+    this.diagnostics.onAnyCounter(change, registrationId, counterId);
+    this.#queue.push(() => this.#emit(`${change}Counter`, registrationId, counterId));
+    for (const handler of this[`${change}CounterHandlers`].all()) {
       this.guard.callBack(() => handler(counters, registrationId, counterId));
     }
   }

@@ -86,10 +86,7 @@ export class ClientConductor implements Agent {
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.driverVersions = readDriverVersions(this.counters);
     this.callbacks = new Callbacks(config, this.proxy.clientId, events);
-    this.commands = new DriverCommands(config, this.proxy, this.callbacks.guard, {
-      wake,
-      withdraw: (command) => this.registrations.withdraw(command),
-    });
+    this.commands = new DriverCommands(this, wake);
     this.logs = new LogBuffersRegistry(config, this.proxy.clientId);
     this.#cnc = cnc;
     this.#wake = wake;
@@ -103,11 +100,6 @@ export class ClientConductor implements Agent {
     });
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit(() => this.#sendClientClose());
-  }
-
-  /** Whether the application waits for an answer of the driver. */
-  get isAwaited(): boolean {
-    return this.commands.isAwaited;
   }
 
   /** Whether the driver has sent something, or expects a heartbeat. */
@@ -248,7 +240,7 @@ export class ClientConductor implements Agent {
         resource.closeLocally();
         callbacks.diagnostics.onCounter('remove', resource);
         if (resource.isClientOwned) {
-          callbacks.onUnavailableCounter(counters, resource.registrationId, resource.id);
+          callbacks.onCounter('unavailable', counters, resource.registrationId, resource.id);
         }
       }
     }

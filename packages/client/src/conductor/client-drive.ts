@@ -3,14 +3,11 @@
  * Runs the conductor: either on the event loop, or by an invoker that the application calls. The event loop is never blocked. The
  * client keeps the process alive only while a promise is pending, or after `ref()`.
  */
-import type { Agent, ErrorHandler, IdleStrategy } from '@aeron/core';
+
+import type { ErrorHandler, IdleStrategy } from '@aeron/core';
 import { AgentInvoker, AgentRunner, NS_PER_MS } from '@aeron/core/internal';
 import type { ClientConfig } from '../config/client-options.ts';
-
-/** An agent that knows whether the application waits for it. */
-export interface AwaitableAgent extends Agent {
-  readonly isAwaited: boolean;
-}
+import type { ClientConductor } from './client-conductor.ts';
 
 export interface ClientDrive {
   /** The invoker for the application. Undefined when the event loop runs the client. */
@@ -24,7 +21,7 @@ export interface ClientDrive {
 }
 
 /** Starts the agent as the options say. */
-export function startDrive(agent: AwaitableAgent, config: ClientConfig, errorHandler: ErrorHandler): ClientDrive {
+export function startDrive(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler): ClientDrive {
   return config.wiring.useConductorAgentInvoker === true
     ? new InvokerDrive(agent, config, errorHandler)
     : new LoopDrive(agent, config, errorHandler);
@@ -32,13 +29,13 @@ export function startDrive(agent: AwaitableAgent, config: ClientConfig, errorHan
 
 class LoopDrive implements ClientDrive {
   readonly invoker = undefined;
-  readonly #agent: AwaitableAgent;
+  readonly #agent: ClientConductor;
   readonly #runner: AgentRunner;
   readonly #awaiting: IdleStrategy;
   #holdsProcess: boolean;
   #wasAwaited = false;
 
-  constructor(agent: AwaitableAgent, config: ClientConfig, errorHandler: ErrorHandler) {
+  constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
     this.#awaiting = config.awaitingIdleStrategy;
     this.#holdsProcess = config.wiring.keepProcessAlive === true;
@@ -53,7 +50,7 @@ class LoopDrive implements ClientDrive {
   }
 
   wake(): void {
-    const isAwaited = this.#agent.isAwaited;
+    const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited === this.#wasAwaited) {
       this.#runner.wake();
     } else {
@@ -64,7 +61,7 @@ class LoopDrive implements ClientDrive {
 
   holdProcess(holds: boolean): void {
     this.#holdsProcess = holds;
-    this.#setAwaited(this.#agent.isAwaited);
+    this.#setAwaited(this.#agent.commands.isAwaited);
   }
 
   close(): void {
@@ -73,7 +70,7 @@ class LoopDrive implements ClientDrive {
 
   /** Chooses the idle strategy. Stops keeping the process alive after the last answer. */
   #strategy(idle: IdleStrategy): IdleStrategy {
-    const isAwaited = this.#agent.isAwaited;
+    const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited !== this.#wasAwaited) {
       this.#setAwaited(isAwaited);
     }
@@ -89,12 +86,12 @@ class LoopDrive implements ClientDrive {
 /** The application calls the invoker. Only while a promise is pending does the event loop call it, too, together with the driver's invoker. */
 class InvokerDrive implements ClientDrive {
   readonly invoker: AgentInvoker;
-  readonly #agent: AwaitableAgent;
+  readonly #agent: ClientConductor;
   readonly #config: ClientConfig;
   readonly #pump = (): void => this.#run();
   #handle: unknown;
 
-  constructor(agent: AwaitableAgent, config: ClientConfig, errorHandler: ErrorHandler) {
+  constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
     this.#config = config;
     this.invoker = new AgentInvoker({ agent, errorHandler });
@@ -102,7 +99,7 @@ class InvokerDrive implements ClientDrive {
   }
 
   wake(): void {
-    if (this.#handle === undefined && this.#agent.isAwaited) {
+    if (this.#handle === undefined && this.#agent.commands.isAwaited) {
       this.#config.awaitingIdleStrategy.reset();
       this.#handle = this.#config.platform.scheduler.soon(this.#pump);
     }
@@ -120,7 +117,7 @@ class InvokerDrive implements ClientDrive {
     this.#handle = undefined;
     const { driverAgentInvoker } = this.#config.wiring;
     const workCount = (driverAgentInvoker?.invoke() ?? 0) + this.invoker.invoke();
-    if (!this.#agent.isAwaited || this.invoker.isClosed) {
+    if (!this.#agent.commands.isAwaited || this.invoker.isClosed) {
       return;
     }
     const { scheduler } = this.#config.platform;

@@ -32,6 +32,14 @@ export class ClientGuard {
     }
   }
 
+  /** @returns false while the client is closing, because that closes all resources anyway. @throws AeronError REENTRANT_CALL. */
+  mayRelease(): boolean {
+    if (this.isActive) {
+      this.ensureNotReentrant();
+    }
+    return this.isActive;
+  }
+
   ensureNotReentrant(): void {
     if (this.#isInCallback) {
       throw new AeronError('REENTRANT_CALL', 'reentrant calls not permitted during callbacks');

@@ -10,16 +10,15 @@
 
 import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { ClientConfig } from '../config/client-options.ts';
 import type { Counter } from '../counter/counter.ts';
 import { DriverTimeoutError, RegistrationError } from '../errors/client-errors.ts';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { checkTimeout } from './arguments.ts';
-import type { ClientGuard } from './client-guard.ts';
+import type { ClientConductor } from './client-conductor.ts';
 import { delay } from './delay.ts';
-import type { ClientCommandName, CommandFields, DriverProxy } from './driver-proxy.ts';
+import type { ClientCommandName, CommandFields } from './driver-proxy.ts';
 import { onAbort } from './on-abort.ts';
 import type { WaitOptions } from './ports.ts';
 
@@ -58,27 +57,16 @@ interface Waiter {
   dispose(): void;
 }
 
-/** What this class needs of the conductor. */
-interface CommandHooks {
-  /** Runs the next duty cycle soon. */
-  wake(): void;
-  /** Removes what the driver may have created for a command that ended by timeout or signal. */
-  withdraw(command: PendingCommand): void;
-}
-
 export class DriverCommands {
-  readonly #config: ClientConfig;
-  readonly #proxy: DriverProxy;
-  readonly #guard: ClientGuard;
-  readonly #hooks: CommandHooks;
+  readonly #conductor: ClientConductor;
+  readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
 
-  constructor(config: ClientConfig, proxy: DriverProxy, guard: ClientGuard, hooks: CommandHooks) {
-    this.#config = config;
-    this.#proxy = proxy;
-    this.#guard = guard;
-    this.#hooks = hooks;
+  /** @param wake runs the next duty cycle soon. */
+  constructor(conductor: ClientConductor, wake: () => void) {
+    this.#conductor = conductor;
+    this.#wake = wake;
   }
 
   get pendingCount(): number {
@@ -101,10 +89,10 @@ export class DriverCommands {
    * @throws AeronError INSUFFICIENT_CAPACITY when the driver's ring is full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>, isWithdrawal = false): number {
-    if (this.#guard.state === 'closed') {
+    if (this.#conductor.callbacks.guard.state === 'closed') {
       return NULL_VALUE; // a handler of the application has closed the client during this call
     }
-    const correlationId = this.#proxy.send(name, fields);
+    const correlationId = this.#conductor.proxy.send(name, fields);
     this.#pending.set(correlationId, {
       correlationId,
       name,
@@ -112,7 +100,7 @@ export class DriverCommands {
       waiter: undefined,
       isWithdrawal,
     });
-    this.#hooks.wake();
+    this.#wake();
     return correlationId;
   }
 
@@ -131,18 +119,18 @@ export class DriverCommands {
     onSent?: (correlationId: number) => void,
   ): Promise<CommandResult<Name>> {
     const { signal } = options;
-    const { clock, scheduler } = this.#config.platform;
+    const { clock, scheduler } = this.#conductor.config.platform;
     checkTimeout(options);
-    const timeoutMs = options.timeoutMs ?? this.#config.settings.driverTimeoutMs;
+    const timeoutMs = options.timeoutMs ?? this.#conductor.config.settings.driverTimeoutMs;
     const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
     for (;;) {
       signal?.throwIfAborted();
-      this.#guard.ensureUsable();
+      this.#conductor.callbacks.guard.ensureUsable();
       try {
-        const correlationId = this.#proxy.send(name, fields);
+        const correlationId = this.#conductor.proxy.send(name, fields);
         onSent?.(correlationId);
         const answer = this.#await({ correlationId, name, channel: channelOf(fields) }, deadlineNs, signal);
-        this.#hooks.wake();
+        this.#wake();
         return (await answer) as CommandResult<Name>;
       } catch (error) {
         if (!isTemporaryRefusal(error) || clock.nanoTime() + RETRY_DELAY_MS * NS_PER_MS >= deadlineNs) {
@@ -206,7 +194,7 @@ export class DriverCommands {
   #abandon(correlationId: number, reason: unknown): void {
     const command = this.take(correlationId);
     if (command?.waiter !== undefined) {
-      this.#hooks.withdraw(command);
+      this.#conductor.registrations.withdraw(command);
       command.waiter.reject(reason);
     }
   }

@@ -76,7 +76,7 @@ export class DriverEventsHandler implements EventHandlers {
     if (subscription !== undefined) {
       const image = this.#openImage(event, subscription);
       subscription.addImage(image);
-      callbacks.onAvailableImage(subscription, image);
+      callbacks.onImage('available', subscription, image);
     }
   }
 
@@ -87,7 +87,7 @@ export class DriverEventsHandler implements EventHandlers {
     if (subscription !== undefined && image !== undefined) {
       const deadlineNs = this.#port.clock.nanoTime() + config.settings.resourceLingerDurationNs;
       logs.release(correlationId, image.logBuffers, deadlineNs);
-      callbacks.onUnavailableImage(subscription, image);
+      callbacks.onImage('unavailable', subscription, image);
     }
   }
 
@@ -102,13 +102,13 @@ export class DriverEventsHandler implements EventHandlers {
     if (command !== undefined) {
       this.#openCounter(command, counterId, true);
     }
-    callbacks.onAvailableCounter(counters, correlationId, counterId);
+    callbacks.onCounter('available', counters, correlationId, counterId);
   }
 
   /** Sent to all clients: the counter may belong to another one. */
   ON_UNAVAILABLE_COUNTER({ correlationId, counterId }: EventFlyweights['ON_UNAVAILABLE_COUNTER']): void {
     const { counters, callbacks } = this.#conductor;
-    callbacks.onUnavailableCounter(counters, correlationId, counterId);
+    callbacks.onCounter('unavailable', counters, correlationId, counterId);
   }
 
   ON_STATIC_COUNTER({ correlationId, counterId }: EventFlyweights['ON_STATIC_COUNTER']): void {
@@ -153,10 +153,8 @@ export class DriverEventsHandler implements EventHandlers {
     const { commands, resources, logs, counters, callbacks } = this.#conductor;
     const { correlationId, registrationId } = event;
     try {
-      const logBuffers = logs.acquire(registrationId, event.logFileName, command.channel);
-      let publication: Publication;
-      try {
-        publication = create({
+      const publication = logs.acquire(registrationId, event.logFileName, command.channel, (logBuffers) =>
+        create({
           conductor: this.#port,
           channel: command.channel,
           streamId: event.streamId,
@@ -167,11 +165,8 @@ export class DriverEventsHandler implements EventHandlers {
           logBuffers,
           originalRegistrationId: registrationId,
           registrationId: correlationId,
-        });
-      } catch (error) {
-        logs.release(registrationId, logBuffers, this.#port.clock.nanoTime());
-        throw error;
-      }
+        }),
+      );
       resources.set(correlationId, publication);
       callbacks.diagnostics.onPublication('add', publication);
       command.waiter?.resolve(publication);
@@ -184,23 +179,23 @@ export class DriverEventsHandler implements EventHandlers {
   #openImage(event: EventFlyweights['ON_AVAILABLE_IMAGE'], subscription: Subscription): Image {
     const { logs, counters, callbacks } = this.#conductor;
     const { correlationId } = event;
-    const logBuffers = logs.acquire(correlationId, event.logFileName, subscription.channel);
-    try {
-      return new Image({
-        subscription,
-        conductor: this.#port,
-        sessionId: event.sessionId,
-        counterValues: counters.valuesBuffer,
-        subscriberPositionId: event.subscriberPositionId,
-        logBuffers,
-        subscriberErrorHandler: callbacks.onSubscriberError,
-        sourceIdentity: event.sourceIdentity,
-        correlationId,
-      });
-    } catch (error) {
-      logs.release(correlationId, logBuffers, this.#port.clock.nanoTime());
-      throw error;
-    }
+    return logs.acquire(
+      correlationId,
+      event.logFileName,
+      subscription.channel,
+      (logBuffers) =>
+        new Image({
+          subscription,
+          conductor: this.#port,
+          sessionId: event.sessionId,
+          counterValues: counters.valuesBuffer,
+          subscriberPositionId: event.subscriberPositionId,
+          logBuffers,
+          subscriberErrorHandler: callbacks.onSubscriberError,
+          sourceIdentity: event.sourceIdentity,
+          correlationId,
+        }),
+    );
   }
 
   #openCounter(command: PendingCommand, counterId: number, isClientOwned: boolean): void {

@@ -42,11 +42,9 @@ const FIELDS = {
 export type ClientCommandName = keyof typeof FIELDS;
 
 /** The fields of a command, without the ids that every command has. */
-export type CommandFields<Name extends ClientCommandName> = {
-  readonly [Field in (typeof FIELDS)[Name][number]]: Field extends keyof FlyweightOf<Name>
-    ? FlyweightOf<Name>[Field]
-    : never;
-};
+export type CommandFields<Name extends ClientCommandName> = Name extends unknown
+  ? Readonly<Pick<FlyweightOf<Name>, (typeof FIELDS)[Name][number] & keyof FlyweightOf<Name>>>
+  : never;
 
 export class DriverProxy {
   readonly clientId: number;

@@ -19,15 +19,20 @@ export class LogBuffersRegistry {
   }
 
   /**
-   * Maps a log, or reuses the mapping and counts another user.
+   * Maps a log, or reuses the mapping and counts another user. The log is released again if `createUser` throws.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.
    */
-  acquire(id: number, path: string, channel: string): LogBuffers {
+  acquire<User>(id: number, path: string, channel: string, createUser: (log: LogBuffers) => User): User {
     const log = this.#logs.get(id) ?? this.#map(id, path, channel);
     log.referenceCount++;
-    return log;
+    try {
+      return createUser(log);
+    } catch (error) {
+      this.release(id, log, this.#config.platform.clock.nanoTime());
+      throw error;
+    }
   }
 
   /** Ends one use of a log. After the last one, the log is unmapped at `deadlineNs`. */

@@ -25,6 +25,13 @@ export type AvailableImageHandler = (image: Image) => void;
 /** Called when an image was closed. Its properties still return their last values. */
 export type UnavailableImageHandler = (image: Image) => void;
 
+/** A destination is a channel. REMOVE_DESTINATION also accepts its registration id. */
+export type DestinationChange = readonly [
+  command: 'ADD_DESTINATION' | 'REMOVE_DESTINATION' | 'ADD_RCV_DESTINATION' | 'REMOVE_RCV_DESTINATION',
+  resourceRegistrationId: number,
+  destination: string | number | bigint,
+];
+
 /** What every resource may ask of its client. */
 export interface ClientPort {
   /** Whether the client is closed or closing. Then only `isClosed` and `reportError` may be used. */
@@ -39,6 +46,10 @@ export interface ClientPort {
   localSocketAddresses(channelStatusId: number): string[];
   /** Runs a duty cycle of the client, so that a waiting resource sees the driver's messages. @returns work count. */
   service(): number;
+  /** @returns the correlation id, which is also the registration id of an added destination. */
+  changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
+  /** Without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  asyncChangeDestination(change: DestinationChange): number;
 }
 
 /** What a subscription needs of its client. */
@@ -50,11 +61,6 @@ export interface SubscriptionPort extends ClientPort {
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
   releaseSubscription(subscription: Subscription): void;
-  addReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<number>;
-  removeReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<void>;
-  /** Without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
-  asyncAddReceiveDestination(registrationId: number, channel: string): number;
-  asyncRemoveReceiveDestination(registrationId: number, channel: string): number;
   /** Makes the driver reject an image at `position`. */
   rejectImage(imageCorrelationId: number, position: number, reason: string, options?: WaitOptions): Promise<void>;
 }
@@ -68,16 +74,6 @@ export interface PublicationPort extends ClientPort {
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
   releasePublication(publication: Publication): void;
-  /** @returns the registration id of the destination. */
-  addDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<number>;
-  removeDestination(
-    registrationId: number,
-    destination: string | number | bigint,
-    options?: WaitOptions,
-  ): Promise<void>;
-  /** Without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
-  asyncAddDestination(registrationId: number, channel: string): number;
-  asyncRemoveDestination(registrationId: number, destination: string | number | bigint): number;
 }
 
 /** The parameters of a new publication. */

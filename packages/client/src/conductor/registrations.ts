@@ -138,12 +138,7 @@ export class Registrations {
   }
 
   #mayRemove(registrationId: number): boolean {
-    const { guard } = this.#conductor.callbacks;
-    if (registrationId === NULL_VALUE || !guard.isActive) {
-      return false;
-    }
-    guard.ensureNotReentrant();
-    return true;
+    return registrationId !== NULL_VALUE && this.#conductor.callbacks.guard.mayRelease();
   }
 
   /** Forgets a pending command if it is one of these. @returns whether it was. */

@@ -14,10 +14,6 @@ export class ResourceMap {
   readonly #resources = new Map<number, Resource>();
   readonly #refusals = new Map<number, Error>();
 
-  get size(): number {
-    return this.#resources.size;
-  }
-
   set(registrationId: number, resource: Resource): void {
     this.#resources.set(registrationId, resource);
   }

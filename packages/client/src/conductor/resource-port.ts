@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What publications, subscriptions, images and counters may ask of their client: see ports.ts for the contract. */
+
 import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
@@ -8,7 +9,7 @@ import type { Publication } from '../publication/publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { checkChannel, idOf } from './arguments.ts';
 import type { ClientConductor } from './client-conductor.ts';
-import type { PublicationPort, SubscriptionPort, WaitOptions } from './ports.ts';
+import type { DestinationChange, PublicationPort, SubscriptionPort, WaitOptions } from './ports.ts';
 
 const MAX_REASON_LENGTH = 1023;
 /** How long a log stays mapped after the application has closed its publication or subscription. */
@@ -46,20 +47,20 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
   }
 
   releasePublication(publication: Publication): void {
-    if (this.#mayRelease()) {
+    if (this.#conductor.callbacks.guard.mayRelease()) {
       this.removePublication(publication);
     }
   }
 
   releaseSubscription(subscription: Subscription): void {
-    if (this.#mayRelease()) {
+    if (this.#conductor.callbacks.guard.mayRelease()) {
       this.removeSubscription(subscription, false);
       this.#conductor.callbacks.flush();
     }
   }
 
   releaseCounter(counter: Counter): void {
-    if (this.#mayRelease()) {
+    if (this.#conductor.callbacks.guard.mayRelease()) {
       this.removeCounter(counter);
     }
   }
@@ -103,7 +104,7 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
       logs.release(image.correlationId, image.logBuffers, deadlineNs);
     }
     for (const image of images) {
-      callbacks.onUnavailableImage(subscription, image);
+      callbacks.onImage('unavailable', subscription, image);
     }
   }
 
@@ -118,52 +119,15 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
     }
   }
 
-  async addDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<number> {
-    return await this.#conductor.commands.request('ADD_DESTINATION', destination(registrationId, channel), options);
+  async changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
+    const { name, fields } = this.#destinationCommand(change);
+    return await this.#conductor.commands.request(name, fields, options);
   }
 
-  async removeDestination(
-    registrationId: number,
-    channelOrId: string | number | bigint,
-    options?: WaitOptions,
-  ): Promise<void> {
-    const { commands } = this.#conductor;
-    if (typeof channelOrId === 'string') {
-      await commands.request('REMOVE_DESTINATION', destination(registrationId, channelOrId), options);
-    } else {
-      await commands.request('REMOVE_DESTINATION_BY_ID', this.#destinationById(registrationId, channelOrId), options);
-    }
-  }
-
-  asyncAddDestination(registrationId: number, channel: string): number {
+  asyncChangeDestination(change: DestinationChange): number {
     this.#conductor.callbacks.guard.ensureUsable();
-    return this.#conductor.commands.send('ADD_DESTINATION', destination(registrationId, channel));
-  }
-
-  asyncRemoveDestination(registrationId: number, channelOrId: string | number | bigint): number {
-    const { callbacks, commands } = this.#conductor;
-    callbacks.guard.ensureUsable();
-    return typeof channelOrId === 'string'
-      ? commands.send('REMOVE_DESTINATION', destination(registrationId, channelOrId))
-      : commands.send('REMOVE_DESTINATION_BY_ID', this.#destinationById(registrationId, channelOrId));
-  }
-
-  async addReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<number> {
-    return await this.#conductor.commands.request('ADD_RCV_DESTINATION', destination(registrationId, channel), options);
-  }
-
-  async removeReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<void> {
-    await this.#conductor.commands.request('REMOVE_RCV_DESTINATION', destination(registrationId, channel), options);
-  }
-
-  asyncAddReceiveDestination(registrationId: number, channel: string): number {
-    this.#conductor.callbacks.guard.ensureUsable();
-    return this.#conductor.commands.send('ADD_RCV_DESTINATION', destination(registrationId, channel));
-  }
-
-  asyncRemoveReceiveDestination(registrationId: number, channel: string): number {
-    this.#conductor.callbacks.guard.ensureUsable();
-    return this.#conductor.commands.send('REMOVE_RCV_DESTINATION', destination(registrationId, channel));
+    const { name, fields } = this.#destinationCommand(change);
+    return this.#conductor.commands.send(name, fields);
   }
 
   async rejectImage(
@@ -180,19 +144,15 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
     await this.#conductor.commands.request('REJECT_IMAGE', { imageCorrelationId, position, reason }, options);
   }
 
-  /** @returns false while the client is closing, because that closes all resources anyway. */
-  #mayRelease(): boolean {
-    const { guard } = this.#conductor.callbacks;
-    if (!guard.isActive) {
-      return false;
+  #destinationCommand([name, resourceRegistrationId, destination]: DestinationChange) {
+    if (name === 'REMOVE_DESTINATION' && typeof destination !== 'string') {
+      this.#checkDriverVersion('removing a destination by id');
+      const destinationRegistrationId = idOf(destination, 'destinationRegistrationId');
+      const fields = { resourceRegistrationId, destinationRegistrationId };
+      return { name: 'REMOVE_DESTINATION_BY_ID', fields } as const;
     }
-    guard.ensureNotReentrant();
-    return true;
-  }
-
-  #destinationById(resourceRegistrationId: number, id: number | bigint) {
-    this.#checkDriverVersion('removing a destination by id');
-    return { resourceRegistrationId, destinationRegistrationId: idOf(id, 'destinationRegistrationId') };
+    checkChannel(destination);
+    return { name, fields: { resourceRegistrationId, channel: destination } };
   }
 
   /** @throws AeronError CONTROL_PROTOCOL when the driver is so old that it would take the command for another one. */
@@ -202,9 +162,4 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
       throw new AeronError('CONTROL_PROTOCOL', `${purpose} ${problem}`);
     }
   }
-}
-
-function destination(resourceRegistrationId: number, channel: string) {
-  checkChannel(channel);
-  return { resourceRegistrationId, channel };
 }

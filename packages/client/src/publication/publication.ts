@@ -12,6 +12,7 @@ import {
   PublicationLog,
   positionBehind,
   positionBitsToShift,
+  type ReservedValueSupplier,
   shutWindow,
   TRY_OTHERWISE,
   watchLimit,
@@ -23,7 +24,7 @@ import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
-import type { MessageBytes, MessageParts, MessageRange, ReservedValueSupplier } from './message-types.ts';
+import type { MessageBytes, MessageParts, MessageRange } from './message-types.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
 
@@ -351,25 +352,25 @@ export abstract class Publication {
   /** Adds a destination. The channel of the publication needs `control-mode=manual`. @returns the id of the destination. */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
     this.#ensureOpen();
-    return this.conductor.addDestination(this.originalRegistrationId, channel, options);
+    return this.conductor.changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options);
   }
 
   /** Removes a destination by its channel, or by the id that `addDestination` returned. */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     this.#ensureOpen();
-    await this.conductor.removeDestination(this.originalRegistrationId, destination, options);
+    await this.conductor.changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options);
   }
 
   /** As `addDestination`, without waiting for the driver. @returns the id of the destination, also for `aeron.isCommandActive`. */
   asyncAddDestination(channel: string): number {
     this.#ensureOpen();
-    return this.conductor.asyncAddDestination(this.originalRegistrationId, channel);
+    return this.conductor.asyncChangeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel]);
   }
 
   /** As `removeDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
   asyncRemoveDestination(destination: string | number | bigint): number {
     this.#ensureOpen();
-    return this.conductor.asyncRemoveDestination(this.originalRegistrationId, destination);
+    return this.conductor.asyncChangeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination]);
   }
 
   /** For the conductor: marks the publication as closed and rejects pending offers. */

@@ -20,11 +20,6 @@ export interface RequestChannels {
   readonly responseStreamId: number;
 }
 
-/** The id in the frame header of a request and its response. */
-export function requestIdOf(reservedValue: bigint): number {
-  return Number(reservedValue);
-}
-
 /** Adds parameters to a channel. */
 export function withParameters(channel: string, parameters: Readonly<Record<string, string | number>>): string {
   const uri = ChannelUri.parse(channel);

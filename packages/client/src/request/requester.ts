@@ -17,7 +17,7 @@ import type { Polling } from '../streams/polling.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { checkRequestChannels, type RequestChannels, requestIdOf, withParameters } from './request-channels.ts';
+import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
@@ -159,7 +159,7 @@ export class Requester {
   }
 
   #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const id = requestIdOf(header.reservedValue);
+    const id = Number(header.reservedValue);
     const pending = this.#pending.get(Math.abs(id));
     if (pending === undefined) {
       return; // the request has timed out or was cancelled

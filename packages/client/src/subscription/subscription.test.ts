@@ -144,12 +144,12 @@ describe('Subscription life cycle', () => {
     expect(await subscription.addDestination('aeron:udp?endpoint=a:1', { timeoutMs: 5 })).toBe(77);
     await subscription.removeDestination('aeron:udp?endpoint=a:1');
     expect(subscription.asyncAddDestination('b')).toBe(78);
-    expect(subscription.asyncRemoveDestination('b')).toBe(79);
+    expect(subscription.asyncRemoveDestination('b')).toBe(78);
     expect(port.calls).toEqual([
-      ['addReceiveDestination', 42, 'aeron:udp?endpoint=a:1', { timeoutMs: 5 }],
-      ['removeReceiveDestination', 42, 'aeron:udp?endpoint=a:1', undefined],
-      ['asyncAddReceiveDestination', 42, 'b'],
-      ['asyncRemoveReceiveDestination', 42, 'b'],
+      ['changeDestination', 'ADD_RCV_DESTINATION', 42, 'aeron:udp?endpoint=a:1', { timeoutMs: 5 }],
+      ['changeDestination', 'REMOVE_RCV_DESTINATION', 42, 'aeron:udp?endpoint=a:1', undefined],
+      ['asyncChangeDestination', 'ADD_RCV_DESTINATION', 42, 'b'],
+      ['asyncChangeDestination', 'REMOVE_RCV_DESTINATION', 42, 'b'],
     ]);
   });
 

@@ -310,7 +310,7 @@ export class Subscription {
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
     this.#checkOpen();
-    return await this.#conductor.addReceiveDestination(this.registrationId, channel, options);
+    return await this.#conductor.changeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel], options);
   }
 
   /**
@@ -320,19 +320,19 @@ export class Subscription {
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {
     this.#checkOpen();
-    await this.#conductor.removeReceiveDestination(this.registrationId, channel, options);
+    await this.#conductor.changeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel], options);
   }
 
-  /** As `addDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  /** As `addDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. @cold */
   asyncAddDestination(channel: string): number {
     this.#checkOpen();
-    return this.#conductor.asyncAddReceiveDestination(this.registrationId, channel);
+    return this.#conductor.asyncChangeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel]);
   }
 
-  /** As `removeDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  /** As `removeDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. @cold */
   asyncRemoveDestination(channel: string): number {
     this.#checkOpen();
-    return this.#conductor.asyncRemoveReceiveDestination(this.registrationId, channel);
+    return this.#conductor.asyncChangeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel]);
   }
 
   /** @internal */

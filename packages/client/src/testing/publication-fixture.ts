@@ -134,10 +134,8 @@ export class PublicationFixture {
         this.released.push(publication);
         publication.closeLocally();
       },
-      addDestination: unused,
-      removeDestination: unused,
-      asyncAddDestination: unused,
-      asyncRemoveDestination: unused,
+      changeDestination: unused,
+      asyncChangeDestination: unused,
     };
   }
 }

@@ -3,9 +3,10 @@
  * For tests: a subscription with images over logs in memory, and a port that records its calls. The test controls the time and the
  * turns of the event loop.
  */
+
 import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
+import type { DestinationChange, SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
@@ -117,23 +118,14 @@ class RecordingPort implements SubscriptionPort {
     this.calls.push(['releaseSubscription', subscription.registrationId, images.length]);
   }
 
-  async addReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<number> {
-    this.calls.push(['addReceiveDestination', registrationId, channel, options]);
+  async changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
+    this.calls.push(['changeDestination', ...change, options]);
     return 77;
   }
 
-  async removeReceiveDestination(registrationId: number, channel: string, options?: WaitOptions): Promise<void> {
-    this.calls.push(['removeReceiveDestination', registrationId, channel, options]);
-  }
-
-  asyncAddReceiveDestination(registrationId: number, channel: string): number {
-    this.calls.push(['asyncAddReceiveDestination', registrationId, channel]);
+  asyncChangeDestination(change: DestinationChange): number {
+    this.calls.push(['asyncChangeDestination', ...change]);
     return 78;
-  }
-
-  asyncRemoveReceiveDestination(registrationId: number, channel: string): number {
-    this.calls.push(['asyncRemoveReceiveDestination', registrationId, channel]);
-    return 79;
   }
 
   async rejectImage(correlationId: number, position: number, reason: string, options?: WaitOptions): Promise<void> {
