@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The event log of this process, as a program uses it: select events, and read what was collected. */
-import { EVENT_MEMORY_NAME, EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
+import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { AeronError, type Platform, type ThreadHandle } from '@aeron/core/internal';
 import { selectEvents } from './config/event-selection.ts';
 import type { ReaderAnswer, ReaderRequest } from './reader/reader-config.ts';
@@ -142,16 +142,4 @@ export class EventLog {
       this.#warn(message.text);
     }
   }
-}
-
-/**
- * Opens the events of a component for logging from the calling thread. All events are off in a process without event logging.
- * Call `refresh` once per duty cycle, or before logging, to apply changes of the selection.
- */
-export function openEvents<R extends EventRows>(
-  table: EventTable<R>,
-  { host, clock }: Pick<Platform, 'host' | 'clock'>,
-): EventSource<R> {
-  const shared = host.sharedMemory(EVENT_MEMORY_NAME);
-  return shared === undefined ? new EventSource(table) : new EventSource(table, new EventMemory(shared), clock);
 }

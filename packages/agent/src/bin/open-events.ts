@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Logs events defined by the user, from any thread of the process. */
+
 import type { EventRows, EventSource, EventTable } from '@aeron/codecs/internal';
+import { findEvents } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
-import { openEvents as openEventsOn } from '../event-log.ts';
 
 /**
  * Opens the events of a component for logging from the calling thread. All events are off in a process without event logging.
  * Check `isOn` before logging an event. Call `refresh` regularly, for example once per duty cycle, to apply changes of the selection.
  */
 export function openEvents<R extends EventRows>(table: EventTable<R>): EventSource<R> {
-  return openEventsOn(table, nodePlatform());
+  return findEvents(table, nodePlatform());
 }

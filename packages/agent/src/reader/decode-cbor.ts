@@ -6,10 +6,12 @@
  *
  * @source aeron-client/CborDecode
  */
+
 import { CborTag, type EventCatalogue, typeCodeOf } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { LogEvent, LogField, LogValue } from './log-event.ts';
 import { MalformedRecordError } from './malformed-record-error.ts';
+import { RecordInput } from './record-input.ts';
 
 const MajorType = { UNSIGNED: 0, NEGATIVE: 1, BYTES: 2, TEXT: 3, ARRAY: 4, MAP: 5, TAG: 6, SIMPLE: 7 } as const;
 const FALSE = 20;
@@ -53,19 +55,9 @@ export function decodeCborRecord(
   return { typeId, context, name, timeNs, fields, isTruncated, captureLength: length, originalLength: length };
 }
 
-class CborInput {
-  readonly #buffer: AtomicBuffer;
-  readonly #end: number;
-  #at: number;
+class CborInput extends RecordInput {
   #major = 0;
   #extra = 0;
-
-  constructor(buffer: AtomicBuffer, offset: number, length: number) {
-    buffer.boundsCheck(offset, length);
-    this.#buffer = buffer;
-    this.#at = offset;
-    this.#end = offset + length;
-  }
 
   expectHead(major: number, extra: number): void {
     this.#head();
@@ -78,19 +70,18 @@ class CborInput {
 
   /** Ignores up to two zero bytes at the end: the reference reserves two bytes too many for an address that is null. */
   expectEnd(): void {
-    const rest = this.#buffer.subarray(this.#at, this.#end - this.#at);
+    const rest = this.buffer.subarray(this.at, this.remaining);
     if (rest.length > NULL_ADDRESS_EXCESS || rest.some((byte) => byte !== 0)) {
       throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${rest.length}`);
     }
   }
 
   takeBreak(): boolean {
-    this.#need(1);
-    if (this.#buffer.getUint8(this.#at) !== 0xff) {
-      return false;
+    const isBreak = this.buffer.getUint8(this.take(1)) === 0xff;
+    if (!isBreak) {
+      this.at--; // the byte starts the next value
     }
-    this.#at++;
-    return true;
+    return isBreak;
   }
 
   number(): number | bigint {
@@ -100,7 +91,7 @@ class CborInput {
 
   text(): string {
     this.#head();
-    return this.#text();
+    return this.ascii(this.#length(MajorType.TEXT));
   }
 
   bool(): boolean {
@@ -124,9 +115,9 @@ class CborInput {
       case MajorType.NEGATIVE:
         return { kind: 'number', value: this.#number() };
       case MajorType.TEXT:
-        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#text() };
+        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.ascii(this.#length(MajorType.TEXT)) };
       case MajorType.BYTES:
-        return bytesOf(tag, this.#bytes());
+        return bytesOf(tag, this.bytes(this.#length(MajorType.BYTES)));
       case MajorType.SIMPLE:
         return this.#simple(kind);
       default:
@@ -147,8 +138,7 @@ class CborInput {
   }
 
   #head(): void {
-    this.#need(1);
-    const first = this.#buffer.getUint8(this.#at++);
+    const first = this.buffer.getUint8(this.take(1));
     this.#major = first >> 5;
     this.#extra = first & 0x1f;
   }
@@ -167,38 +157,20 @@ class CborInput {
     }
   }
 
-  #text(): string {
-    const length = this.#length(MajorType.TEXT);
-    const text = this.#buffer.getAscii(this.#at, length);
-    this.#at += length;
-    return text;
-  }
-
-  #bytes(): Uint8Array {
-    const length = this.#length(MajorType.BYTES);
-    const bytes = Uint8Array.from(this.#buffer.subarray(this.#at, length));
-    this.#at += length;
-    return bytes;
-  }
-
   #length(major: number): number {
     if (this.#major !== major) {
       throw new MalformedRecordError(`unexpected CBOR value: major=${this.#major} expected=${major}`);
     }
-    const length = Number(this.#argument());
-    this.#need(length);
-    return length;
+    return Number(this.#argument());
   }
 
   #argument(): number | bigint {
-    const { view } = this.#buffer;
+    const { view } = this.buffer;
     const width = this.#extra < 24 ? 0 : 1 << (this.#extra - 24);
     if (this.#extra > 27) {
       throw new MalformedRecordError(`invalid length or number: extra=${this.#extra}`);
     }
-    this.#need(width);
-    const at = this.#at;
-    this.#at += width;
+    const at = this.take(width);
     switch (width) {
       case 0:
         return this.#extra;
@@ -212,12 +184,6 @@ class CborInput {
         const value = view.getBigUint64(at);
         return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
       }
-    }
-  }
-
-  #need(length: number): void {
-    if (!(length <= this.#end - this.#at)) {
-      throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#end - this.#at}`);
     }
   }
 }

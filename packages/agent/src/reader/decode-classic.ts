@@ -5,6 +5,7 @@
  *
  * @source aeron-agent/CommonEventDissector
  */
+
 import {
   CLASSIC_HEADER_LENGTH,
   CLASSIC_TRANSITION,
@@ -18,6 +19,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { LogEvent, LogField, LogValue } from './log-event.ts';
 import { MalformedRecordError } from './malformed-record-error.ts';
+import { RecordInput } from './record-input.ts';
 
 const NULL_TEXT = 'null';
 
@@ -63,22 +65,11 @@ function inOrder({ fields }: LogEventRow, found: ReadonlyMap<string, LogValue>):
   });
 }
 
-class ClassicInput {
-  readonly #buffer: AtomicBuffer;
-  readonly #end: number;
-  #at: number;
-
-  constructor(buffer: AtomicBuffer, offset: number, length: number) {
-    buffer.boundsCheck(offset, length);
-    this.#buffer = buffer;
-    this.#at = offset;
-    this.#end = offset + length;
-  }
-
+class ClassicInput extends RecordInput {
   part(part: ClassicPart, found: Map<string, LogValue>): void {
     switch (part.form) {
       case 'transition': {
-        const text = this.#text();
+        const text = this.ascii(this.#int(LENGTH_PREFIX));
         const [from = '', to = '', ...more] = text.split(CLASSIC_TRANSITION);
         if (more.length > 0) {
           throw new MalformedRecordError(`invalid state transition: ${JSON.stringify(text)}`);
@@ -97,8 +88,8 @@ class ClassicInput {
   }
 
   expectEnd(): void {
-    if (this.#at !== this.#end) {
-      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${this.#end - this.#at}`);
+    if (this.remaining !== 0) {
+      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${this.remaining}`);
     }
   }
 
@@ -114,61 +105,30 @@ class ClassicInput {
         return { kind: 'number', value: this.#long() };
       case 'text':
       case 'enum':
-        return { kind, value: nullable(this.#text()) };
+        return { kind, value: nullable(this.ascii(this.#int(LENGTH_PREFIX))) };
       case 'address':
         return { kind, value: this.#address() };
       case 'bytes':
-        return { kind, value: this.#bytes(this.#length()) };
+        return { kind, value: this.bytes(this.#int(LENGTH_PREFIX)) };
       default:
-        return { kind, value: this.#bytes(this.#end - this.#at) };
+        return { kind, value: this.bytes(this.remaining) };
     }
   }
 
   #int(width: 1 | 4): number {
-    this.#need(width);
-    const at = this.#at;
-    this.#at += width;
-    return width === 1 ? this.#buffer.getInt8(at) : this.#buffer.getInt32(at);
+    const at = this.take(width);
+    return width === 1 ? this.buffer.getInt8(at) : this.buffer.getInt32(at);
   }
 
   #long(): number | bigint {
-    this.#need(8);
-    const value = this.#buffer.getBigInt64(this.#at);
-    this.#at += 8;
+    const value = this.buffer.getBigInt64(this.take(8));
     const isExact = value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER;
     return isExact ? Number(value) : value;
   }
 
-  #text(): string {
-    const length = this.#length();
-    const text = this.#buffer.getAscii(this.#at, length);
-    this.#at += length;
-    return text;
-  }
-
   #address(): Uint8Array | null {
-    const bytes = this.#bytes(this.#length());
+    const bytes = this.bytes(this.#int(LENGTH_PREFIX));
     return bytes.length === 0 ? null : bytes;
-  }
-
-  #length(): number {
-    this.#need(LENGTH_PREFIX);
-    const length = this.#buffer.getInt32(this.#at);
-    this.#at += LENGTH_PREFIX;
-    this.#need(length);
-    return length;
-  }
-
-  #bytes(length: number): Uint8Array {
-    const bytes = Uint8Array.from(this.#buffer.subarray(this.#at, length));
-    this.#at += length;
-    return bytes;
-  }
-
-  #need(length: number): void {
-    if (!(length >= 0 && length <= this.#end - this.#at)) {
-      throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#end - this.#at}`);
-    }
   }
 }
 

@@ -18,8 +18,7 @@ export class CollectingSink implements EventSink {
   #events: LogEvent[] = [];
   #title = '';
   #isCollecting = false;
-  #forgottenCount = 0;
-  #droppedCount = 0;
+  #missingCount = 0;
 
   /** Keeps up to `maxEvents`. Discards the oldest tenth when there are more. */
   constructor(maxEvents = DEFAULT_MAX_EVENTS) {
@@ -48,7 +47,7 @@ export class CollectingSink implements EventSink {
 
   /** Events that are missing, because the limit was reached or the ring buffer was full. */
   get missingCount(): number {
-    return this.#forgottenCount + this.#droppedCount;
+    return this.#missingCount;
   }
 
   /** Starts a new collection. @param title description of the collection, for its readers. */
@@ -67,13 +66,13 @@ export class CollectingSink implements EventSink {
     if (this.#events.length > this.#maxEvents) {
       const excess = Math.ceil(this.#maxEvents / 10);
       this.#events.splice(0, excess); // many at once, since each splice moves the whole array
-      this.#forgottenCount += excess;
+      this.#missingCount += excess;
     }
   }
 
   onDropped(count: number): void {
     if (this.#isCollecting) {
-      this.#droppedCount += count;
+      this.#missingCount += count;
     }
   }
 
@@ -82,7 +81,6 @@ export class CollectingSink implements EventSink {
     this.#events = [];
     this.#title = '';
     this.#isCollecting = false;
-    this.#forgottenCount = 0;
-    this.#droppedCount = 0;
+    this.#missingCount = 0;
   }
 }

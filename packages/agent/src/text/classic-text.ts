@@ -4,8 +4,11 @@
  * `[12.345678900] DRIVER: RESEND [49/49]: sessionId=7 streamId=10 …`.
  */
 import {
+  CLASSIC_WIDTHS,
   classicParts,
   type EventCatalogue,
+  type FieldKind,
+  formatVersion,
   type LogEventRow,
   MAX_CLASSIC_CAPTURE_LENGTH,
 } from '@aeron/codecs/internal';
@@ -14,7 +17,7 @@ import { fieldOf, type LogEvent, type LogValue } from '../reader/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';
-import { bare, bits, classicAddress, packedVersion, quoted, timestamp } from './plain-text.ts';
+import { bare, bits, classicAddress, quoted, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
@@ -92,7 +95,7 @@ function numberText(value: number | bigint, form: string): string {
     case 'bits':
       return bits(Number(value));
     case 'version':
-      return packedVersion(Number(value));
+      return formatVersion(Number(value));
     case 'high':
       return String(BigInt(value) >> INT32_BITS);
     case 'low':
@@ -126,24 +129,9 @@ function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, nu
   return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.originalLength : 0)];
 }
 
-function lengthOf(kind: string, value: LogValue | undefined): number {
-  switch (kind) {
-    case 'bool':
-    case 'i8':
-      return 1;
-    case 'i32':
-      return 4;
-    case 'i64':
-      return 8;
-    case 'text':
-    case 'enum':
-      return 4 + String(value?.value ?? null).length;
-    case 'address':
-    case 'bytes':
-      return 4 + (bytesOf(value)?.length ?? 0);
-    default:
-      return bytesOf(value)?.length ?? 0;
-  }
+function lengthOf(kind: FieldKind, value: LogValue | undefined): number {
+  const content = kind === 'text' || kind === 'enum' ? String(value?.value ?? null) : bytesOf(value);
+  return CLASSIC_WIDTHS[kind] + (content?.length ?? 0);
 }
 
 function bytesOf(value: LogValue | undefined): Uint8Array | undefined {

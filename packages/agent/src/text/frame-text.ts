@@ -11,15 +11,12 @@ import {
   FRAME_HEADER_TYPE_OFFSET,
   FrameType,
   frameByType,
-  ResolutionEntryIpv4Flyweight,
-  ResolutionEntryIpv6Flyweight,
+  resolutionEntryFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, hexDump } from '@aeron/core/internal';
 import { bare, bits, CUT, modernAddress, quoted } from './plain-text.ts';
 
 const DATA_HEADER_LENGTH = 32;
-const IPV4_ENTRY = 1;
-const IPV6_ENTRY = 2;
 
 /** By frame type: its name, and `key` or `key=field` in the order of the output. */
 const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
@@ -108,7 +105,7 @@ function resolutionText(buffer: AtomicBuffer): string {
   let text = `type=RES flags=${flags} frameLength=${frameLength}`;
   for (let at = FRAME_HEADER_BLOCK_LENGTH; at < end; ) {
     const left = end - at;
-    const entry = entryAt(buffer, at);
+    const entry = resolutionEntryFlyweight(buffer.getInt8(at));
     if (entry === undefined) {
       return `${text} ${CUT} invalid resType=${buffer.getInt8(at)}`;
     }
@@ -119,18 +116,4 @@ function resolutionText(buffer: AtomicBuffer): string {
     at += Math.max(entry.encodedLength, 1);
   }
   return text;
-}
-
-function entryAt(
-  buffer: AtomicBuffer,
-  at: number,
-): ResolutionEntryIpv4Flyweight | ResolutionEntryIpv6Flyweight | undefined {
-  switch (buffer.getInt8(at)) {
-    case IPV4_ENTRY:
-      return new ResolutionEntryIpv4Flyweight();
-    case IPV6_ENTRY:
-      return new ResolutionEntryIpv6Flyweight();
-    default:
-      return undefined;
-  }
 }

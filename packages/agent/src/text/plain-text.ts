@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Building blocks of log text. Escapes external input, so that it can't end a quoted text or start a new line. */
-import { formatIpAddress, longestZeroRun } from '@aeron/codecs/internal';
+import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
 
 /** Replaces the rest of a record that ends too early. */
 export const CUT = '...';
@@ -35,40 +35,19 @@ export function bits(value: number): string {
   return (value & 0xff).toString(2).padStart(8, '0');
 }
 
-/** Formats a semantic version that is packed into an int: `1.2.3`. */
-export function packedVersion(value: number): string {
-  return `${(value >> 16) & 0xff}.${(value >> 8) & 0xff}.${value & 0xff}`;
-}
-
 /** Formats an address as releases up to 1.52 do: IPv6 as eight groups without padding. */
 export function classicAddress(bytes: Uint8Array | null): string {
   if (bytes === null) {
     return 'unknown-address';
   }
-  return bytes.length === 16
-    ? `[${groupsOf(bytes)
-        .map((group) => group.toString(16))
-        .join(':')}]`
-    : ipv4(bytes);
+  return bytes.length === 16 ? `[${formatFullIpv6(bytes)}]` : ipv4(bytes);
 }
 
 /** Formats an address as releases from 1.53 on do: IPv6 as groups of four digits, the longest run of two or more zeros as `::`. */
 export function modernAddress(bytes: Uint8Array): string {
-  if (bytes.length !== 16) {
-    return ipv4(bytes);
-  }
-  const groups = groupsOf(bytes);
-  const { start, length } = longestZeroRun(groups);
-  const texts = groups.map((group) => group.toString(16).padStart(4, '0'));
-  return length < 2
-    ? `[${texts.join(':')}]`
-    : `[${texts.slice(0, start).join(':')}::${texts.slice(start + length).join(':')}]`;
+  return bytes.length === 16 ? `[${formatIpAddress(bytes, 4)}]` : ipv4(bytes);
 }
 
 function ipv4(bytes: Uint8Array): string {
   return bytes.length === 4 ? formatIpAddress(bytes) : `address of ${bytes.length} bytes`;
-}
-
-function groupsOf(bytes: Uint8Array): number[] {
-  return Array.from({ length: 8 }, (_, i) => ((bytes[2 * i] ?? 0) << 8) | (bytes[2 * i + 1] ?? 0));
 }

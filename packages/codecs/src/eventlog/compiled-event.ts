@@ -48,7 +48,8 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
   };
 }
 
-const WIDTHS: Readonly<Record<FieldKind, number>> = {
+/** Bytes of a value in a record of releases up to 1.52, without its text or bytes. */
+export const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
   i8: 1,
   bool: 1,
   i32: 4,
@@ -82,7 +83,7 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
       kindOf(from);
       kindOf(to);
       parts.push({ form: 'transition', from, to, tailLength });
-      tailLength += WIDTHS.text;
+      tailLength += CLASSIC_WIDTHS.text;
     } else if (socket !== null) {
       const [, address = '', port = ''] = socket;
       kindOf(address);
@@ -91,7 +92,7 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
       tailLength += SOCKET_MIN_LENGTH;
     } else {
       parts.push({ form: 'value', field: word, kind: kindOf(word), tailLength });
-      tailLength += WIDTHS[kindOf(word)];
+      tailLength += CLASSIC_WIDTHS[kindOf(word)];
     }
   }
   return parts.reverse();

@@ -5,7 +5,7 @@ export const IPV4_ADDRESS_LENGTH = 4;
 export const IPV6_ADDRESS_LENGTH = 16;
 
 /** `127.0.0.1` or `::1`. @throws RangeError unless there are 4 or 16 bytes. */
-export function formatIpAddress(bytes: Uint8Array): string {
+export function formatIpAddress(bytes: Uint8Array, minGroupDigits = 1): string {
   if (bytes.length === IPV4_ADDRESS_LENGTH) {
     return bytes.join('.');
   }
@@ -14,11 +14,16 @@ export function formatIpAddress(bytes: Uint8Array): string {
   }
   const groups = Array.from({ length: 8 }, (_, i) => groupAt(bytes, i));
   const { start, length } = longestZeroRun(groups);
-  const texts = groups.map((group) => group.toString(16));
+  const texts = groups.map((group) => group.toString(16).padStart(minGroupDigits, '0'));
   if (length < 2) {
     return texts.join(':');
   }
   return `${texts.slice(0, start).join(':')}::${texts.slice(start + length).join(':')}`;
+}
+
+/** An IPv6 address with all eight groups: `0:0:0:0:0:0:0:1`. */
+export function formatFullIpv6(bytes: Uint8Array): string {
+  return Array.from({ length: 8 }, (_, i) => groupAt(bytes, i).toString(16)).join(':');
 }
 
 /** `ip:port` or `[ip6]:port`. */
@@ -82,7 +87,7 @@ function groupAt(bytes: Uint8Array, index: number): number {
 }
 
 /** Finds the longest run of zero groups, which `::` replaces in the text of an IPv6 address. Its length is 0 if there is none. */
-export function longestZeroRun(groups: readonly number[]): { readonly start: number; readonly length: number } {
+function longestZeroRun(groups: readonly number[]): { readonly start: number; readonly length: number } {
   let best = { start: 0, length: 0 };
   let start = 0;
   groups.forEach((group, index) => {

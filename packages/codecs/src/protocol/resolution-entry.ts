@@ -51,7 +51,7 @@ export function readResolutionEntry(
   if (length < 1 || offset + length > buffer.capacity) {
     return undefined;
   }
-  const entry = entryFlyweight(buffer.getInt8(offset))?.wrap(buffer, offset);
+  const entry = resolutionEntryFlyweight(buffer.getInt8(offset))?.wrap(buffer, offset);
   if (entry === undefined || entry.validate(length) !== undefined) {
     return undefined;
   }
@@ -96,7 +96,7 @@ export function writeResolutionEntry(buffer: AtomicBuffer, offset: number, entry
   return length;
 }
 
-function entryFlyweight(type: number): EntryFlyweight | undefined {
+export function resolutionEntryFlyweight(type: number): EntryFlyweight | undefined {
   return type === AddressType.IPV4 || type === AddressType.IPV6 ? newFlyweight(type) : undefined;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Properties of numeric addresses. Pure. */
-import { IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
+import { formatFullIpv6, IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 
 /** 224.0.0.0/4 or ff00::/8. */
@@ -69,8 +69,5 @@ export function hostAddressText(address: string, interfaceName: string | undefin
   if (bytes === undefined || bytes.length === IPV4_ADDRESS_LENGTH) {
     return address;
   }
-  const groups = Array.from({ length: 8 }, (_, i) =>
-    (((bytes[2 * i] ?? 0) << 8) | (bytes[2 * i + 1] ?? 0)).toString(16),
-  );
-  return groups.join(':') + (interfaceName === undefined ? '' : `%${interfaceName}`);
+  return formatFullIpv6(bytes) + (interfaceName === undefined ? '' : `%${interfaceName}`);
 }
