@@ -22,6 +22,7 @@ export * from './eventlog/event-memory.ts';
 export * from './eventlog/event-source.ts';
 export * from './eventlog/event-table.ts';
 export * from './eventlog/find-events.ts';
+export * from './eventlog/logged-messages.ts';
 export * from './flyweight.ts';
 export * from './index.ts';
 export * from './logbuffer/concurrent-append.ts';

@@ -7,11 +7,9 @@
  */
 import {
   AddCounterFlyweight,
-  COMMANDS,
   type DissectedFields,
-  EVENTS,
   errorCodeName,
-  type MessageLayout,
+  LOGGED_MESSAGES,
   REMOVE_PUBLICATION_FLAGS_OFFSET,
   TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET,
 } from '@aeron/codecs/internal';
@@ -25,60 +23,36 @@ const REGISTRATION = `registrationId ${CLIENT}`;
 const READY =
   'sessionId streamId publicationLimitCounterId channelStatusCounterId correlationId registrationId logFileName';
 
-interface CommandLine {
-  readonly message: string;
-  /** `key` or `key=field`, in the order of the output. */
-  readonly keys: string;
-}
-
-/** By log event: the message that it contains, and its format. */
-const LINES: Readonly<Record<string, CommandLine>> = {
-  CMD_IN_ADD_PUBLICATION: { message: 'ADD_PUBLICATION', keys: `streamId ${CLIENT} channel` },
-  CMD_IN_ADD_EXCLUSIVE_PUBLICATION: { message: 'ADD_EXCLUSIVE_PUBLICATION', keys: `streamId ${CLIENT} channel` },
-  CMD_IN_REMOVE_PUBLICATION: { message: 'REMOVE_PUBLICATION', keys: REGISTRATION },
-  CMD_IN_ADD_SUBSCRIPTION: {
-    message: 'ADD_SUBSCRIPTION',
-    keys: `streamId registrationCorrelationId ${CLIENT} channel`,
-  },
-  CMD_IN_REMOVE_SUBSCRIPTION: { message: 'REMOVE_SUBSCRIPTION', keys: REGISTRATION },
-  CMD_IN_KEEPALIVE_CLIENT: { message: 'CLIENT_KEEPALIVE', keys: CLIENT },
-  CMD_IN_CLIENT_CLOSE: { message: 'CLIENT_CLOSE', keys: CLIENT },
-  CMD_IN_ADD_DESTINATION: { message: 'ADD_DESTINATION', keys: DESTINATION },
-  CMD_IN_REMOVE_DESTINATION: { message: 'REMOVE_DESTINATION', keys: DESTINATION },
-  CMD_IN_ADD_RCV_DESTINATION: { message: 'ADD_RCV_DESTINATION', keys: DESTINATION },
-  CMD_IN_REMOVE_RCV_DESTINATION: { message: 'REMOVE_RCV_DESTINATION', keys: DESTINATION },
-  CMD_IN_REMOVE_DESTINATION_BY_ID: {
-    message: 'REMOVE_DESTINATION_BY_ID',
-    keys: 'resourceRegistrationId destinationRegistrationId',
-  },
-  CMD_IN_ADD_COUNTER: {
-    message: 'ADD_COUNTER',
-    keys: `typeId keyBufferOffset keyBufferLength labelBufferOffset labelBufferLength ${CLIENT}`,
-  },
-  CMD_IN_REMOVE_COUNTER: { message: 'REMOVE_COUNTER', keys: REGISTRATION },
-  CMD_IN_TERMINATE_DRIVER: { message: 'TERMINATE_DRIVER', keys: 'clientId tokenBufferLength' },
-  CMD_IN_REJECT_IMAGE: { message: 'REJECT_IMAGE', keys: `${CLIENT} imageCorrelationId position reason` },
-  CMD_OUT_PUBLICATION_READY: { message: 'ON_PUBLICATION_READY', keys: READY },
-  CMD_OUT_EXCLUSIVE_PUBLICATION_READY: { message: 'ON_EXCLUSIVE_PUBLICATION_READY', keys: READY },
-  CMD_OUT_AVAILABLE_IMAGE: {
-    message: 'ON_AVAILABLE_IMAGE',
-    keys: 'sessionId streamId subscriberPositionId subscriptionRegistrationId correlationId sourceIdentity logFileName',
-  },
-  CMD_OUT_ON_UNAVAILABLE_IMAGE: {
-    message: 'ON_UNAVAILABLE_IMAGE',
-    keys: 'streamId correlationId subscriptionRegistrationId channel',
-  },
-  CMD_OUT_ON_OPERATION_SUCCESS: { message: 'ON_OPERATION_SUCCESS', keys: 'correlationId' },
-  CMD_OUT_ERROR: { message: 'ON_ERROR', keys: 'offendingCommandCorrelationId errorCode message' },
-  CMD_OUT_SUBSCRIPTION_READY: { message: 'ON_SUBSCRIPTION_READY', keys: 'correlationId channelStatusCounterId' },
-  CMD_OUT_COUNTER_READY: { message: 'ON_COUNTER_READY', keys: 'correlationId counterId' },
-  CMD_OUT_ON_UNAVAILABLE_COUNTER: { message: 'ON_UNAVAILABLE_COUNTER', keys: 'correlationId counterId' },
-  CMD_OUT_ON_CLIENT_TIMEOUT: { message: 'ON_CLIENT_TIMEOUT', keys: 'clientId' },
+/** By log event: `key` or `key=field`, in the order of the output. */
+const LINES: Readonly<Record<string, string>> = {
+  CMD_IN_ADD_PUBLICATION: `streamId ${CLIENT} channel`,
+  CMD_IN_ADD_EXCLUSIVE_PUBLICATION: `streamId ${CLIENT} channel`,
+  CMD_IN_REMOVE_PUBLICATION: REGISTRATION,
+  CMD_IN_ADD_SUBSCRIPTION: `streamId registrationCorrelationId ${CLIENT} channel`,
+  CMD_IN_REMOVE_SUBSCRIPTION: REGISTRATION,
+  CMD_IN_KEEPALIVE_CLIENT: CLIENT,
+  CMD_IN_CLIENT_CLOSE: CLIENT,
+  CMD_IN_ADD_DESTINATION: DESTINATION,
+  CMD_IN_REMOVE_DESTINATION: DESTINATION,
+  CMD_IN_ADD_RCV_DESTINATION: DESTINATION,
+  CMD_IN_REMOVE_RCV_DESTINATION: DESTINATION,
+  CMD_IN_REMOVE_DESTINATION_BY_ID: 'resourceRegistrationId destinationRegistrationId',
+  CMD_IN_ADD_COUNTER: `typeId keyBufferOffset keyBufferLength labelBufferOffset labelBufferLength ${CLIENT}`,
+  CMD_IN_REMOVE_COUNTER: REGISTRATION,
+  CMD_IN_TERMINATE_DRIVER: 'clientId tokenBufferLength',
+  CMD_IN_REJECT_IMAGE: `${CLIENT} imageCorrelationId position reason`,
+  CMD_OUT_PUBLICATION_READY: READY,
+  CMD_OUT_EXCLUSIVE_PUBLICATION_READY: READY,
+  CMD_OUT_AVAILABLE_IMAGE:
+    'sessionId streamId subscriberPositionId subscriptionRegistrationId correlationId sourceIdentity logFileName',
+  CMD_OUT_ON_UNAVAILABLE_IMAGE: 'streamId correlationId subscriptionRegistrationId channel',
+  CMD_OUT_ON_OPERATION_SUCCESS: 'correlationId',
+  CMD_OUT_ERROR: 'offendingCommandCorrelationId errorCode message',
+  CMD_OUT_SUBSCRIPTION_READY: 'correlationId channelStatusCounterId',
+  CMD_OUT_COUNTER_READY: 'correlationId counterId',
+  CMD_OUT_ON_UNAVAILABLE_COUNTER: 'correlationId counterId',
+  CMD_OUT_ON_CLIENT_TIMEOUT: 'clientId',
 };
-
-const LAYOUTS: ReadonlyMap<string, MessageLayout> = new Map(
-  [...COMMANDS, ...EVENTS].map(({ name, layout }) => [name, layout]),
-);
 
 /** @param isContentShown whether to append hex dumps of a counter's key and label. */
 export function commandText(event: string, bytes: Uint8Array, isContentShown: boolean): string {
@@ -90,7 +64,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
   if (fields === undefined) {
     return CUT;
   }
-  const text = line.keys.split(' ').map((key) => {
+  const text = line.split(' ').map((key) => {
     const [label = key, field = label] = key.split('=');
     return `${label}=${bare(String(fields[field]))}`;
   });
@@ -102,7 +76,7 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
 
 /** Fields of a message, without secrets and with names instead of error codes; undefined when the message is truncated. */
 export function commandFields(event: string, bytes: Uint8Array): DissectedFields | undefined {
-  const layout = LAYOUTS.get(LINES[event]?.message ?? '');
+  const layout = LOGGED_MESSAGES.get(event)?.layout;
   if (layout === undefined || bytes.length < layout.minLength) {
     return undefined;
   }

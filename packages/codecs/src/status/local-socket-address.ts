@@ -31,17 +31,7 @@ export function findLocalSocketAddresses(
   channelStatus: number,
   channelStatusId: number,
 ): string[] {
-  const addresses: string[] = [];
-  if (channelStatus === ChannelEndpointStatus.ACTIVE) {
-    for (let id = nextBound(counters, channelStatusId, 0); id !== NULL_COUNTER_ID; ) {
-      const address = addressOf(counters, id);
-      if (address !== '') {
-        addresses.push(address);
-      }
-      id = nextBound(counters, channelStatusId, id + 1);
-    }
-  }
-  return addresses;
+  return boundAddresses(counters, channelStatus, channelStatusId).filter((address) => address !== '');
 }
 
 /** The first local address of a channel; undefined unless the channel is active. */
@@ -50,28 +40,23 @@ export function findLocalSocketAddress(
   channelStatus: number,
   channelStatusId: number,
 ): string | undefined {
-  if (channelStatus !== ChannelEndpointStatus.ACTIVE) {
-    return undefined;
-  }
-  const id = nextBound(counters, channelStatusId, 0);
-  const address = id === NULL_COUNTER_ID ? '' : addressOf(counters, id);
-  return address === '' ? undefined : address;
+  return boundAddresses(counters, channelStatus, channelStatusId)[0] || undefined;
 }
 
-function nextBound(counters: CountersReader, channelStatusId: number, from: number): number {
-  for (let id = counters.nextAllocated(from); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+function boundAddresses(counters: CountersReader, channelStatus: number, channelStatusId: number): string[] {
+  if (channelStatus !== ChannelEndpointStatus.ACTIVE) {
+    return [];
+  }
+  const addresses: string[] = [];
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     if (
       counters.getCounterTypeId(id) === TYPE_ID &&
       counters.getCounterValue(id) === ChannelEndpointStatus.ACTIVE &&
       readLocalSocketAddressKey(counters.getCounterKey(id))?.channelStatusId === channelStatusId &&
       counters.getCounterState(id) === CounterState.ALLOCATED
     ) {
-      return id;
+      addresses.push(readLocalSocketAddressKey(counters.getCounterKey(id))?.localSocketAddress ?? '');
     }
   }
-  return NULL_COUNTER_ID;
-}
-
-function addressOf(counters: CountersReader, counterId: number): string {
-  return readLocalSocketAddressKey(counters.getCounterKey(counterId))?.localSocketAddress ?? '';
+  return addresses;
 }

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The messages between clients and driver that log events contain. As in the reference, newer messages have no log event. */
+import { COMMANDS, type CommandRow } from '../command/commands.ts';
+import { EVENTS, type EventRow } from '../command/events.ts';
+import { driverEvents } from './driver-events.ts';
+
+/** By log event: the row of its message. */
+export const LOGGED_MESSAGES: ReadonlyMap<string, CommandRow | EventRow> = new Map(
+  Object.keys(driverEvents.rows).flatMap((event) => {
+    const wanted = messageName(event);
+    const row = [...COMMANDS, ...EVENTS].find(({ name }) => name === wanted);
+    return row === undefined ? [] : [[event, row] as const];
+  }),
+);
+
+/** CMD_IN_X logs the command X. CMD_OUT_X and CMD_OUT_ON_X log the event ON_X. */
+function messageName(event: string): string {
+  return event === 'CMD_IN_KEEPALIVE_CLIENT'
+    ? 'CLIENT_KEEPALIVE'
+    : event.replace(/^CMD_IN_/, '').replace(/^CMD_OUT_(ON_)?/, 'ON_');
+}
