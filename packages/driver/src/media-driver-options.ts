@@ -116,12 +116,12 @@ export function hooksOf(
   const { errorHandler, onTerminationRequested = close } = wiring;
   return {
     onError: (error) => {
-      diagnostics.onError(error);
+      diagnostics.publish('aeron:driver:error', error);
       errorHandler?.(error);
     },
     notice: wiring.notice ?? printNotice,
     onTerminationRequested: () => {
-      diagnostics.onTermination();
+      diagnostics.publish('aeron:driver:termination');
       onTerminationRequested();
     },
     validateTermination: wiring.validateTermination ?? (() => isTerminationAllowed(config)),

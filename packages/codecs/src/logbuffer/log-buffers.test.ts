@@ -64,7 +64,6 @@ describe('a created log', () => {
       pageSize: 4096,
       mtuLength: 1408,
       initialTermId: -3,
-      correlationId: 2 ** 52,
     });
   });
 

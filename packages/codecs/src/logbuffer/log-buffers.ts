@@ -19,7 +19,7 @@ import {
   PARTITION_COUNT,
   TERM_MIN_LENGTH,
 } from './log-buffer-descriptor.ts';
-import { activeTermCount, initialTermId, logCorrelationId, mtuLength, pageSize, termLength } from './metadata.ts';
+import { activeTermCount, initialTermId, mtuLength, pageSize, termLength } from './metadata.ts';
 import { indexByTermCount } from './position.ts';
 import { isImageLog, tailTermId } from './tail.ts';
 
@@ -35,8 +35,6 @@ export class LogBuffers {
   readonly pageSize: number;
   readonly mtuLength: number;
   readonly initialTermId: number;
-  /** Registration id of the publication, or correlation id of the image. */
-  readonly correlationId: number;
   /** For the owner: number of objects that use this log. */
   referenceCount = 0;
   /** For the owner: time at which the log may be unmapped, in ns of its monotonic clock. */
@@ -66,7 +64,6 @@ export class LogBuffers {
     this.pageSize = pageSize(metadata);
     this.mtuLength = mtuLength(metadata);
     this.initialTermId = initialTermId(metadata);
-    this.correlationId = logCorrelationId(metadata);
     this.#file = file;
     this.#isReadOnly = isReadOnly;
     this.#terms = wrapTerms(file, this.termLength);

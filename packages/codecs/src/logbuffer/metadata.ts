@@ -9,7 +9,6 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET,
   LOG_METADATA_ACTIVE_TRANSPORT_COUNT_OFFSET,
-  LOG_METADATA_CORRELATION_ID_OFFSET,
   LOG_METADATA_END_OF_STREAM_POSITION_OFFSET,
   LOG_METADATA_INITIAL_TERM_ID_OFFSET,
   LOG_METADATA_IS_CONNECTED_OFFSET,
@@ -82,9 +81,4 @@ export function mtuLength(metadata: AtomicBuffer): number {
 
 export function pageSize(metadata: AtomicBuffer): number {
   return metadata.getInt32(LOG_METADATA_PAGE_SIZE_OFFSET);
-}
-
-/** Registration id of the publication, or correlation id of the image. */
-export function logCorrelationId(metadata: AtomicBuffer): number {
-  return metadata.getInt64(LOG_METADATA_CORRELATION_ID_OFFSET);
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { type ErrorHandler, toError } from '@aeron/core/internal';
+
 /** Registers a resource that is closed if the creation fails. @returns the resource. */
 export type Keep = <R extends { close(): void }>(resource: R) => R;
 
@@ -24,5 +26,16 @@ export function allOrNothing<T>(create: (keep: Keep) => T): T {
       resource.close();
     }
     throw error;
+  }
+}
+
+/** Closes all resources, also if one of them fails. */
+export function closeEach(resources: readonly { close(): void }[], onError: ErrorHandler): void {
+  for (const resource of resources) {
+    try {
+      resource.close();
+    } catch (error) {
+      onError(toError(error));
+    }
   }
 }

@@ -43,22 +43,14 @@ export class DriverDiagnostics {
 
   /** @param closed settles when the driver has stopped. */
   onLaunch(closed: Promise<void>): void {
-    this.#publish('aeron:driver:launch', undefined);
+    this.publish('aeron:driver:launch');
     closed.then(
-      () => this.#publish('aeron:driver:close', undefined),
-      (error: Error) => this.#publish('aeron:driver:close', error),
+      () => this.publish('aeron:driver:close'),
+      (error: Error) => this.publish('aeron:driver:close', error),
     );
   }
 
-  onError(error: Error): void {
-    this.#publish('aeron:driver:error', error);
-  }
-
-  onTermination(): void {
-    this.#publish('aeron:driver:termination', undefined);
-  }
-
-  #publish(name: DriverChannelName, error: Error | undefined): void {
+  publish(name: DriverChannelName, error?: Error): void {
     const channel = this.#channels[name];
     if (channel.hasSubscribers) {
       channel.publish(error === undefined ? { ...this.#identity } : { ...this.#identity, error });

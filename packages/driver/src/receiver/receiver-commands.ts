@@ -31,7 +31,7 @@ export function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, imag
       endpoints.find(endpointId)?.dispatcher.forgetSession(streamId, sessionId, 'INIT_IN_PROGRESS'),
     'add-image': ({ image }) => images.add(image, endpoints.find(image.endpointId)),
     'remove-cool-down': (command) => images.removeCoolDown(command, endpoints.find(command.endpointId)),
-    'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.reject(reason),
+    'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.feedback.reject(reason),
     'response-session': ({ correlationId, responseSessionId }) =>
       images.find(correlationId)?.feedback.setResponseSession(responseSessionId),
   };

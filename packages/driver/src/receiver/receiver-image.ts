@@ -168,11 +168,6 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.nowNs);
   }
 
-  /** Rejects the image. @param reason sent to the publication, at most 1023 characters. */
-  reject(reason: string): void {
-    this.feedback.reject(reason);
-  }
-
   deactivate(): void {
     const { state } = this.#context;
     if (!this.#isDeactivated) {

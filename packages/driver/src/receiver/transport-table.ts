@@ -3,33 +3,30 @@
  * The transports of one receive channel endpoint, by index. A plain channel has one, with index 0. A multi-destination subscription has one
  * per destination, and reuses the indexes of removed ones. Sockets open asynchronously; `settle` reports the result. Runs in the receiver.
  */
+
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
-import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { TransportSlots } from './image-connections.ts';
+import type { OpenEndpointCommand } from './receive-channel-endpoint.ts';
 import { ReceiveTransport, type TransportOptions, transportSocketOptions } from './receive-transport.ts';
 import type { ReceiverServices } from './receiver-services.ts';
 
 /** Maximum number of destinations of one multi-destination subscription. */
 export const MAX_RECEIVE_DESTINATIONS = 1024;
 
-type OpenCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
-
 /** @source aeron-driver/MultiRcvDestination */
 export class TransportTable implements TransportSlots {
   /** Whether commands add and remove transports. */
   readonly isMultiDestination: boolean;
   readonly #services: ReceiverServices;
-  readonly #sendBufferLength: number;
-  readonly #receiveBufferLength: number;
+  readonly #command: OpenEndpointCommand;
   readonly #transports: (ReceiveTransport | undefined)[] = [];
   #openingCount = 0;
 
-  constructor(command: OpenCommand, services: ReceiverServices) {
+  constructor(command: OpenEndpointCommand, services: ReceiverServices) {
     this.isMultiDestination = command.channel.controlMode === 'manual';
     this.#services = services;
-    this.#sendBufferLength = command.socketSendBufferLength;
-    this.#receiveBufferLength = command.socketReceiveBufferLength;
+    this.#command = command;
   }
 
   get transportCount(): number {
@@ -123,8 +120,8 @@ export class TransportTable implements TransportSlots {
       channel,
       defaultTtl: config.socketMulticastTtl,
       bindAddress: ports.acquire(channel, channel.remoteData),
-      sendBufferLength: this.#sendBufferLength,
-      receiveBufferLength: this.#receiveBufferLength,
+      sendBufferLength: this.#command.socketSendBufferLength,
+      receiveBufferLength: this.#command.socketReceiveBufferLength,
     };
   }
 }

@@ -32,10 +32,9 @@ export interface NativeResourceServices {
   readonly onError: ErrorHandler;
 }
 
-/** `step` returns the answer when the resolution is complete. */
 interface Resolution {
   readonly requestId: number;
-  step(): NativeResourceAnswer | undefined;
+  readonly resolution: UdpChannelResolution | AddressResolution;
 }
 
 /** @source aeron-driver/NativeResourceAgent */
@@ -97,10 +96,8 @@ export class NativeResourceAgent implements Agent {
           this.#freeLog(command.log);
           break;
         case 'resolve-channel':
-          this.#begin(command.requestId, () => this.#channelResolution(command));
-          break;
         case 'resolve-address':
-          this.#begin(command.requestId, () => this.#addressResolution(command));
+          this.#begin(command);
           break;
       }
     } catch (error) {
@@ -118,31 +115,15 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  #channelResolution({ requestId, uri, isDestination }: Command<'resolve-channel'>): Resolution {
-    const resolution = new UdpChannelResolution(uri, isDestination, this.#services.channels);
-    return {
-      requestId,
-      step: () => {
-        const channel = resolution.step();
-        return channel === 'pending' ? undefined : { kind: 'channel-resolved', requestId, channel };
-      },
-    };
-  }
-
-  #addressResolution({ requestId, text, parameter, isReResolution }: Command<'resolve-address'>): Resolution {
-    const resolution = new AddressResolution({ text, parameter, isReResolution }, this.#services.channels.resolver);
-    return {
-      requestId,
-      step: () => {
-        const address = resolution.step();
-        return address === 'pending' ? undefined : { kind: 'address-resolved', requestId, address };
-      },
-    };
-  }
-
-  #begin(requestId: number, begin: () => Resolution): void {
+  #begin(command: Command<'resolve-channel' | 'resolve-address'>): void {
+    const { requestId } = command;
+    const { channels } = this.#services;
     try {
-      this.#resolutions.push(begin());
+      const resolution =
+        command.kind === 'resolve-channel'
+          ? new UdpChannelResolution(command.uri, command.isDestination, channels)
+          : new AddressResolution(command, channels.resolver);
+      this.#resolutions.push({ requestId, resolution });
     } catch (error) {
       this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
     }
@@ -160,15 +141,15 @@ export class NativeResourceAgent implements Agent {
   }
 
   /** @returns whether the resolution is complete. */
-  #step(resolution: Resolution): boolean {
+  #step({ requestId, resolution }: Resolution): boolean {
     try {
-      const answer = resolution.step();
-      if (answer === undefined) {
+      const result = resolution.step();
+      if (result === 'pending') {
         return false;
       }
-      this.#answers.send(answer);
+      this.#answers.send({ kind: 'done', requestId, result });
     } catch (error) {
-      this.#answers.send({ kind: 'failed', requestId: resolution.requestId, ...errorAnswer(error) });
+      this.#answers.send({ kind: 'failed', requestId, ...errorAnswer(error) });
     }
     return true;
   }

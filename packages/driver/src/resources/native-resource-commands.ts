@@ -36,9 +36,7 @@ export type NativeResourceCommand =
 
 /** Native-resource agent → conductor. */
 export type NativeResourceAnswer =
-  | { readonly kind: 'done'; readonly requestId: number }
-  | { readonly kind: 'channel-resolved'; readonly requestId: number; readonly channel: UdpChannel }
-  /** The address is missing if the name is unknown. */
-  | { readonly kind: 'address-resolved'; readonly requestId: number; readonly address?: SocketAddress | undefined }
+  /** `result` is the channel or the address. It is missing for a log, and for a name that is unknown. */
+  | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
   /** With the error code and the message for the client. */
   | { readonly kind: 'failed'; readonly requestId: number; readonly errorCode: number; readonly message: string };

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor only. */
-import { ErrorCode } from '@aeron/codecs/internal';
 import { type AgentInbox, AgentOutbox, type SocketAddress } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import { ControlProtocolError } from '../conductor/control-protocol-error.ts';
@@ -89,7 +88,7 @@ export class NativeResourceProxy {
   resolveChannel(uri: string, isDestination: boolean): NativeRequest<UdpChannel> {
     return this.#request(
       (requestId) => ({ kind: 'resolve-channel', requestId, uri, isDestination }),
-      (answer) => (answer.kind === 'channel-resolved' ? answer.channel : unexpected(answer)),
+      ({ result }) => result as UdpChannel,
     );
   }
 
@@ -97,7 +96,7 @@ export class NativeResourceProxy {
   resolveAddress(text: string, parameter: NameParameter, isReResolution: boolean): NativeRequest<ResolvedName> {
     return this.#request(
       (requestId) => ({ kind: 'resolve-address', requestId, text, parameter, isReResolution }),
-      (answer) => (answer.kind === 'address-resolved' ? { address: answer.address } : unexpected(answer)),
+      ({ result }) => ({ address: result as SocketAddress | undefined }),
     );
   }
 
@@ -201,11 +200,4 @@ export class NativeResourceProxy {
       this.#settleIfCancelled(answer.requestId, pending);
     }
   };
-}
-
-function unexpected(answer: ProperAnswer): never {
-  throw new ControlProtocolError(
-    ErrorCode.GENERIC_ERROR,
-    `unexpected answer from the native-resource agent: kind=${answer.kind}`,
-  );
 }

@@ -47,7 +47,7 @@ export function removeCounter(
     throw new ControlProtocolError(ErrorCode.UNKNOWN_COUNTER, `unknown counter: ${registrationId}`);
   }
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
-  clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: registrationId, counterId: link.counterId });
+  clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: registrationId, counterId: link.counter.id });
   link.close();
 }
 

@@ -26,7 +26,7 @@ export function removePublication(
     throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}`);
   }
   if (message.hasFlags(length) && message.revokeFlag) {
-    link.revoke();
+    link.publication.revoke();
   }
   link.close();
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });

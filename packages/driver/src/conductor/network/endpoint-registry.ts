@@ -5,8 +5,8 @@
  */
 
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
+import { closeEach } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
@@ -65,7 +65,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   onClosed(endpointId: number): void {
     const endpoint = this.#remove(endpointId);
     if (endpoint !== undefined) {
-      this.#close(endpoint);
+      closeEach([endpoint], this.services.onError);
     }
   }
 
@@ -78,7 +78,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
       endpoint.status.onClosing();
       this.closeSockets(endpoint);
     } else if (endpoint.status.state === 'ERRORED') {
-      this.#close(endpoint);
+      closeEach([endpoint], this.services.onError);
     }
   }
 
@@ -120,13 +120,5 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   #remove(endpointId: number): Endpoint | undefined {
     const index = this.#endpoints.findIndex((endpoint) => endpoint.endpointId === endpointId);
     return index < 0 ? undefined : this.#endpoints.splice(index, 1)[0];
-  }
-
-  #close(endpoint: Endpoint): void {
-    try {
-      endpoint.close();
-    } catch (error) {
-      this.services.onError(toError(error));
-    }
   }
 }

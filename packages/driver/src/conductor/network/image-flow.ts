@@ -9,9 +9,10 @@
  *
  * @hot
  */
+
 import { cleanImage, FRAME_ALIGNMENT, indexByPosition } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
-import type { CongestionControl } from '../../congestion/congestion-control.ts';
+import type { CongestionControl, RebuildProgress } from '../../congestion/congestion-control.ts';
 import type { ImageLossDetector } from '../../loss/image-loss-detector.ts';
 import type { SharedImageState } from '../../shared-state/shared-image-state.ts';
 import { SubscribedFlow } from '../streams/subscribed-flow.ts';
@@ -42,11 +43,7 @@ export class ImageFlow extends SubscribedFlow {
   /** Reused in each update. */
   private readonly rebuild: { rebuildPosition: number; hwmPosition: number; initialTermId: number };
   /** Reused in each update. */
-  private readonly progress: {
-    consumptionPosition: number;
-    lastStatusMessagePosition: number;
-    hasFoundLoss: boolean;
-  };
+  private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
   /** The last seen value of `rcv-hwm`. */
   private readonly highest = new Int64Cell();
   /** The value of `rcv-pos` during an update. */

@@ -14,11 +14,12 @@ import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { NO_CHANGE, type SharedImageState } from '../../shared-state/shared-image-state.ts';
+import { closeEach } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
-import { closeCounters, StreamSubscribers } from '../streams/stream-subscribers.ts';
+import { StreamSubscribers } from '../streams/stream-subscribers.ts';
 import type { ImageFlow } from './image-flow.ts';
 import type { NewImageSpec } from './new-publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -157,7 +158,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   close(): void {
     this.#subscribers.closeAll();
-    closeCounters(this.#counters, this.#services.onError);
+    closeEach(this.#counters, this.#services.onError);
     this.#services.stateSlots.free(this.stateIndex);
     this.#services.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
   }

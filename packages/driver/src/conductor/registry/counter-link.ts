@@ -7,19 +7,15 @@ import type { AeronClient } from './aeron-client.ts';
 /** @source aeron-driver/CounterLink */
 export class CounterLink implements ManagedResource {
   readonly registrationId: number;
-  readonly #counter: AtomicCounter;
+  readonly counter: AtomicCounter;
   readonly #client: AeronClient;
   readonly #clientProxy: ClientProxy;
 
   constructor(registrationId: number, counter: AtomicCounter, client: AeronClient, clientProxy: ClientProxy) {
     this.registrationId = registrationId;
-    this.#counter = counter;
+    this.counter = counter;
     this.#client = client;
     this.#clientProxy = clientProxy;
-  }
-
-  get counterId(): number {
-    return this.#counter.id;
   }
 
   get hasReachedEndOfLife(): boolean {
@@ -30,12 +26,12 @@ export class CounterLink implements ManagedResource {
     if (this.#client.hasTimedOut) {
       this.#clientProxy.send('ON_UNAVAILABLE_COUNTER', {
         correlationId: this.registrationId,
-        counterId: this.counterId,
+        counterId: this.counter.id,
       });
     }
   }
 
   close(): void {
-    this.#counter.close();
+    this.counter.close();
   }
 }

@@ -8,12 +8,12 @@ import type { AeronClient } from './aeron-client.ts';
 export class PublicationLink implements ManagedResource {
   readonly registrationId: number;
   readonly #client: AeronClient;
-  readonly #publication: Publication;
+  readonly publication: Publication;
 
   constructor(registrationId: number, client: AeronClient, publication: Publication) {
     this.registrationId = registrationId;
     this.#client = client;
-    this.#publication = publication;
+    this.publication = publication;
     publication.incRef();
   }
 
@@ -22,11 +22,7 @@ export class PublicationLink implements ManagedResource {
     return this.#client.hasTimedOut;
   }
 
-  revoke(): void {
-    this.#publication.revoke();
-  }
-
   close(): void {
-    this.#publication.decRef();
+    this.publication.decRef();
   }
 }

@@ -16,6 +16,7 @@ import {
 import { type AtomicCounter, StateMachine, type Transitions, toError } from '@aeron/core/internal';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
+import { closeEach } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
@@ -25,7 +26,7 @@ import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { TrackedStream } from './stream-list.ts';
-import { closeCounters, StreamSubscribers } from './stream-subscribers.ts';
+import { StreamSubscribers } from './stream-subscribers.ts';
 
 export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
@@ -212,7 +213,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   close(): void {
     const { registrationId, log } = this;
     this.subscribers.closeAll();
-    closeCounters(this.#counters, this.services.onError);
+    closeEach(this.#counters, this.services.onError);
     this.services.natives.free({ logKind: 'publication', registrationId }, log);
   }
 

@@ -5,16 +5,14 @@
  *
  * @hot
  */
+
 import { cleanPublication, indexByPosition, ProducerPosition, scanTermBlock } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import type { MappedLog } from '../../resources/mapped-log.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 export interface PublisherFlowFields {
-  readonly log: {
-    readonly terms: readonly AtomicBuffer[];
-    readonly metadata: AtomicBuffer;
-    readonly termLength: number;
-  };
+  readonly log: Pick<MappedLog, 'terms' | 'metadata' | 'termLength'>;
   readonly initialTermId: number;
   /** How far the publisher may be ahead of the slowest consumer. */
   readonly windowLength: number;

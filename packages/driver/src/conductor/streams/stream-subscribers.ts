@@ -3,7 +3,9 @@
  * The subscribers of one stream with the counters of their positions, and the untethered ones among them, which the stream may leave behind.
  * Conductor only.
  */
-import { type AtomicCounter, type ErrorHandler, toError } from '@aeron/core/internal';
+
+import type { AtomicCounter } from '@aeron/core/internal';
+import { closeEach } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
@@ -103,17 +105,6 @@ export class StreamSubscribers {
   #close(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
     this.#positions.delete(position);
-    closeCounters([position], this.#services.onError);
-  }
-}
-
-/** Frees all counters, also if one of them fails. */
-export function closeCounters(counters: readonly AtomicCounter[], onError: ErrorHandler): void {
-  for (const counter of counters) {
-    try {
-      counter.close();
-    } catch (error) {
-      onError(toError(error));
-    }
+    closeEach([position], this.#services.onError);
   }
 }

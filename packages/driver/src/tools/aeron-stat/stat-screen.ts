@@ -13,7 +13,7 @@
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { type CounterRow, isErroredChannel } from '../counters/counter-row.ts';
 import { type DriverSnapshot, isDriverGone } from '../counters/driver-snapshot.ts';
-import { alignRight, groupDigits } from '../text/numbers.ts';
+import { groupDigits } from '../text/numbers.ts';
 import { type CounterFilter, filterText } from './counter-filter.ts';
 import { counterIdWidth, counterLine, RULE_LENGTH, statHeader } from './stat-text.ts';
 
@@ -112,7 +112,7 @@ function rateText(row: CounterRow, old: CounterRow | undefined, elapsedMs: numbe
 /** The separator between value and label. */
 function withRate(line: string, rate: string): string {
   const separator = line.indexOf(' - ');
-  return `${line.slice(0, separator)} ${alignRight(rate, RATE_WIDTH)}${line.slice(separator)}`;
+  return `${line.slice(0, separator)} ${rate.padStart(RATE_WIDTH)}${line.slice(separator)}`;
 }
 
 function footer({ snapshot, filter, top }: ScreenView, shown: number): string {

@@ -4,7 +4,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { type CounterRow, counterFacts } from '../counters/counter-row.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from '../counters/driver-snapshot.ts';
 import { formatTime } from '../text/dates.ts';
-import { alignRight, digitCount, groupDigits } from '../text/numbers.ts';
+import { digitCount, groupDigits } from '../text/numbers.ts';
 import { printable } from '../text/printable.ts';
 
 export const RULE_LENGTH = 70;
@@ -24,7 +24,7 @@ export function counterIdWidth({ maxCounterId }: DriverSnapshot): number {
 
 /** `<id>: <value> - <label>` */
 export function counterLine({ id, value, label }: CounterRow, idWidth: number): string {
-  return `${alignRight(String(id), idWidth)}: ${alignRight(groupDigits(value), VALUE_WIDTH)} - ${printable(label)}`;
+  return `${String(id).padStart(idWidth)}: ${groupDigits(value).padStart(VALUE_WIDTH)} - ${printable(label)}`;
 }
 
 /** All lines of a snapshot. */

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { formatDateTime, formatLongDate, formatTime, formatTimestamp } from './dates.ts';
 import { jsonLine } from './json.ts';
-import { alignRight, digitCount, groupDigits } from './numbers.ts';
+import { digitCount, groupDigits } from './numbers.ts';
 import { printable, printableLines } from './printable.ts';
 
 describe('text from shared memory', () => {
@@ -39,8 +39,7 @@ describe('numbers', () => {
     ]);
   });
 
-  it('are right-aligned, and never truncated', () => {
-    expect([alignRight('12', 5), alignRight('123456', 5)]).toEqual(['   12', '123456']);
+  it('have a width in digits', () => {
     expect([0, 9, 10, 65535].map(digitCount)).toEqual([1, 1, 2, 5]);
   });
 });
