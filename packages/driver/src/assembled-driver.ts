@@ -82,7 +82,13 @@ export class AssembledDriver {
       this.#files = files;
       this.#hooks = hooks;
       this.#servedDirectory = new ServedDirectory(platform);
-      this.#errorHandler = newErrorHandler(cnc, systemCounters, platform, { config, hooks });
+      const target = config.fallbackLogger;
+      this.#errorHandler = new CountedErrorHandler({
+        errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
+        errorCounter: systemCounters.get('ERRORS'),
+        delegate: hooks.onError,
+        print: target === 'no_op' ? () => undefined : (text) => hooks.notice(target, text),
+      });
       this.resources = Object.freeze({
         config,
         platform,
@@ -187,21 +193,6 @@ function newCountersManager(cnc: CncFile, { clock }: Platform, config: DriverCon
     epochClock: clock,
     freeToReuseTimeoutMs: Math.ceil(config.counterFreeToReuseTimeoutNs / NS_PER_MS),
     labelCharset: 'ascii',
-  });
-}
-
-function newErrorHandler(
-  cnc: CncFile,
-  systemCounters: SystemCounters,
-  { clock }: Platform,
-  { config, hooks }: { readonly config: DriverConfig; readonly hooks: DriverHooks },
-): CountedErrorHandler {
-  const target = config.fallbackLogger;
-  return new CountedErrorHandler({
-    errorLog: new DistinctErrorLog(cnc.errorLog, clock),
-    errorCounter: systemCounters.get('ERRORS'),
-    delegate: hooks.onError,
-    print: target === 'no_op' ? () => undefined : (text) => hooks.notice(target, text),
   });
 }
 

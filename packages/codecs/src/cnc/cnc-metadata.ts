@@ -8,6 +8,7 @@ import {
   BROADCAST_TRAILER_LENGTH,
   COUNTER_LENGTH,
   COUNTER_METADATA_LENGTH,
+  isPowerOfTwo,
   RING_BUFFER_TRAILER_LENGTH,
 } from '@aeron/core/internal';
 import { isPageSize } from '../logbuffer/log-buffer-descriptor.ts';
@@ -31,8 +32,8 @@ export const CNC_VERSION: number = composeVersion(0, 2, 0);
 /** Page size for files of old drivers, which do not store it. */
 const DEFAULT_FILE_PAGE_SIZE = 4096;
 
-/** The metadata without the version. Lengths are in bytes. */
-export interface CncMetadata {
+/** In bytes. */
+export interface CncBufferLengths {
   /** Ring buffer with its trailer. */
   readonly toDriverBufferLength: number;
   /** Broadcast buffer with its trailer. */
@@ -40,21 +41,16 @@ export interface CncMetadata {
   readonly countersMetadataBufferLength: number;
   readonly countersValuesBufferLength: number;
   readonly errorLogBufferLength: number;
+}
+
+/** The metadata without the version. */
+export interface CncMetadata extends CncBufferLengths {
   readonly clientLivenessTimeoutNs: number;
   /** Epoch ms. */
   readonly startTimestampMs: number;
   readonly pid: number;
   readonly filePageSize: number;
 }
-
-export type CncBufferLengths = Pick<
-  CncMetadata,
-  | 'toDriverBufferLength'
-  | 'toClientsBufferLength'
-  | 'countersMetadataBufferLength'
-  | 'countersValuesBufferLength'
-  | 'errorLogBufferLength'
->;
 
 /** A section of the file. Offset and length are in bytes. */
 export interface CncSection {
@@ -185,10 +181,6 @@ function checkMetadata(metadata: CncMetadata): void {
   check(metadata.errorLogBufferLength > 0, 'errorLogBufferLength', metadata.errorLogBufferLength);
   check(isPageSize(metadata.filePageSize), 'filePageSize', metadata.filePageSize);
   check(metadata.clientLivenessTimeoutNs > 0, 'clientLivenessTimeoutNs', metadata.clientLivenessTimeoutNs);
-}
-
-function isPowerOfTwo(value: number): boolean {
-  return value > 0 && (value & (value - 1)) === 0;
 }
 
 function check(condition: boolean, name: string, value: number): void {

@@ -3,7 +3,7 @@
  * Layout of a log buffer file: three terms, and 4096 bytes of metadata at the end of the file (see generated/log-metadata.ts). If the
  * page size exceeds 4 KiB, there is a gap between the last term and the metadata.
  */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, isPowerOfTwo } from '@aeron/core/internal';
 import { LOG_METADATA_BLOCK_LENGTH } from './generated/log-metadata.ts';
 
 /** Number of terms in a log. The stream rotates through them. */
@@ -53,8 +53,4 @@ export function checkTermLength(termLength: number): void {
 /** Length of a log file in bytes. It can exceed 3 GiB. */
 export function computeLogLength(termLength: number, filePageSize: number): number {
   return Math.ceil((PARTITION_COUNT * termLength + LOG_META_DATA_LENGTH) / filePageSize) * filePageSize;
-}
-
-function isPowerOfTwo(value: number): boolean {
-  return Number.isInteger(value) && (value & (value - 1)) === 0;
 }

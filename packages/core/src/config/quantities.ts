@@ -54,6 +54,10 @@ export function formatDurationNs(durationNs: number): string {
   return withUnit(durationNs, DURATION_UNITS) ?? `${durationNs}ns`;
 }
 
+export function isPowerOfTwo(value: number): boolean {
+  return Number.isInteger(value) && Number.isInteger(Math.log2(value));
+}
+
 type Units = readonly (readonly [name: string, factor: number])[];
 
 function scaled(match: RegExpExecArray, units: Units): number {

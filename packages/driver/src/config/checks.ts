@@ -2,7 +2,7 @@
 /** Checks for single settings. Each returns an error message, or undefined. Pure. */
 
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
-import { formatSize, INT32_MAX, PORT_MAX } from '@aeron/core/internal';
+import { formatSize, INT32_MAX, isPowerOfTwo, PORT_MAX } from '@aeron/core/internal';
 
 /** The name and the limits of the URI parameter that overrides a setting. They are defined in the table of URI parameters. */
 export function integerParameter(key: 'maxResend' | 'ttl') {
@@ -20,10 +20,6 @@ export function sizeParameter(key: 'termLength' | 'mtu' | 'socketRcvbufLength' |
     return accepted instanceof ParameterProblem ? accepted.text : undefined;
   };
   return { uriParameter: name, ...(min > 0 && { min: formatSize(min) }), max: formatSize(max), check };
-}
-
-function isPowerOfTwo(value: number): boolean {
-  return value > 0 && Number.isInteger(Math.log2(value));
 }
 
 export function powerOfTwo(value: number): string | undefined {
