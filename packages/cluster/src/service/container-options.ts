@@ -73,6 +73,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     ...settings
   } = options;
   const config = resolveContainerConfig({ options: settings, environment, properties }, platform);
+  const onError: ErrorHandler = errorHandler ?? ((error) => notice(`${config.serviceName}: ${consoleText(error)}`));
   return {
     config: await withAppVersionValidator(config, appVersionValidator),
     platform,
@@ -80,9 +81,24 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     callingThread,
     driverAgentInvoker,
     signal,
-    onError: errorHandler ?? ((error) => notice(`${config.serviceName}: ${consoleText(error)}`)),
+    onError: await withDelegatingHandler(config, onError),
     service: service ?? (await createService(config)),
   };
+}
+
+async function withDelegatingHandler(
+  { errorHandlerModule }: ContainerConfig,
+  next: ErrorHandler,
+): Promise<ErrorHandler> {
+  if (errorHandlerModule === undefined) {
+    return next;
+  }
+  const property = 'aeron.cluster.service.delegating.error.handler';
+  const handler = await createConfigured<unknown>(property, errorHandlerModule, 'createErrorHandler');
+  if (typeof handler !== 'function') {
+    throw new ConfigurationError(`createErrorHandler must return a function: ${property}=${errorHandlerModule}`);
+  }
+  return (error) => handler(error, next);
 }
 
 async function createService({ serviceModule }: ContainerConfig): Promise<ClusteredService> {

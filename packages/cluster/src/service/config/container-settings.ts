@@ -42,6 +42,12 @@ const identity = settingsTable(
         'A module, as URL, path or package name, whose export `createService` returns the service. It takes the place of the option ' +
         '`service`.',
     }),
+    errorHandlerModule: text({
+      property: 'aeron.cluster.service.delegating.error.handler',
+      doc:
+        'A module whose export `createErrorHandler` returns a function `(error, next)`. It gets each error, and may pass it to `next`, ' +
+        'the usual handler. The error log has all errors in any case.',
+    }),
     appVersion: directorySettings.rows.appVersion,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
