@@ -5,7 +5,7 @@
  *
  *     npx tsx bench/micro/ipc-messages.ts [CASE]
  */
-import { cleanPublication } from '@aeron/codecs/internal';
+import { TermCleaner } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { BufferClaim } from '../../packages/client/src/publication/buffer-claim.ts';
 import { DirectBufferVector } from '../../packages/client/src/publication/direct-buffer-vector.ts';
@@ -125,7 +125,7 @@ function measure(kind: Kind, name: string, send: Send, length: number): void {
   const { subscription } = fixture.subscriptions;
   const { terms } = fixture.log.logBuffers;
   const count = Math.ceil(BYTES_PER_BATCH / (length + 64));
-  let cleanPosition = 0;
+  const cleaner = new TermCleaner('publication', terms, 0);
   let best = { send: Number.POSITIVE_INFINITY, poll: Number.POSITIVE_INFINITY };
   for (let round = 0; round < ROUNDS; round++) {
     let sendNs = 0;
@@ -138,8 +138,8 @@ function measure(kind: Kind, name: string, send: Send, length: number): void {
       while (subscription.poll(onFragment, 10) > 0) {}
       pollNs += cpuNs() - middle;
       sendNs += middle - start;
-      while (cleanPosition < publication.position) {
-        cleanPosition = cleanPublication(terms, TERM_LENGTH, cleanPosition, publication.position);
+      while (cleaner.position < publication.position) {
+        cleaner.clean(publication.position - cleaner.position);
       }
       subscription.poll(onFragment, 10); // padding at the end of a term is a poll of its own
     }

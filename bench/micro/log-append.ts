@@ -2,11 +2,11 @@
 /** Appending to a log buffer and reading it back, in one thread, with the terms cleaned as the driver does. */
 import {
   checkedPartsLength,
-  cleanPublication,
   exclusivePosition,
   openExclusive,
   PublicationLog,
   seekTail,
+  TermCleaner,
   TermScanner,
   tailPosition,
   tryAppendMessage,
@@ -29,24 +29,22 @@ function newLog(): PublicationLog {
   return log;
 }
 
-let dirtyPosition = 0;
-
 /** The driver's part: zero what is behind, a term at a time. */
-function cleanUpTo(log: PublicationLog, position: number): void {
-  if (position - dirtyPosition > TERM_LENGTH) {
-    dirtyPosition = cleanPublication(log.terms, TERM_LENGTH, dirtyPosition, position);
+function cleanUpTo(cleaner: TermCleaner, position: number): void {
+  if (position - cleaner.position > TERM_LENGTH) {
+    cleaner.clean(position - cleaner.position);
   }
 }
 
 function concurrent(length: number, newSource: () => AtomicBuffer | Uint8Array): (count: number) => void {
   const log = newLog();
   const source = newSource();
-  dirtyPosition = 0;
+  const cleaner = new TermCleaner('publication', log.terms, 0);
   return (count) => {
     for (let i = 0; i < count; i++) {
       if (seekTail(log) === 0) {
         tryAppendMessage(log, source, 0, length, undefined);
-        cleanUpTo(log, tailPosition(log));
+        cleanUpTo(cleaner, tailPosition(log));
       }
     }
   };
@@ -55,25 +53,25 @@ function concurrent(length: number, newSource: () => AtomicBuffer | Uint8Array):
 function exclusive(length: number, newSource: () => AtomicBuffer | Uint8Array): (count: number) => void {
   const log = newLog();
   const source = newSource();
-  dirtyPosition = 0;
+  const cleaner = new TermCleaner('publication', log.terms, 0);
   return (count) => {
     for (let i = 0; i < count; i++) {
       tryAppendMessageExclusive(log, source, 0, length, undefined);
-      cleanUpTo(log, exclusivePosition(log));
+      cleanUpTo(cleaner, exclusivePosition(log));
     }
   };
 }
 
 function claims(isExclusive: boolean): (count: number) => void {
   const log = newLog();
-  dirtyPosition = 0;
+  const cleaner = new TermCleaner('publication', log.terms, 0);
   return (count) => {
     for (let i = 0; i < count; i++) {
       const isOpen = isExclusive || seekTail(log) === 0;
       if (isOpen && (isExclusive ? tryClaimFrameExclusive(log, 32) : tryClaimFrame(log, 32)) > 0) {
         log.termBuffer.putInt32Release(log.frameOffset, 64);
       }
-      cleanUpTo(log, isExclusive ? exclusivePosition(log) : tailPosition(log));
+      cleanUpTo(cleaner, isExclusive ? exclusivePosition(log) : tailPosition(log));
     }
   };
 }
@@ -84,11 +82,11 @@ function twoParts(): (count: number) => void {
     { buffer: AtomicBuffer.allocate(64), offset: 8, length: 16 },
     { buffer: AtomicBuffer.allocate(64), offset: 0, length: 16 },
   ];
-  dirtyPosition = 0;
+  const cleaner = new TermCleaner('publication', log.terms, 0);
   return (count) => {
     for (let i = 0; i < count; i++) {
       tryAppendPartsExclusive(log, parts, checkedPartsLength(parts), undefined);
-      cleanUpTo(log, exclusivePosition(log));
+      cleanUpTo(cleaner, exclusivePosition(log));
     }
   };
 }

@@ -91,7 +91,7 @@ function imageIdle(): (count: number) => void {
   const { flow } = newImageFlow();
   return (count) => {
     for (let i = 0; i < count; i++) {
-      flow.update(i);
+      flow.update({ ns: i });
     }
   };
 }
@@ -108,7 +108,7 @@ function imageMoving(): (count: number) => void {
       position += Math.min(FRAME, TERM_LENGTH - offset);
       hwm.set(position);
       subscriber.set(position);
-      flow.update(i);
+      flow.update({ ns: i });
     }
   };
 }
@@ -126,7 +126,7 @@ function imageLosing(): (count: number) => void {
     for (let i = 0; i < count; i++) {
       state.rebuildPosition = ((i >> 4) % 4096) * TERM_LENGTH;
       state.hwmPosition = state.rebuildPosition + 40 * FRAME;
-      detector.scan(term, state, i * 1000);
+      detector.scan(term, state, { ns: i * 1000 });
     }
   };
 }

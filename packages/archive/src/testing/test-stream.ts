@@ -7,7 +7,6 @@
 import {
   alignFrame,
   appendPaddingExclusive,
-  cleanPublication,
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   DATA_HEADER_BLOCK_LENGTH,
@@ -22,6 +21,7 @@ import {
   PublicationLog,
   putEndOfStreamPosition,
   putIsConnected,
+  TermCleaner,
 } from '@aeron/codecs/internal';
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
 import { createLog } from '@aeron/codecs/testing/log-files';
@@ -92,7 +92,7 @@ export class TestStream {
   readonly #buffers: LogBuffers;
   readonly #log: PublicationLog;
   readonly #counters: CountersManager;
-  #cleanPosition: number;
+  readonly #cleaner: TermCleaner;
   #messageCount = 0;
 
   constructor(mapper: FileMapper, counters: CountersManager, options: TestStreamOptions) {
@@ -104,7 +104,6 @@ export class TestStream {
     this.streamId = streamId;
     this.initialTermId = initialTermId;
     this.#counters = counters;
-    this.#cleanPosition = position;
     this.#buffers = createLog(mapper, logFile, {
       type: LogBufferType.EXCLUSIVE_PUBLICATION,
       sessionId,
@@ -118,6 +117,7 @@ export class TestStream {
       pageSize: PAGE_SIZE,
       ...OTHER_PARAMETERS,
     });
+    this.#cleaner = new TermCleaner('publication', this.#buffers.terms, position);
     this.#log = new PublicationLog(this.#buffers);
     openExclusive(this.#log);
     putIsConnected(this.#buffers.metadata, true);
@@ -189,9 +189,8 @@ export class TestStream {
   /** Cleans what was read and grants window behind it. */
   doDriverWork(): void {
     const consumed = this.#counters.getCounterValue(this.subscriberPosition.counterId);
-    const { terms } = this.#buffers;
-    while (this.#cleanPosition < consumed) {
-      this.#cleanPosition = cleanPublication(terms, this.termLength, this.#cleanPosition, consumed);
+    while (this.#cleaner.position < consumed) {
+      this.#cleaner.clean(consumed - this.#cleaner.position);
     }
     this.#counters.setCounterValue(this.publicationLimitId, consumed + this.termLength / 2);
   }

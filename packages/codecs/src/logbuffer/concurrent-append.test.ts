@@ -21,7 +21,7 @@ import { activeTermCount } from './metadata.ts';
 import { ADMIN_ACTION } from './offer-result.ts';
 import { PublicationLog } from './publication-log.ts';
 import { RawTail, tailOffset } from './tail.ts';
-import { cleanPublication } from './term-cleaner.ts';
+import { TermCleaner } from './term-cleaner.ts';
 
 const MESSAGE = new Uint8Array(1000);
 
@@ -136,7 +136,7 @@ async function race({ producers, messageCount, seed, isExclusive }: Race): Promi
   const message = new Uint8Array(termLength);
   let length = 0;
   let position = 0;
-  let cleaned = 0;
+  const cleaner = new TermCleaner('publication', terms, 0);
   const onFrame = (term: AtomicBuffer, offset: number, frameLength: number): void => {
     const flags = term.getUint8(offset + 5);
     length = (flags & 0x80) === 0 ? length : 0;
@@ -151,7 +151,7 @@ async function race({ producers, messageCount, seed, isExclusive }: Race): Promi
       const offset = position % termLength;
       const read = reader.read(terms[Math.floor(position / termLength) % 3] as AtomicBuffer, offset, 50, onFrame);
       position += reader.offset - offset;
-      cleaned = cleanPublication(terms, termLength, cleaned, position);
+      cleaner.clean(position - cleaner.position);
       Atomics.store(limit, 0, (position + termLength / 2) / 32);
       idle = read === 0 ? idle + 1 : 0;
       if (idle % 64 === 63) {

@@ -13,54 +13,47 @@
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
-import { computeTermOffsetFromPosition, indexByPosition } from './position.ts';
+import { indexByTermCount } from './position.ts';
 
 const WORD_LENGTH = 8;
 /** A number would be converted to a new BigInt for each store. */
 const ZERO = 0n;
 
-/**
- * Clears the range from `cleanPosition` to `position`, up to the end of the term.
- *
- * @returns the `cleanPosition` for the next call.
- * @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication
- */
-export function cleanPublication(
-  terms: readonly AtomicBuffer[],
-  termLength: number,
-  cleanPosition: number,
-  position: number,
-): number {
-  const length = cleanableLength(termLength, cleanPosition, position);
-  if (length > 0) {
-    const term = terms[indexByPosition(cleanPosition, termLength)] as AtomicBuffer;
-    const offset = computeTermOffsetFromPosition(cleanPosition, termLength);
-    term.setMemory(offset + WORD_LENGTH, length - WORD_LENGTH, 0);
-    term.putBigInt64Release(offset, ZERO);
-  }
-  return cleanPosition + length;
-}
+/** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication, aeron-driver/PublicationImage */
+export class TermCleaner {
+  /** The log is zeroed up to here. */
+  position = 0;
+  readonly #terms: readonly AtomicBuffer[];
+  readonly #termLength: number;
+  readonly #kind: 'publication' | 'image';
 
-/** As `cleanPublication`, for an image. @source aeron-driver/PublicationImage */
-export function cleanImage(
-  terms: readonly AtomicBuffer[],
-  termLength: number,
-  cleanPosition: number,
-  position: number,
-): number {
-  const length = cleanableLength(termLength, cleanPosition, position);
-  if (length > 0) {
-    const term = terms[indexByPosition(cleanPosition, termLength)] as AtomicBuffer;
-    const offset = computeTermOffsetFromPosition(cleanPosition, termLength);
-    term.setMemory(offset, length - WORD_LENGTH, 0);
-    term.putBigInt64Release(offset + length - WORD_LENGTH, ZERO);
+  constructor(kind: 'publication' | 'image', terms: readonly AtomicBuffer[], position: number) {
+    this.position = position;
+    this.#terms = terms;
+    this.#termLength = (terms[0] as AtomicBuffer).capacity;
+    this.#kind = kind;
   }
-  return cleanPosition + length;
-}
 
-// Positions come from counters that other processes write, so they may be invalid. Only whole frame slots are cleared, never backwards.
-function cleanableLength(termLength: number, cleanPosition: number, position: number): number {
-  const offset = computeTermOffsetFromPosition(cleanPosition, termLength);
-  const length = Math.min(position - cleanPosition, termLength - offset);
-  return length > 0 ? length & ~(FRAME_ALIGNMENT - 1) : 0;
+  /**
+   * Clears whole frame slots behind `position`, at most up to the end of the term.
+   *
+   * @param dirtyLength may be negative or unaligned, because it comes from counters that other processes write.
+   */
+  clean(dirtyLength: number): void {
+    const termLength = this.#termLength;
+    const term = this.#terms[indexByTermCount(Math.floor(this.position / termLength))] as AtomicBuffer;
+    const offset = this.position & (termLength - 1);
+    const length = Math.min(Math.max(dirtyLength, 0), termLength - offset) & ~(FRAME_ALIGNMENT - 1);
+    if (length === 0) {
+      return;
+    }
+    if (this.#kind === 'publication') {
+      term.setMemory(offset + WORD_LENGTH, length - WORD_LENGTH, 0);
+      term.putBigInt64Release(offset, ZERO);
+    } else {
+      term.setMemory(offset, length - WORD_LENGTH, 0);
+      term.putBigInt64Release(offset + length - WORD_LENGTH, ZERO);
+    }
+    this.position += length;
+  }
 }

@@ -10,7 +10,7 @@ import { activeTermCount } from './metadata.ts';
 import { ADMIN_ACTION } from './offer-result.ts';
 import { framedLength, PublicationLog } from './publication-log.ts';
 import { producerPosition } from './tail.ts';
-import { cleanImage, cleanPublication } from './term-cleaner.ts';
+import { TermCleaner } from './term-cleaner.ts';
 import { unblockAbandonedLog, unblockLog } from './term-unblocker.ts';
 
 type Step = { readonly length: number; readonly fate: 'committed' | 'claimed' | 'begun' };
@@ -183,10 +183,13 @@ describe('unblocking a log', () => {
   });
 });
 
-describe.each([
-  ['publication', cleanPublication],
-  ['image', cleanImage],
-])('cleaning a %s', (_name, clean) => {
+describe.each(['publication', 'image'] as const)('cleaning a %s', (kind) => {
+  function clean(terms: readonly AtomicBuffer[], from: number, to: number): number {
+    const cleaner = new TermCleaner(kind, terms, from);
+    cleaner.clean(to - from);
+    return cleaner.position;
+  }
+
   it('clears exactly the given range, at most one term per call, and never backwards', () => {
     fc.assert(
       fc.property(fc.nat({ max: 3 * 2048 - 1 }), fc.integer({ min: -50, max: 3 * 2048 }), (fromSlot, slotCount) => {
@@ -196,7 +199,7 @@ describe.each([
         }
         const from = fromSlot * 32;
         const to = from + slotCount * 32;
-        const end = clean(terms, TEST_TERM_LENGTH, from, to);
+        const end = clean(terms, from, to);
         const termEnd = (Math.floor(from / TEST_TERM_LENGTH) + 1) * TEST_TERM_LENGTH;
         expect(end).toBe(Math.max(from, Math.min(to, termEnd)));
         const all = Buffer.concat(terms.map(({ bytes }) => bytes));
@@ -210,7 +213,7 @@ describe.each([
 
   it('clears whole slots only', () => {
     const { terms } = newTestLog();
-    expect(clean(terms, TEST_TERM_LENGTH, 64, 64 + 31)).toBe(64);
-    expect(clean(terms, TEST_TERM_LENGTH, 64, 64 + 95)).toBe(128);
+    expect(clean(terms, 64, 64 + 31)).toBe(64);
+    expect(clean(terms, 64, 64 + 95)).toBe(128);
   });
 });

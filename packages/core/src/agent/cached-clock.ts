@@ -6,21 +6,52 @@
  * @source agrona/CachedEpochClock, agrona/CachedNanoClock
  */
 import type { Clock } from '../platform/ports.ts';
+import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
+
+const COARSE_STEP_NS = 1_000_000;
+
+/** The time of the current duty cycle, for calls in hot loops. V8 would allocate the bare number for each call. Do not keep it: it changes. */
+export interface CycleTime {
+  readonly ns: number;
+}
+
+/** A class, because object literals with the same fields share their field types. */
+class MutableTime implements CycleTime {
+  ns = 0;
+}
 
 export class CachedClock implements Clock {
-  /**
-   * Initially undefined, so that V8 stores a reference to the number object. If a field only ever held large numbers, V8 would store the
-   * bare value and allocate a new object for each read.
-   */
-  #epochMs: number | undefined = undefined;
-  #nanoTime: number | undefined = undefined;
+  readonly #now = new MutableTime();
+  #epochMs = 0;
+  /** Initially undefined, so that V8 stores a reference to the number, and does not allocate a new one for each call that takes it. */
+  #coarseNs: number | undefined = undefined;
+
+  get now(): CycleTime {
+    return this.#now;
+  }
 
   epochMs(): number {
-    return this.#epochMs ?? 0;
+    return this.#epochMs;
   }
 
   nanoTime(): number {
-    return this.#nanoTime ?? 0;
+    return this.#now.ns;
+  }
+
+  /** Up to a millisecond behind `nanoTime`. For hot calls into strategies of the user, which take a bare number. */
+  coarseNanoTime(): number {
+    if (this.#coarseNs === undefined || this.#now.ns - this.#coarseNs >= COARSE_STEP_NS) {
+      this.#coarseNs = this.#now.ns;
+    }
+    return this.#coarseNs;
+  }
+
+  /** Reads the real clock, and tells the tracker that the last duty cycle has ended. */
+  startCycle(clock: Pick<Clock, 'nanoTime'>, tracker: DutyCycleTracker): CycleTime {
+    const now = this.#now;
+    now.ns = clock.nanoTime();
+    tracker.measureUntil(now);
+    return now;
   }
 
   updateEpochMs(epochMs: number): void {
@@ -28,6 +59,6 @@ export class CachedClock implements Clock {
   }
 
   updateNanoTime(nanoTime: number): void {
-    this.#nanoTime = nanoTime;
+    this.#now.ns = nanoTime;
   }
 }

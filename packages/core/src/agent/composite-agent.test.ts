@@ -110,4 +110,13 @@ describe('CachedClock', () => {
     clock.updateNanoTime(9);
     expect([clock.epochMs(), clock.nanoTime()]).toEqual([7, 9]);
   });
+
+  it('has an exact time for each duty cycle, and a coarse one that is less than a millisecond behind', () => {
+    const clock = new CachedClock();
+    const times = [5, 1_000_004, 1_000_005, 1_500_000, 9e9].map((nowNs) => {
+      expect(clock.startCycle({ nanoTime: () => nowNs }, new DutyCycleTracker()).ns).toBe(nowNs);
+      return clock.coarseNanoTime();
+    });
+    expect(times).toEqual([5, 5, 1_000_005, 1_000_005, 9e9]);
+  });
 });

@@ -17,12 +17,11 @@ export interface StallCounters {
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
   private readonly stalls: StallCounters | undefined;
-  private timeOfLastUpdateNs: number;
+  private timeOfLastUpdateNs = 0;
 
   /** @param stalls default: nothing is reported. */
   constructor(stalls?: StallCounters) {
     this.stalls = stalls;
-    this.timeOfLastUpdateNs = 0;
   }
 
   /** Starts a duty cycle. */
@@ -35,6 +34,12 @@ export class DutyCycleTracker {
     const durationNs = nowNs - this.timeOfLastUpdateNs;
     this.timeOfLastUpdateNs = nowNs;
     this.reportMeasurement(durationNs);
+  }
+
+  /** As `measureAndUpdate`, without an argument that could be allocated. */
+  measureUntil(now: { readonly ns: number }): void {
+    this.reportMeasurement(now.ns - this.timeOfLastUpdateNs);
+    this.timeOfLastUpdateNs = now.ns;
   }
 
   reportMeasurement(durationNs: number): void {

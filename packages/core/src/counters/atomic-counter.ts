@@ -70,6 +70,14 @@ export class AtomicCounter {
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
   }
 
+  /** As `setFrom`, but does not write a value that the counter has already. @internal */
+  updateFrom(cell: Int64Cell): void {
+    this.getInto(current);
+    if (cell.value !== current.value) {
+      this.setFrom(cell);
+    }
+  }
+
   /** As `proposeMaxRelease`, without allocating. @internal */
   proposeMaxFrom(cell: Int64Cell): void {
     this.getInto(current);

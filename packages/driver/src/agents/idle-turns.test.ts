@@ -17,7 +17,7 @@ function countUpdates({ count, passes, passNs = 1000, turns = MANY_TURNS, moves 
   const idlePasses = new Array<number>(count).fill(0);
   const updates = new Array<number>(count).fill(0);
   for (let pass = 0; pass < passes; pass++) {
-    idleTurns.begin(count, 5 * MS + pass * passNs);
+    idleTurns.begin(count, { ns: 5 * MS + pass * passNs });
     for (let i = 0; i < count; i++) {
       if (!idleTurns.canSkip(i, idlePasses[i] as number)) {
         updates[i] = (updates[i] as number) + 1;

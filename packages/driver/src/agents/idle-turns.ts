@@ -9,6 +9,7 @@
  *
  * @hot
  */
+import type { CycleTime } from '@aeron/core/internal';
 
 /** Up to this number of streams, all are updated in every duty cycle. */
 export const FEW_STREAMS = 64;
@@ -36,9 +37,9 @@ export class IdleTurns {
   }
 
   /** Call it at the start of each duty cycle. */
-  begin(streamCount: number, nowNs: number): void {
+  begin(streamCount: number, now: CycleTime): void {
     const turns = this.#mask + 1;
-    const turnsDue = Math.floor(nowNs / this.#turnNs);
+    const turnsDue = Math.floor(now.ns / this.#turnNs);
     const count = streamCount > FEW_STREAMS ? turnsDue - this.#turnsDue : turns;
     this.#turnsDue = turnsDue;
     this.#first = (this.#first + this.#count) & this.#mask;

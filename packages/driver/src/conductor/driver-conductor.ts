@@ -5,7 +5,7 @@
  *
  * @source aeron-driver/DriverConductor
  */
-import { type Agent, type Clock, isAeronError, toError } from '@aeron/core/internal';
+import { type Agent, type Clock, type CycleTime, isAeronError, toError } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { BlockedCommandsCheck } from './blocked-commands-check.ts';
@@ -43,9 +43,9 @@ export class DriverConductor implements Agent {
       () => this.#commands.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => natives.doWork(),
-      () => images.track(clock.nanoTime()),
-      () => networkPublications.track(clock.nanoTime()),
-      () => ipcPublications.track(clock.nanoTime()),
+      () => images.track(clock.now),
+      () => networkPublications.track(clock.now),
+      () => ipcPublications.track(clock.now),
     ];
     // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
     const ticked = [
@@ -95,11 +95,11 @@ export class DriverConductor implements Agent {
   }
 
   doWork(): number {
-    const nowNs = this.#updateClock();
+    const now = this.#updateClock();
     let workCount = 0;
-    if (nowNs > this.#services.nextTickNs || this.#haveClientsEnded(nowNs)) {
-      this.#services.nextTickNs = nowNs + this.#services.config.timerIntervalNs;
-      this.#onTick(nowNs);
+    if (now.ns > this.#services.nextTickNs || this.#haveClientsEnded(now)) {
+      this.#services.nextTickNs = now.ns + this.#services.config.timerIntervalNs;
+      this.#onTick(now.ns);
       workCount = 1;
     }
     for (let i = 0; i < this.#stages.length; i++) {
@@ -135,29 +135,27 @@ export class DriverConductor implements Agent {
     return new BlockedCommandsCheck(resources.toDriver, config.clientLivenessTimeoutNs, nowNs);
   }
 
-  #updateClock(): number {
+  #updateClock(): CycleTime {
     const { clock, events, resources } = this.#services;
-    const nowNs = this.#clock.nanoTime();
-    clock.updateNanoTime(nowNs);
-    resources.conductorDutyCycle.measureAndUpdate(nowNs);
+    const now = clock.startCycle(this.#clock, resources.conductorDutyCycle);
     events.refresh();
-    if (nowNs > this.#epochUpdateDeadlineNs) {
-      this.#epochUpdateDeadlineNs = nowNs + EPOCH_UPDATE_INTERVAL_NS;
+    if (now.ns > this.#epochUpdateDeadlineNs) {
+      this.#epochUpdateDeadlineNs = now.ns + EPOCH_UPDATE_INTERVAL_NS;
       clock.updateEpochMs(this.#clock.epochMs());
     }
-    return nowNs;
+    return now;
   }
 
   /** Whether threads of clients have ended. Then the next tick can't wait. Their last commands come first. */
-  #haveClientsEnded(nowNs: number): boolean {
-    if (nowNs <= this.#threadCheckDeadlineNs) {
+  #haveClientsEnded(now: CycleTime): boolean {
+    if (now.ns <= this.#threadCheckDeadlineNs) {
       return false;
     }
     const { toDriver } = this.#services.resources;
     if (toDriver.producerPosition !== toDriver.consumerPosition || this.#commands.isBusy) {
       return false;
     }
-    this.#threadCheckDeadlineNs = nowNs + THREAD_CHECK_INTERVAL_NS;
+    this.#threadCheckDeadlineNs = now.ns + THREAD_CHECK_INTERVAL_NS;
     return this.#services.clients.checkThreads();
   }
 

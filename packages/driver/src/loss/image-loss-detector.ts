@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Loss detection of an image, called in each duty cycle of the conductor. */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 
 /** The progress of an image, as stream positions. */
 export interface RebuildState {
@@ -17,8 +17,8 @@ export interface ImageLossDetector {
    * @param termBuffer the term that holds `rebuildPosition`.
    * @returns the term offset up to which the term is complete.
    */
-  scan(termBuffer: AtomicBuffer, state: RebuildState, nowNs: number): number;
+  scan(termBuffer: AtomicBuffer, state: RebuildState, now: CycleTime): number;
 
   /** Called instead of `scan` when everything up to the highest received position is complete. */
-  onComplete(nowNs: number): void;
+  onComplete(now: CycleTime): void;
 }

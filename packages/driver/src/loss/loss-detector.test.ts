@@ -29,7 +29,7 @@ function termWith(...offsets: number[]): AtomicBuffer {
 describe('loss detector', () => {
   it('finds no gap in a complete term', () => {
     const { lossDetector, gaps } = detector();
-    expect(lossDetector.scan(termWith(0, 64), state(0, 128), 0)).toBe(128);
+    expect(lossDetector.scan(termWith(0, 64), state(0, 128), { ns: 0 })).toBe(128);
     expect(lossDetector.hasFoundLoss).toBe(false);
     expect(gaps).toEqual([]);
   });
@@ -37,40 +37,40 @@ describe('loss detector', () => {
   it('reports a gap after its delay, and again after each retry delay', () => {
     const { lossDetector, gaps } = detector();
     const term = termWith(0, 192);
-    expect(lossDetector.scan(term, state(0, 256), 0)).toBe(64);
+    expect(lossDetector.scan(term, state(0, 256), { ns: 0 })).toBe(64);
     expect(lossDetector.hasFoundLoss).toBe(true);
-    lossDetector.scan(term, state(64, 256), 99);
+    lossDetector.scan(term, state(64, 256), { ns: 99 });
     expect(lossDetector.hasFoundLoss).toBe(false);
     expect(gaps).toEqual([]);
-    lossDetector.scan(term, state(64, 256), 100);
-    lossDetector.scan(term, state(64, 256), 1099);
+    lossDetector.scan(term, state(64, 256), { ns: 100 });
+    lossDetector.scan(term, state(64, 256), { ns: 1099 });
     expect(gaps).toEqual([`${INITIAL_TERM_ID}:64+128`]);
-    lossDetector.scan(term, state(64, 256), 1100);
+    lossDetector.scan(term, state(64, 256), { ns: 1100 });
     expect(gaps).toHaveLength(2);
   });
 
   it('restarts the delay when the gap changes', () => {
     const { lossDetector, gaps } = detector();
     const term = termWith(0, 192);
-    lossDetector.scan(term, state(0, 256), 0);
+    lossDetector.scan(term, state(0, 256), { ns: 0 });
     term.putInt32Release(128, 64);
-    lossDetector.scan(term, state(64, 256), 100);
+    lossDetector.scan(term, state(64, 256), { ns: 100 });
     expect(gaps).toEqual([]);
-    lossDetector.scan(term, state(64, 256), 200);
+    lossDetector.scan(term, state(64, 256), { ns: 200 });
     expect(gaps).toEqual([`${INITIAL_TERM_ID}:64+64`]);
   });
 
   it('requests a loss that spans terms one term at a time, also when term ids wrap', () => {
     const { lossDetector, gaps } = detector(new StaticDelayGenerator(0));
-    lossDetector.scan(termWith(), state(TERM_LENGTH - 64, TERM_LENGTH + 128), 0);
-    lossDetector.scan(termWith(), state(TERM_LENGTH, TERM_LENGTH + 128), 0);
+    lossDetector.scan(termWith(), state(TERM_LENGTH - 64, TERM_LENGTH + 128), { ns: 0 });
+    lossDetector.scan(termWith(), state(TERM_LENGTH, TERM_LENGTH + 128), { ns: 0 });
     expect(gaps).toEqual([`${INITIAL_TERM_ID}:${TERM_LENGTH - 64}+64`, `${-0x80000000}:0+128`]);
   });
 
   it('without a delay, reports a gap at once and in each pass', () => {
     const { lossDetector, gaps } = detector(NO_DELAY as StaticDelayGenerator);
-    lossDetector.scan(termWith(), state(0, 64), 5);
-    lossDetector.scan(termWith(), state(0, 64), 5);
+    lossDetector.scan(termWith(), state(0, 64), { ns: 5 });
+    lossDetector.scan(termWith(), state(0, 64), { ns: 5 });
     expect(gaps).toHaveLength(2);
   });
 });

@@ -4,7 +4,7 @@
  * is the same. Runs in the conductor.
  */
 import { TermGapScanner } from '@aeron/codecs/internal';
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 import type { FeedbackDelayGenerator } from './feedback-delay.ts';
 import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
 
@@ -28,11 +28,11 @@ export class LossDetector implements ImageLossDetector {
     this.#onGap = onGap;
   }
 
-  onComplete(_nowNs: number): void {
+  onComplete(_now: CycleTime): void {
     this.hasFoundLoss = false;
   }
 
-  scan(termBuffer: AtomicBuffer, state: RebuildState, nowNs: number): number {
+  scan(termBuffer: AtomicBuffer, state: RebuildState, now: CycleTime): number {
     const { rebuildPosition, hwmPosition } = state;
     this.hasFoundLoss = false;
     const termLength = termBuffer.capacity;
@@ -46,22 +46,22 @@ export class LossDetector implements ImageLossDetector {
     const limitOffset = termCount === hwmTermCount ? hwmPosition % termLength : termLength;
     const gapOffset = this.#scanner.scan(termBuffer, rebuildOffset, limitOffset);
     if (gapOffset < limitOffset) {
-      this.#onGapSeen((state.initialTermId + termCount) | 0, gapOffset, this.#scanner.gapLength, nowNs);
+      this.#onGapSeen((state.initialTermId + termCount) | 0, gapOffset, this.#scanner.gapLength, now);
     }
     return gapOffset;
   }
 
-  #onGapSeen(termId: number, termOffset: number, length: number, nowNs: number): void {
+  #onGapSeen(termId: number, termOffset: number, length: number, now: CycleTime): void {
     if (termOffset !== this.#termOffset || termId !== this.#termId || length !== this.#length) {
       this.#termId = termId;
       this.#termOffset = termOffset;
       this.#length = length;
-      this.#deadlineNs = nowNs + this.#delays.delayNs();
+      this.#deadlineNs = now.ns + this.#delays.delayNs();
       this.hasFoundLoss = true;
     }
-    if (this.#deadlineNs <= nowNs) {
+    if (this.#deadlineNs <= now.ns) {
       this.#onGap(termId, termOffset, length);
-      this.#deadlineNs = nowNs + this.#delays.retryDelayNs();
+      this.#deadlineNs = now.ns + this.#delays.retryDelayNs();
     }
   }
 }

@@ -93,7 +93,7 @@ class Recovery {
   }
 
   #send(): void {
-    this.#handler.processTimeouts((...range) => this.#resend(...range), this.nowNs);
+    this.#handler.processTimeouts((...range) => this.#resend(...range), { ns: this.nowNs });
     for (let i = 0; i < 8 && this.#sentPosition < Math.min(this.#limit, this.#path.streamLength); i++) {
       this.#transmit(this.#sentPosition);
       this.#sentPosition += FRAME;
@@ -128,12 +128,12 @@ class Recovery {
     this.#room = ROOM_PER_PASS;
     const from = this.#position;
     if (from >= this.#hwm) {
-      this.#detector.onComplete(this.nowNs);
+      this.#detector.onComplete({ ns: this.nowNs });
       return;
     }
     const termCount = Math.floor(from / TERM_LENGTH);
     const state = { rebuildPosition: from, hwmPosition: this.#hwm, initialTermId: 0 };
-    const offset = this.#detector.scan(this.#terms[termCount % 3] as AtomicBuffer, state, this.nowNs);
+    const offset = this.#detector.scan(this.#terms[termCount % 3] as AtomicBuffer, state, { ns: this.nowNs });
     this.#position = termCount * TERM_LENGTH + offset;
     if (offset === TERM_LENGTH) {
       (this.#terms[(termCount + 2) % 3] as AtomicBuffer).setMemory(0, TERM_LENGTH, 0);
@@ -153,7 +153,7 @@ class Recovery {
       const flowControl = { maxRetransmissionLength: (_, asked) => asked } as Partial<FlowControl> as FlowControl;
       const resend = (...range: [number, number, number]) => this.#resend(...range);
       const nak = { termId, termOffset, length };
-      this.#after(() => this.#handler.onNak(nak, TERM_LENGTH, flowControl, resend, this.nowNs));
+      this.#after(() => this.#handler.onNak(nak, TERM_LENGTH, flowControl, resend, { ns: this.nowNs }));
     }
     return true;
   }

@@ -5,7 +5,7 @@
  *
  * @hot
  */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
 import type { RepairTime } from './repair-time.ts';
 
@@ -109,18 +109,18 @@ export class OpenGaps {
   }
 
   /** Removes all gaps because they are repaired or their term is complete. */
-  close(nowNs: number): void {
+  close(now: CycleTime): void {
     const { table } = this;
     if (table !== undefined) {
       for (let i = 0; i < table.count; i++) {
-        this.measure(table, i, nowNs);
+        this.measure(table, i, now);
       }
       table.count = 0;
     }
   }
 
   /** Removes or splits the gaps into which data has arrived. @param completeOffset the term is complete up to here. */
-  update(term: AtomicBuffer, termId: number, completeOffset: number, nowNs: number): void {
+  update(term: AtomicBuffer, termId: number, completeOffset: number, now: CycleTime): void {
     const { table, spare, scanner } = this;
     if (table === undefined || spare === undefined || table.count === 0) {
       return;
@@ -136,8 +136,8 @@ export class OpenGaps {
         spare.appendPart(start, end, table, i);
       } else {
         hasChanged = true;
-        this.measure(table, i, nowNs);
-        this.split(term, termId, i, gapOffset, nowNs);
+        this.measure(table, i, now);
+        this.split(term, termId, i, gapOffset, now);
       }
     }
     if (hasChanged) {
@@ -145,30 +145,30 @@ export class OpenGaps {
       this.spare = table;
     }
     if (this.answeredNumber !== answeredBefore) {
-      this.findLostResends(nowNs);
+      this.findLostResends(now);
     }
   }
 
   /** Records a NAK for a gap. */
-  onNak(index: number, nowNs: number): void {
+  onNak(index: number, now: CycleTime): void {
     const table = this.table as GapTable;
     const nakCount = table.nakCounts[index] as number;
     const isTimeOut = nakCount > 0 && table.knownLost[index] === 0;
     this.nakNumber = (this.nakNumber + 2) | 0;
     if (nakCount === 0) {
-      table.firstNakNs[index] = nowNs;
+      table.firstNakNs[index] = now.ns;
     }
     table.nakCounts[index] = nakCount + 1;
     table.timeOuts[index] = (table.timeOuts[index] as number) + (isTimeOut ? 1 : 0);
     table.nakNumbers[index] = this.nakNumber;
     table.knownLost[index] = 0;
-    table.lastNakNs[index] = nowNs;
+    table.lastNakNs[index] = now.ns;
   }
 
   /** A sender answers NAKs in order. So if data of a later NAK has arrived, retransmissions for earlier NAKs are lost. */
-  private findLostResends(nowNs: number): void {
+  private findLostResends(now: CycleTime): void {
     const table = this.table as GapTable;
-    const dueNs = nowNs + this.repairTime.reorderingNs;
+    const dueNs = now.ns + this.repairTime.reorderingNs;
     for (let i = 0; i < table.count; i++) {
       const nakCount = table.nakCounts[i] as number;
       const isBefore = (((table.nakNumbers[i] as number) - this.answeredNumber) | 0) < 0;
@@ -180,7 +180,7 @@ export class OpenGaps {
   }
 
   /** Splits a partly repaired gap into its remaining parts. */
-  private split(term: AtomicBuffer, termId: number, index: number, firstOffset: number, nowNs: number): void {
+  private split(term: AtomicBuffer, termId: number, index: number, firstOffset: number, now: CycleTime): void {
     const { scanner } = this;
     const table = this.table as GapTable;
     const spare = this.spare as GapTable;
@@ -196,13 +196,13 @@ export class OpenGaps {
         spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0; // the data behind it arrived for the same NAK
       } else if (offset > start && (spare.nakCounts[at] as number) > 0) {
         // The retransmission has got this far, so the rest may be in flight.
-        spare.dueNs[at] = Math.max(spare.dueNs[at] as number, nowNs + this.repairTime.estimateNs);
+        spare.dueNs[at] = Math.max(spare.dueNs[at] as number, now.ns + this.repairTime.estimateNs);
       }
       offset = partEnd;
     }
   }
 
-  private measure(table: GapTable, index: number, nowNs: number): void {
+  private measure(table: GapTable, index: number, now: CycleTime): void {
     const { repairTime } = this;
     const nakCount = table.nakCounts[index] as number;
     if (nakCount === 0) {
@@ -210,16 +210,16 @@ export class OpenGaps {
       return;
     }
     const nakNumber = table.nakNumbers[index] as number;
-    const isAnswer = nowNs - (table.lastNakNs[index] as number) >= repairTime.shortestNs;
+    const isAnswer = now.ns - (table.lastNakNs[index] as number) >= repairTime.shortestNs;
     if (isAnswer && ((nakNumber - this.answeredNumber) | 0) > 0) {
       this.answeredNumber = nakNumber;
     }
     if (table.measured[index] === 0) {
       table.measured[index] = 1;
       if ((table.timeOuts[index] as number) > 0) {
-        repairTime.onLateRepair(nowNs - (table.firstNakNs[index] as number));
+        repairTime.onLateRepair(now.ns - (table.firstNakNs[index] as number));
       } else {
-        repairTime.onRepair(nowNs - (table.lastNakNs[index] as number));
+        repairTime.onRepair(now.ns - (table.lastNakNs[index] as number));
       }
     }
   }

@@ -53,10 +53,10 @@ class Fixture {
     this.asked.length = 0;
     const { rebuildPosition, hwmPosition } = this;
     if (rebuildPosition >= hwmPosition) {
-      this.detector.onComplete(nowNs);
+      this.detector.onComplete({ ns: nowNs });
     } else {
       const state = { rebuildPosition, hwmPosition, initialTermId: INITIAL_TERM_ID };
-      const complete = this.detector.scan(this.term, state, nowNs);
+      const complete = this.detector.scan(this.term, state, { ns: nowNs });
       this.rebuildPosition = Math.max(rebuildPosition, rebuildPosition - (rebuildPosition % TERM_LENGTH) + complete);
     }
     return [...this.asked];
@@ -412,7 +412,7 @@ describe('window loss detector', () => {
       return true;
     };
     const detector = new WindowLossDetector(new StaticDelayGenerator(0, RETRY_NS), { request: ask, requestAgain: ask });
-    const nowNs = new Float64Array(1);
+    const now = { ns: 0 };
     let pass = 0;
     // Eight passes in each term: gaps of three frames are seen, asked for, repaired in the middle, asked for again, repaired.
     const scan = () => {
@@ -423,9 +423,9 @@ describe('window loss detector', () => {
         const isMissing = i % 5 < 3 && (step < 3 || (step < 7 && i % 5 !== 1));
         putFrame(term, (pass >> 3) % 4096, i * FRAME, isMissing ? 0 : FRAME);
       }
-      nowNs[0] = (nowNs[0] as number) + 3_000_000;
+      now.ns += 3_000_000;
       pass = (pass + 1) | 0;
-      detector.scan(term, state, nowNs[0] as number);
+      detector.scan(term, state, now);
     };
     // The time may be boxed on its way into what is called: numbers of 16 bytes.
     expect(allocationPerCall(scan, 20_000)).toBeLessThan(56);

@@ -22,7 +22,7 @@
  * @source aeron-driver/LossDetector
  */
 import { completeOffset } from '@aeron/codecs/internal';
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 import type { FeedbackDelayGenerator } from './feedback-delay.ts';
 import { FrameGapScanner } from './frame-gap-scanner.ts';
 import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
@@ -65,25 +65,25 @@ export class WindowLossDetector implements ImageLossDetector {
     this.gaps = new OpenGaps(this.repairTime);
   }
 
-  onComplete(nowNs: number): void {
+  onComplete(now: CycleTime): void {
     this.hasFoundLoss = false;
     if (this.gaps.count > 0) {
-      this.gaps.close(nowNs);
+      this.gaps.close(now);
     }
   }
 
-  scan(termBuffer: AtomicBuffer, state: RebuildState, nowNs: number): number {
+  scan(termBuffer: AtomicBuffer, state: RebuildState, now: CycleTime): number {
     const { rebuildPosition, hwmPosition } = state;
     const termLength = termBuffer.capacity;
-    const rebuildOffset = rebuildPosition % termLength;
+    const rebuildOffset = rebuildPosition & (termLength - 1);
     this.hasFoundLoss = false;
     if (rebuildPosition >= hwmPosition) {
-      this.onComplete(nowNs);
+      this.onComplete(now);
       return rebuildOffset;
     }
     const termCount = Math.floor(rebuildPosition / termLength);
     if (termCount !== this.termCount) {
-      this.gaps.close(nowNs);
+      this.gaps.close(now);
       this.termCount = termCount;
       this.termId = (state.initialTermId + termCount) | 0;
       this.completeOffset = rebuildOffset;
@@ -91,17 +91,17 @@ export class WindowLossDetector implements ImageLossDetector {
     }
     // A NAK covers one term, so a loss that spans terms needs several.
     const isLastTerm = termCount === Math.floor(hwmPosition / termLength);
-    const limitOffset = isLastTerm ? hwmPosition % termLength : termLength;
+    const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
     this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
-    this.gaps.update(termBuffer, this.termId, this.completeOffset, nowNs);
-    this.look(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, nowNs);
+    this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
+    this.look(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
     this.completeOffset = completeOffset(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {
       // The assumed frame behind a gap was payload that looks like a frame header (see FrameGapScanner). Start again.
       this.gaps.clear();
-      this.look(termBuffer, this.completeOffset, limitOffset, nowNs);
+      this.look(termBuffer, this.completeOffset, limitOffset, now);
     }
-    this.ask(termBuffer, nowNs);
+    this.ask(termBuffer, now);
     return this.completeOffset;
   }
 
@@ -111,14 +111,14 @@ export class WindowLossDetector implements ImageLossDetector {
   }
 
   /** Searches the data that has arrived since the last pass for gaps. */
-  private look(termBuffer: AtomicBuffer, fromOffset: number, limitOffset: number, nowNs: number): void {
+  private look(termBuffer: AtomicBuffer, fromOffset: number, limitOffset: number, now: CycleTime): void {
     const { scanner, gaps } = this;
     let offset = fromOffset;
     while (offset < limitOffset) {
       const gapOffset = scanner.scan(termBuffer, this.termId, offset, limitOffset);
       offset = gapOffset + scanner.gapLength;
       if (scanner.gapLength > 0) {
-        if (!gaps.add(gapOffset, offset, nowNs + this.delays.delayNs())) {
+        if (!gaps.add(gapOffset, offset, now.ns + this.delays.delayNs())) {
           offset = gapOffset; // found again when a slot is free
           break;
         }
@@ -128,7 +128,7 @@ export class WindowLossDetector implements ImageLossDetector {
     this.scannedOffset = offset;
   }
 
-  private ask(termBuffer: AtomicBuffer, nowNs: number): void {
+  private ask(termBuffer: AtomicBuffer, now: CycleTime): void {
     const { table } = this.gaps;
     if (table === undefined) {
       return;
@@ -138,10 +138,10 @@ export class WindowLossDetector implements ImageLossDetector {
       const isNew = table.nakCounts[i] === 0;
       const isRemembered = !isNew && this.isRemembered(table.starts[i] as number);
       const waitNs = isNew && i > 0 ? this.repairTime.reorderingNs : 0;
-      if ((table.dueNs[i] as number) + waitNs <= nowNs) {
-        hasRoom = (!isRemembered || this.makeForget(termBuffer)) && this.request(table, i, nowNs);
-      } else if (isRemembered && table.count === 1 && (table.repeatNs[i] as number) <= nowNs) {
-        hasRoom = this.repeat(table, i, nowNs);
+      if ((table.dueNs[i] as number) + waitNs <= now.ns) {
+        hasRoom = (!isRemembered || this.makeForget(termBuffer)) && this.request(table, i, now);
+      } else if (isRemembered && table.count === 1 && (table.repeatNs[i] as number) <= now.ns) {
+        hasRoom = this.repeat(table, i, now);
       }
     }
   }
@@ -150,7 +150,7 @@ export class WindowLossDetector implements ImageLossDetector {
     return this.termId === this.lastTermId && termOffset >= this.lastStart && termOffset < this.lastEnd;
   }
 
-  private request(table: GapTable, index: number, nowNs: number): boolean {
+  private request(table: GapTable, index: number, now: CycleTime): boolean {
     const { requests, termId } = this;
     const start = table.starts[index] as number;
     const length = (table.ends[index] as number) - start;
@@ -161,18 +161,18 @@ export class WindowLossDetector implements ImageLossDetector {
       return false;
     }
     this.remember(start, start + length);
-    this.gaps.onNak(index, nowNs);
-    table.dueNs[index] = nowNs + retryDelayNs(table.timeOuts[index] as number, this.repairTime.estimateNs);
+    this.gaps.onNak(index, now);
+    table.dueNs[index] = now.ns + retryDelayNs(table.timeOuts[index] as number, this.repairTime.estimateNs);
     const repeatDelayNs = this.delays.retryDelayNs();
-    table.repeatNs[index] = nowNs + repeatDelayNs;
+    table.repeatNs[index] = now.ns + repeatDelayNs;
     table.repeatDelayNs[index] = 2 * repeatDelayNs;
     return true;
   }
 
-  private repeat(table: GapTable, index: number, nowNs: number): boolean {
+  private repeat(table: GapTable, index: number, now: CycleTime): boolean {
     const start = table.starts[index] as number;
     const repeatDelayNs = table.repeatDelayNs[index] as number;
-    table.repeatNs[index] = nowNs + repeatDelayNs;
+    table.repeatNs[index] = now.ns + repeatDelayNs;
     table.repeatDelayNs[index] = 2 * repeatDelayNs;
     return this.requests.requestAgain(this.termId, start, (table.ends[index] as number) - start);
   }

@@ -58,7 +58,7 @@ describe('data of an unknown session', () => {
 
   it('of an unknown session is not answered with the position of a known one', () => {
     const harness = ReceiverHarness.connected();
-    harness.image.state.scheduleStatusMessage(TERM_LENGTH + 4096, 1024);
+    harness.image.state.scheduleStatusMessage({ value: TERM_LENGTH + 4096 }, 1024);
     harness.run(1 * MS);
     const request = { consumptionTermId: 0, consumptionTermOffset: 0, receiverWindowLength: 0, flags: 0x80 };
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([expect.objectContaining({ consumptionTermOffset: 4096 })]);

@@ -17,7 +17,7 @@ import {
   RTT_MEASUREMENT_STREAM_ID_OFFSET,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type CycleTime } from '@aeron/core/internal';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import { type DispatchedImage, SESSION_ACTIONS } from './session-states.ts';
 import { StreamInterest } from './stream-interest.ts';
@@ -36,7 +36,7 @@ export type Image = DispatchedImage<ReceivedDatagram>;
 
 /** The actions that the dispatcher needs from its endpoint. */
 export interface DispatcherPorts {
-  readonly nowNs: number;
+  readonly now: CycleTime;
   /** Requests a SETUP from the source of the datagram. */
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
   /** Requests an image from the conductor. @returns false if the queue to the conductor is full. */
@@ -222,10 +222,10 @@ export class DataPacketDispatcher {
   }
 
   /** Removes pending SETUPs that timed out. @returns how many. */
-  expirePendingSetups(nowNs: number): number {
+  expirePendingSetups(now: CycleTime): number {
     const pending = this.#pendingSetups;
     let count = 0;
-    for (let next = pending[0]; next !== undefined && next.deadlineNs - nowNs < 0; next = pending[0]) {
+    for (let next = pending[0]; next !== undefined && next.deadlineNs - now.ns < 0; next = pending[0]) {
       pending.shift();
       const { streamId, sessionId, deadlineNs } = next;
       const interest = this.#interests.get(streamId);
@@ -240,7 +240,7 @@ export class DataPacketDispatcher {
 
   /** @cold */
   #onSessionLimit(interest: StreamInterest<Image>, datagram: ReceivedDatagram, streamId: number): void {
-    const { nowNs } = this.#ports;
+    const nowNs = this.#ports.now.ns;
     if (interest.nextLimitErrorNs - nowNs <= 0) {
       interest.nextLimitErrorNs = nowNs + SESSION_LIMIT_ERROR_INTERVAL_NS;
       const { sourceAddress, sourcePort } = datagram;
@@ -265,7 +265,7 @@ export class DataPacketDispatcher {
       const session = interest.enter(sessionId, 'PENDING_SETUP_FRAME');
       if (session !== undefined) {
         const streamId = buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET);
-        session.deadlineNs = this.#ports.nowNs + PENDING_SETUP_TIMEOUT_NS;
+        session.deadlineNs = this.#ports.now.ns + PENDING_SETUP_TIMEOUT_NS;
         this.#pendingSetups.push({ streamId, sessionId, deadlineNs: session.deadlineNs });
         this.#ports.elicitSetup(datagram, streamId, sessionId);
       }

@@ -5,7 +5,7 @@
  *
  * @hot
  */
-import type { SocketAddress } from '@aeron/core/internal';
+import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 
 /** A time before any other. */
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
@@ -28,8 +28,8 @@ export class ImageConnection {
   nextAddress: SocketAddress | undefined;
   /** When `nextAddress` was set. */
   nextAddressNs: number;
-  lastActivityNs: number;
-  lastFrameNs: number;
+  lastActivityNs = 0;
+  lastFrameNs = NEVER_NS;
   /** End position of the stream, as received on this transport. */
   eosPosition: number;
   isEos: boolean;
@@ -39,7 +39,6 @@ export class ImageConnection {
     this.nextAddress = undefined;
     this.nextAddressNs = 0;
     this.lastActivityNs = nowNs;
-    this.lastFrameNs = NEVER_NS;
     this.eosPosition = 0;
     this.isEos = false;
   }
@@ -131,8 +130,9 @@ export class ImageConnections {
     return position;
   }
 
-  /** Number of transports that carried a frame after `sinceNs`. */
-  countActive(sinceNs: number): number {
+  /** Number of transports that carried a frame within the timeout. */
+  countActive(now: CycleTime, timeoutNs: number): number {
+    const sinceNs = now.ns - timeoutNs;
     let count = 0;
     for (let i = 0; i < this.#connections.length; i++) {
       const connection = this.#connections[i];

@@ -48,7 +48,7 @@ describe('status messages', () => {
     expect(harness.peer.take()).toEqual([]);
     harness.run(10 * MS);
     expect(harness.peer.take()).toHaveLength(1);
-    harness.image.state.scheduleStatusMessage(TERM_LENGTH + 64, 2048);
+    harness.image.state.scheduleStatusMessage({ value: TERM_LENGTH + 64 }, 2048);
     harness.run(1 * MS);
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([
       expect.objectContaining({
@@ -70,7 +70,7 @@ describe('status messages', () => {
     harness.run(300 * MS);
     expect(harness.peer.take()).toEqual([]);
     Atomics.sub(begin, 0, 1);
-    state.scheduleStatusMessage(64, WINDOW_LENGTH);
+    state.scheduleStatusMessage({ value: 64 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     expect(harness.peer.take(FrameType.SM)).toHaveLength(1);
   });
@@ -310,7 +310,7 @@ describe('response setup', () => {
         responseSessionId: -99,
       }),
     ]);
-    harness.image.state.scheduleStatusMessage(64, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: 64 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     expect(harness.peer.take(FrameType.RSP_SETUP)).toEqual([]);
     harness.run(205 * MS);
@@ -328,7 +328,7 @@ describe('a rejected image', () => {
     harness.command({ kind: 'response-session', correlationId: 1000, responseSessionId: 5 });
     harness.run(450 * MS);
     harness.peer.data(0, payloadOf(32, 1));
-    harness.image.state.scheduleStatusMessage(64, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: 64 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     expect(harness.peer.takeFields(FrameType.ERR)).toEqual(
       Array.from({ length: 3 }, () =>

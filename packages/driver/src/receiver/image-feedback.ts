@@ -5,10 +5,9 @@
  *
  * @hot
  */
+
 import {
   computePosition,
-  computeTermIdFromPosition,
-  computeTermOffsetFromPosition,
   ERROR_FRAME_MAX_MESSAGE_LENGTH,
   ErrorCode,
   ErrorFrameFlyweight,
@@ -20,6 +19,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
   tryFillGap,
 } from '@aeron/codecs/internal';
+import type { CycleTime } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
 import type { ImageContext } from './image-context.ts';
@@ -35,7 +35,7 @@ export class ImageFeedback {
   /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
   overRunThreshold = 0;
   readonly #context: ImageContext;
-  readonly #startPosition: number;
+  readonly #startPosition: number = 0;
   #lastSmChange: number;
   #lastLossChange: number;
   #lastRttRequest: number;
@@ -95,12 +95,12 @@ export class ImageFeedback {
   }
 
   /** @param hasChanged whether the conductor has changed the image state since the last pass. @returns work count. */
-  work(nowNs: number, hasChanged: boolean): number {
-    const isStatusMessageDue = this.#isSmEnabled && this.#smDeadlineNs - nowNs < 0;
+  work(now: CycleTime, hasChanged: boolean): number {
+    const isStatusMessageDue = this.#isSmEnabled && this.#smDeadlineNs - now.ns < 0;
     if (hasChanged) {
-      return this.#sendDue(nowNs, isStatusMessageDue) + this.#processLoss() + this.#measureRtt();
+      return this.#sendDue(now, isStatusMessageDue) + this.#processLoss() + this.#measureRtt();
     }
-    return isStatusMessageDue ? this.#sendDue(nowNs, true) : 0;
+    return isStatusMessageDue ? this.#sendDue(now, true) : 0;
   }
 
   /** Passes the reply to a round-trip measurement to congestion control, unless its times are implausible. */
@@ -115,10 +115,10 @@ export class ImageFeedback {
     }
   }
 
-  #sendDue(nowNs: number, hasTimedOut: boolean): number {
+  #sendDue(now: CycleTime, hasTimedOut: boolean): number {
     const change = this.#context.state.readStatusMessage();
     if (this.#rejectionReason !== undefined) {
-      return hasTimedOut ? this.#sendRejection(this.#rejectionReason, nowNs) : 0;
+      return hasTimedOut ? this.#sendRejection(this.#rejectionReason, now) : 0;
     }
     if (change === this.#lastSmChange && !hasTimedOut) {
       return 0;
@@ -127,12 +127,12 @@ export class ImageFeedback {
       this.#sendResponseSetup(this.#responseSessionId);
     }
     if (change !== IN_CHANGE) {
-      this.#sendStatusMessage(change, nowNs);
+      this.#sendStatusMessage(change, now);
     }
     return 1;
   }
 
-  #sendStatusMessage(change: number, nowNs: number): void {
+  #sendStatusMessage(change: number, now: CycleTime): void {
     const { spec, state, endpoint, services, connections } = this.#context;
     const { termLength } = spec;
     const isScheduled = change !== NO_CHANGE;
@@ -140,8 +140,9 @@ export class ImageFeedback {
     const { statusMessage } = endpoint.frames;
     statusMessage.sessionId = spec.sessionId;
     statusMessage.streamId = spec.streamId;
-    statusMessage.consumptionTermId = computeTermIdFromPosition(position, termLength, spec.initialTermId);
-    statusMessage.consumptionTermOffset = computeTermOffsetFromPosition(position, termLength);
+    // Without calls, which would allocate the position.
+    statusMessage.consumptionTermId = (spec.initialTermId + Math.floor(position / termLength)) | 0;
+    statusMessage.consumptionTermOffset = position & (termLength - 1);
     statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
     statusMessage.flags = this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
     endpoint.send(statusMessage, connections);
@@ -149,14 +150,14 @@ export class ImageFeedback {
     this.lastSmPosition = position;
     this.overRunThreshold = position + termLength / 2;
     this.#lastSmChange = change;
-    this.#smDeadlineNs = nowNs + services.config.statusMessageTimeoutNs;
-    this.updateActiveTransportCount(nowNs);
+    this.#smDeadlineNs = now.ns + services.config.statusMessageTimeoutNs;
+    this.updateActiveTransportCount(now);
   }
 
   /** Publishes the number of active transports to clients and the conductor. */
-  updateActiveTransportCount(nowNs: number): void {
+  updateActiveTransportCount(now: CycleTime): void {
     const { connections, services, log, state } = this.#context;
-    const count = connections.countActive(nowNs - services.config.imageLivenessTimeoutNs);
+    const count = connections.countActive(now, services.config.imageLivenessTimeoutNs);
     if (state.activeTransportCount !== count) {
       state.activeTransportCount = count;
       putActiveTransportCount(log.metadata, count);
@@ -164,7 +165,7 @@ export class ImageFeedback {
   }
 
   /** @cold */
-  #sendRejection(reason: string, nowNs: number): number {
+  #sendRejection(reason: string, now: CycleTime): number {
     const { spec, endpoint, services, connections } = this.#context;
     const { error } = endpoint.frames;
     error.sessionId = spec.sessionId;
@@ -174,7 +175,7 @@ export class ImageFeedback {
     error.frameLength = ErrorFrameFlyweight.computeLength(reason.length);
     endpoint.send(error, connections);
     services.counters.errorFramesSent.incrementRelease();
-    this.#smDeadlineNs = nowNs + services.config.statusMessageTimeoutNs;
+    this.#smDeadlineNs = now.ns + services.config.statusMessageTimeoutNs;
     return 1;
   }
 

@@ -17,7 +17,7 @@ import {
   SetupFlyweight,
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
-import type { DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import type { CycleTime, DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
@@ -77,8 +77,8 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
     this.#rtt = new RttMeasurementFlyweight();
   }
 
-  get nowNs(): number {
-    return this.#services.time.nanoTime();
+  get now(): CycleTime {
+    return this.#services.time.now;
   }
 
   /** Polls all sockets, a bounded number of datagrams each. @returns bytes received. */
@@ -110,12 +110,12 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   }
 
   /** Processes timers. @returns work count. */
-  onTimers(nowNs: number): number {
-    let workCount = this.dispatcher.expirePendingSetups(nowNs);
+  onTimers(now: CycleTime): number {
+    let workCount = this.dispatcher.expirePendingSetups(now);
     if (this.dispatcher.hasInterest) {
       for (let i = 0; i < this.transports.transportCount; i++) {
         const transport = this.transports.at(i);
-        if (transport?.needsSetupRequest(nowNs)) {
+        if (transport?.needsSetupRequest(now)) {
           this.requestAnySetup(transport);
           workCount++;
         }
@@ -128,7 +128,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   send(frame: Frame, connections: ImageConnections): void {
     const { transports } = this;
     const count = transports.isMultiDestination ? connections.length : 1;
-    const activeSinceNs = this.nowNs - DESTINATION_TIMEOUT_NS;
+    const activeSinceNs = this.now.ns - DESTINATION_TIMEOUT_NS;
     let hasSentAll = true;
     for (let i = 0; i < count; i++) {
       const connection = connections.at(i);
@@ -180,7 +180,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   /** Requests the SETUPs of all sessions from the control address, if the channel has one. */
   requestAnySetup(transport: ReceiveTransport): void {
     if (transport.explicitControl !== undefined) {
-      transport.onSetupRequested(this.nowNs);
+      transport.onSetupRequested(this.now.ns);
       this.#requestSetup(transport, transport.explicitControl, 0, 0);
     }
   }
@@ -352,7 +352,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   #noteActivity(datagram: ReceivedDatagram): void {
     const transport = this.transports.at(datagram.transportIndex);
     if (transport !== undefined) {
-      transport.lastActivityNs = this.nowNs;
+      transport.lastActivityNs = this.now.ns;
     }
   }
 }

@@ -535,7 +535,7 @@ describe('a multi-destination subscription', () => {
     harness.run(3 * MS);
     addDestination(harness, 3, explicitControlChannel(30003));
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([expect.objectContaining({ flags: 0x80, sessionId: 0 })]);
-    harness.image.state.scheduleStatusMessage(0, 4096);
+    harness.image.state.scheduleStatusMessage({ value: 0 }, 4096);
     harness.run(1 * MS);
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([
       expect.objectContaining({ flags: 0, sessionId: SESSION_ID, receiverWindowLength: 4096 }),

@@ -4,7 +4,7 @@
  * is conductor/network/receive-endpoint-registry.ts.
  */
 
-import type { SocketAddress } from '@aeron/core/internal';
+import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../agents/agent-commands.ts';
 import { ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
@@ -66,13 +66,13 @@ export class ReceiveChannelEndpoints {
   }
 
   /** @returns work count. */
-  onTimers(nowNs: number): number {
+  onTimers(now: CycleTime): number {
     let workCount = 0;
     for (let i = this.#endpoints.length - 1; i >= 0; i--) {
       const endpoint = this.#endpoints[i];
       if (endpoint !== undefined) {
         this.#settle(endpoint);
-        workCount += endpoint.onTimers(nowNs);
+        workCount += endpoint.onTimers(now);
       }
     }
     return workCount;

@@ -4,7 +4,13 @@
  * receiver.
  */
 
-import { AeronError, type DatagramOptions, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
+import {
+  AeronError,
+  type CycleTime,
+  type DatagramOptions,
+  type DatagramSocket,
+  type SocketAddress,
+} from '@aeron/core/internal';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
 
@@ -38,7 +44,7 @@ export class ReceiveTransport {
   explicitControl: SocketAddress | undefined;
   /** Whether its opening has been reported. */
   isOpen = false;
-  lastActivityNs: number;
+  lastActivityNs = 0;
   lastResolutionNs: number;
   nextSetupRequestNs = 0;
 
@@ -67,8 +73,8 @@ export class ReceiveTransport {
   }
 
   /** Whether the next SETUP request to the control address is due. */
-  needsSetupRequest(nowNs: number): boolean {
-    return this.isOpen && this.explicitControl !== undefined && this.nextSetupRequestNs - nowNs < 0;
+  needsSetupRequest(now: CycleTime): boolean {
+    return this.isOpen && this.explicitControl !== undefined && this.nextSetupRequestNs - now.ns < 0;
   }
 
   onSetupRequested(nowNs: number): void {

@@ -113,7 +113,7 @@ describe('packets of an image', () => {
 
   it('continue in the next term after the term id has wrapped', () => {
     const harness = ReceiverHarness.connected({}, udpChannel());
-    harness.image.state.scheduleStatusMessage(TERM_LENGTH - 64, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: TERM_LENGTH - 64 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     const frames = [dataFrame(TERM_LENGTH - 64, payloadOf(32, 1)), dataFrame(TERM_LENGTH, payloadOf(32, 2))];
     expect(termIdOf(TERM_LENGTH)).toBe(-0x80000000);
@@ -217,7 +217,7 @@ describe('an invalid packet', () => {
 
   it('is checked against the last status message that was sent, not scheduled', () => {
     const harness = ReceiverHarness.connected();
-    harness.image.state.scheduleStatusMessage(4096, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: 4096 }, WINDOW_LENGTH);
     const limit = TERM_LENGTH / 2;
     harness.peer.data(limit, payloadOf(32, 1));
     harness.world.step(1 * MS); // arrived, but looked at before the image is worked
@@ -231,7 +231,7 @@ describe('an invalid packet', () => {
 
   it('before the last status message is an under-run, which shows that its transport is active', () => {
     const harness = ReceiverHarness.connected();
-    harness.image.state.scheduleStatusMessage(WINDOW_LENGTH + 4096, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: WINDOW_LENGTH + 4096 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     const { lastPacketTimeNs } = harness.image.state;
     harness.peer.data(4064, payloadOf(32, 1));
@@ -263,7 +263,7 @@ describe('heartbeats', () => {
 
   it('more than a term behind are under-runs', () => {
     const harness = ReceiverHarness.connected();
-    harness.image.state.scheduleStatusMessage(TERM_LENGTH + 64, WINDOW_LENGTH);
+    harness.image.state.scheduleStatusMessage({ value: TERM_LENGTH + 64 }, WINDOW_LENGTH);
     harness.run(1 * MS);
     harness.peer.heartbeat(32);
     harness.peer.heartbeat(64);

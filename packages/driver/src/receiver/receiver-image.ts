@@ -26,7 +26,7 @@ import {
   putIsPublicationRevoked,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { Int64Cell } from '@aeron/core/internal';
+import { type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { idlePassesAfter } from '../agents/idle-turns.ts';
 import { NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
 import type { ImageConnection } from './image-connections.ts';
@@ -62,7 +62,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #packetEnd = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
-  #lastPacketTimeNs: number;
+  #lastPacketTimeNs = 0;
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
@@ -83,10 +83,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#termLength = spec.termLength;
     this.#maxWindowLength = spec.maxWindowLength;
     this.#conductorChange = NO_CHANGE;
-    this.#lastPacketTimeNs = endpoint.nowNs;
+    this.#lastPacketTimeNs = endpoint.now.ns;
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
-    state.lastPacketTimeNs = this.#lastPacketTimeNs;
+    state.onPacket({ ns: this.#lastPacketTimeNs });
     connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs);
   }
 
@@ -95,18 +95,18 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /** Whether packets still arrive and the conductor still needs the image. */
-  isConnected(nowNs: number): boolean {
-    return this.#lastPacketTimeNs + this.#livenessTimeoutNs - nowNs >= 0 && !this.#state.isClosing;
+  isConnected(now: CycleTime): boolean {
+    return this.#lastPacketTimeNs + this.#livenessTimeoutNs - now.ns >= 0 && !this.#state.isClosing;
   }
 
   /** Does one pass. @returns work count. */
-  work(nowNs: number): number {
+  work(now: CycleTime): number {
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
     this.#conductorChange = change;
     this.idlePasses = idlePassesAfter(this.idlePasses, hasChanged);
     this.#checkEndOfStream(hasChanged);
-    return this.feedback.work(nowNs, hasChanged);
+    return this.feedback.work(now, hasChanged);
   }
 
   insertPacket(datagram: ReceivedDatagram): void {
@@ -131,7 +131,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     } else if (position < feedback.lastSmPosition) {
       counters.flowControlUnderRuns.incrementRelease();
       if (position >= feedback.lastSmPosition - this.#maxWindowLength) {
-        this.#trackConnection(datagram, this.endpoint.nowNs); // a duplicate shows that its transport is alive
+        this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
       const isMovingAgain = this.idlePasses >= IDLE_PASSES_BEFORE_NOTIFICATION;
@@ -145,7 +145,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {
-    const connection = this.#trackConnection(datagram, this.endpoint.nowNs);
+    const connection = this.#trackConnection(datagram, this.endpoint.now);
     if (setup.initialTermId === this.#initialTermId && setup.termLength === this.#termLength) {
       this.#followSender(connection, datagram);
     }
@@ -159,13 +159,13 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   addDestination(transport: ReceiveTransport): void {
     const address = transport.isMulticast ? transport.channel.remoteControl : transport.explicitControl;
     if (address !== undefined) {
-      this.#context.connections.add(transport.index, address, this.endpoint.nowNs);
+      this.#context.connections.add(transport.index, address, this.endpoint.now.ns);
     }
   }
 
   removeDestination(transportIndex: number): void {
     this.#context.connections.remove(transportIndex);
-    this.feedback.updateActiveTransportCount(this.endpoint.nowNs);
+    this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
   deactivate(): void {
@@ -262,22 +262,22 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   #onPacket(datagram: ReceivedDatagram): ImageConnection {
-    const nowNs = this.endpoint.nowNs;
-    if (nowNs !== this.#lastPacketTimeNs) {
-      this.#lastPacketTimeNs = nowNs;
-      this.#context.state.lastPacketTimeNs = nowNs;
+    const { now } = this.endpoint;
+    if (now.ns !== this.#lastPacketTimeNs) {
+      this.#lastPacketTimeNs = now.ns;
+      this.#context.state.onPacket(now);
     }
-    return this.#trackConnection(datagram, nowNs);
+    return this.#trackConnection(datagram, now);
   }
 
-  #trackConnection(datagram: ReceivedDatagram, nowNs: number): ImageConnection {
+  #trackConnection(datagram: ReceivedDatagram, now: CycleTime): ImageConnection {
     const { connections } = this.#context;
     const { transportIndex } = datagram;
     const connection =
       connections.at(transportIndex) ??
-      connections.add(transportIndex, this.endpoint.controlAddressOf(datagram), nowNs);
-    connection.lastActivityNs = nowNs;
-    connection.lastFrameNs = nowNs;
+      connections.add(transportIndex, this.endpoint.controlAddressOf(datagram), now.ns);
+    connection.lastActivityNs = now.ns;
+    connection.lastFrameNs = now.ns;
     if (connection.nextAddress !== undefined) {
       connection.onOtherFrame(datagram.sourceAddress, datagram.sourcePort);
     }
@@ -287,7 +287,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** Feedback for a multicast stream goes to the group. */
   #followSender(connection: ImageConnection, { transportIndex, sourceAddress, sourcePort }: ReceivedDatagram): void {
     if (this.endpoint.transports.at(transportIndex)?.isMulticast === false) {
-      connection.onRepeatedFrame(sourceAddress, sourcePort, this.endpoint.nowNs);
+      connection.onRepeatedFrame(sourceAddress, sourcePort, this.endpoint.now.ns);
     }
   }
 }

@@ -3,6 +3,7 @@
  * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
  * requests it. The conductor is always told about the removal. Runs in the receiver.
  */
+import type { CycleTime } from '@aeron/core/internal';
 
 import type { ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
 import { IdleTurns, MANY_TURNS } from '../agents/idle-turns.ts';
@@ -37,9 +38,9 @@ export class ReceiverImages {
   }
 
   /** Does one pass over all images. @returns work count. */
-  work(nowNs: number): number {
+  work(now: CycleTime): number {
     let workCount = 0;
-    this.#turns.begin(this.#images.length, nowNs);
+    this.#turns.begin(this.#images.length, now);
     const hasWakeFlags = this.#wakeFlags.begin();
     // Backwards, because removing an image moves the last one into its place.
     for (let i = this.#images.length - 1; i >= 0; i--) {
@@ -53,8 +54,8 @@ export class ReceiverImages {
       if (this.#turns.canSkip(i, image.idlePasses)) {
         continue;
       }
-      if (image.isConnected(nowNs)) {
-        workCount += this.#workImage(image, nowNs);
+      if (image.isConnected(now)) {
+        workCount += this.#workImage(image, now);
       } else {
         this.#releaseAt(i, image);
         workCount++;
@@ -92,13 +93,13 @@ export class ReceiverImages {
     { endpointId, streamId, sessionId }: RemoveCoolDown,
     endpoint: ReceiveChannelEndpoint | undefined,
   ): void {
-    const nowNs = this.#services.time.nanoTime();
+    const { now } = this.#services.time;
     this.#releaseIf(
       (image) =>
         image.endpoint.endpointId === endpointId &&
         image.streamId === streamId &&
         image.sessionId === sessionId &&
-        !image.isConnected(nowNs),
+        !image.isConnected(now),
     );
     endpoint?.dispatcher.forgetSession(streamId, sessionId, 'ON_COOL_DOWN');
   }
@@ -132,9 +133,9 @@ export class ReceiverImages {
   }
 
   /** Catches errors, so that a failing image does not affect others. */
-  #workImage(image: ReceiverImage, nowNs: number): number {
+  #workImage(image: ReceiverImage, now: CycleTime): number {
     try {
-      return image.work(nowNs);
+      return image.work(now);
     } catch (error) {
       this.#services.outbox.onError(error, true);
       return 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Whole streams through a bad network: the rules of the conductor's half are played by the least that makes them work. */
-import { cleanImage, computeTermOffsetFromPosition, FrameType, indexByPosition } from '@aeron/codecs/internal';
+import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
 import { StaticDelayGenerator } from '../loss/feedback-delay.ts';
@@ -52,7 +52,7 @@ class Consumer {
   position = 0;
   #nextFrame = 0;
   #smPosition = 0;
-  #cleanPosition = 0;
+  #cleaner: TermCleaner | undefined;
 
   constructor(image: MadeImage, expected: Frame[]) {
     this.#image = image;
@@ -72,14 +72,15 @@ class Consumer {
       initialTermId: INITIAL_TERM_ID,
       positionBitsToShift: 16,
     };
-    const offset = this.#detector.scan(term, rebuildState, nowNs);
+    const offset = this.#detector.scan(term, rebuildState, { ns: nowNs });
     rebuildPosition.proposeMax(position - (position % TERM_LENGTH) + offset);
     this.#consume();
     if (this.position > this.#smPosition + WINDOW_LENGTH / 4) {
       const limit = this.position - TERM_LENGTH;
-      this.#cleanPosition = cleanImage(log.terms, TERM_LENGTH, this.#cleanPosition, limit);
+      this.#cleaner ??= new TermCleaner('image', log.terms, 0);
+      this.#cleaner.clean(limit - this.#cleaner.position);
       this.#smPosition = this.position;
-      state.scheduleStatusMessage(this.position, WINDOW_LENGTH);
+      state.scheduleStatusMessage({ value: this.position }, WINDOW_LENGTH);
     }
   }
 

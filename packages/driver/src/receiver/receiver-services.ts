@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services shared by the parts of the receiver. */
 
-import type { Clock, Datagrams } from '@aeron/core/internal';
+import type { CachedClock, Clock, Datagrams } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -10,7 +10,7 @@ import type { ReceiverCounters } from './receiver-counters.ts';
 
 export interface ReceiverServices {
   /** Time of the current pass. */
-  readonly time: Pick<Clock, 'nanoTime'>;
+  readonly time: CachedClock;
   /** The real clock, for exact timestamps. */
   readonly clock: Clock;
   readonly datagrams: Datagrams;

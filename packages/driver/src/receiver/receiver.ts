@@ -4,7 +4,7 @@
  * control frames of all images. It shares only queues, mapped memory and the image states with the conductor, so it can run in any thread.
  */
 
-import { type Agent, CachedClock, DutyCycleTracker } from '@aeron/core/internal';
+import { type Agent, CachedClock, type CycleTime, DutyCycleTracker } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { ConductorOutbox } from '../agents/conductor-outbox.ts';
@@ -74,16 +74,14 @@ export class Receiver implements Agent {
   }
 
   doWork(): number {
-    const nowNs = this.#resources.clock.nanoTime();
-    this.#time.updateNanoTime(nowNs);
-    this.#dutyCycle.measureAndUpdate(nowNs);
+    const now = this.#time.startCycle(this.#resources.clock, this.#dutyCycle);
     this.#services.events.refresh();
     let workCount = this.#services.outbox.flush();
     workCount += this.#resources.inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     workCount += this.#poll();
-    workCount += this.#images.work(nowNs);
-    workCount += this.#endpoints.onTimers(nowNs);
-    this.#checkReResolutions(nowNs);
+    workCount += this.#images.work(now);
+    workCount += this.#endpoints.onTimers(now);
+    this.#checkReResolutions(now);
     return workCount;
   }
 
@@ -100,11 +98,11 @@ export class Receiver implements Agent {
     return bytesReceived;
   }
 
-  #checkReResolutions(nowNs: number): void {
+  #checkReResolutions(now: CycleTime): void {
     const intervalNs = this.#services.config.reResolutionCheckIntervalNs;
-    if (intervalNs > 0 && this.#reResolutionDeadlineNs - nowNs < 0) {
-      this.#reResolutionDeadlineNs = nowNs + intervalNs;
-      this.#endpoints.checkReResolutions(nowNs);
+    if (intervalNs > 0 && this.#reResolutionDeadlineNs - now.ns < 0) {
+      this.#reResolutionDeadlineNs = now.ns + intervalNs;
+      this.#endpoints.checkReResolutions(now.ns);
     }
   }
 

@@ -4,10 +4,14 @@ import { busySender, GROUP_TAG } from '../testing/busy-sender.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { multiDestinationChannel, udpChannel } from '../testing/sender-harness.ts';
 
-const CALLS = 50_000;
+/** V8 compiles short functions late. A measurement ends as soon as it is below its limit. */
+const CALLS = 300_000;
 
 /** Less than two number objects in two passes: whether one of them is shared depends on what the compiler has inlined. */
 const ONE_NUMBER_LENGTH = 24;
+
+/** Flow control gets a new number for the time once a millisecond, and each call here lets more time pass than that. */
+const COARSE_TIME_LENGTH = 16;
 
 /** A stream position above 2^31 is boxed where it leaves a function that is not inlined: a few times in a pass. */
 const BOXED_POSITIONS_LENGTH = 2 * 64;
@@ -26,7 +30,8 @@ describe('a duty cycle of the sender allocates nothing', () => {
     passes();
     expect(position.get() % TERM_LENGTH).toBe(2112);
     // The clock's own number is read once in each of the two passes.
-    const limit = 2 * allocationPerCall(prepare, CALLS) + boxedLength + ONE_NUMBER_LENGTH;
+    const limit =
+      2 * allocationPerCall(prepare, CALLS, ONE_NUMBER_LENGTH) + boxedLength + ONE_NUMBER_LENGTH + COARSE_TIME_LENGTH;
     expect(allocationPerCall(passes, CALLS, limit)).toBeLessThan(limit);
   });
 
@@ -38,7 +43,7 @@ describe('a duty cycle of the sender allocates nothing', () => {
   ] as const)('that reads what receivers send back, with %s flow control', (_name, channel, flowControl) => {
     const { prepare, passes, feedback, retransmits } = busySender(channel, 0, flowControl);
     passes();
-    const limit = 2 * allocationPerCall(prepare, CALLS) + ONE_NUMBER_LENGTH;
+    const limit = 2 * allocationPerCall(prepare, CALLS, ONE_NUMBER_LENGTH) + ONE_NUMBER_LENGTH + COARSE_TIME_LENGTH;
     let calls = 0;
     const countedFeedback = (): void => {
       calls++;

@@ -24,7 +24,7 @@ import {
   StatusMessageFlyweight,
   TERM_MAX_LENGTH,
 } from '@aeron/codecs/internal';
-import type { AtomicBuffer, DatagramHandler } from '@aeron/core/internal';
+import type { AtomicBuffer, CycleTime, DatagramHandler } from '@aeron/core/internal';
 import type { ConductorCommand } from '../agents/agent-commands.ts';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -79,9 +79,9 @@ export class ControlTransportPoller {
   }
 
   /** Processes the control frames that have arrived at an endpoint. @returns bytes received. */
-  poll(endpoint: SendChannelEndpoint, nowNs: number): number {
+  poll(endpoint: SendChannelEndpoint, now: CycleTime): number {
     this.#endpoint = endpoint;
-    this.#nowNs = nowNs;
+    this.#nowNs = now.ns;
     return endpoint.poll(this.#handler, this.#counters);
   }
 
@@ -133,12 +133,12 @@ export class ControlTransportPoller {
     }
     this.#counters.statusMessagesReceived.incrementRelease();
     const isSetupRequest = message.sendSetupFlag;
-    const position = publication?.positionOf(message.consumptionTermId, message.consumptionTermOffset) ?? 0;
-    if (publication !== undefined && !isSetupRequest && !publication.isPositionPlausible(position)) {
+    const report = this.#reportOf(message);
+    publication?.locate(report, message.consumptionTermId, message.consumptionTermOffset);
+    if (publication !== undefined && !isSetupRequest && !publication.isPositionPlausible(report)) {
       this.#counters.statusMessagesRejected.incrementRelease();
       return;
     }
-    const report = this.#reportOf(message, position);
     const { receiverIdLow: idLow, receiverIdHigh: idHigh } = report;
     if (endpoint.destinations?.onStatusMessage(idLow, idHigh, this.#sourceAddress, this.#sourcePort)) {
       endpoint.expectReceiver();
@@ -153,10 +153,9 @@ export class ControlTransportPoller {
     }
   }
 
-  #reportOf(message: StatusMessageFlyweight, position: number): ReceiverReport {
+  #reportOf(message: StatusMessageFlyweight): ReceiverReport {
     const report = this.#report;
     const { buffer, offset } = message;
-    report.position = position;
     report.windowLength = message.receiverWindowLength;
     report.receiverIdLow = buffer.getInt32(offset + STATUS_MESSAGE_RECEIVER_ID_OFFSET);
     report.receiverIdHigh = buffer.getInt32(offset + STATUS_MESSAGE_RECEIVER_ID_OFFSET + WORD_LENGTH);

@@ -17,10 +17,10 @@ describe('receiver liveness', () => {
       if (random.chance(0.2)) {
         expect(liveness.remove(low, high)).toBe(model.delete(key));
       } else if (random.chance(0.6)) {
-        liveness.onStatusMessage(low, high, nowNs);
+        liveness.onStatusMessage(low, high, { ns: nowNs });
         model.set(key, nowNs);
       } else {
-        liveness.onIdle(nowNs, TIMEOUT_NS);
+        liveness.onIdle({ ns: nowNs }, TIMEOUT_NS);
         for (const [id, lastNs] of [...model].filter(([, lastNs]) => lastNs <= nowNs - TIMEOUT_NS)) {
           expect(model.get(id)).toBe(lastNs);
           model.delete(id);
@@ -34,11 +34,11 @@ describe('receiver liveness', () => {
   it('is bounded, and still updates known receivers', () => {
     const liveness = new ReceiverLiveness();
     for (let i = 0; i < MAX_LIVE_RECEIVERS + 10; i++) {
-      liveness.onStatusMessage(i, 0, 0);
+      liveness.onStatusMessage(i, 0, { ns: 0 });
     }
     expect(liveness.receiverCount).toBe(MAX_LIVE_RECEIVERS);
-    liveness.onStatusMessage(5, 0, 500);
-    liveness.onIdle(TIMEOUT_NS, TIMEOUT_NS);
+    liveness.onStatusMessage(5, 0, { ns: 500 });
+    liveness.onIdle({ ns: TIMEOUT_NS }, TIMEOUT_NS);
     expect(liveness.receiverCount).toBe(1);
     expect(liveness.contains(5, 0)).toBe(true);
   });

@@ -5,6 +5,7 @@
  *
  * @hot
  */
+import type { CycleTime } from '@aeron/core/internal';
 
 /** Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected anyway. */
 export const MAX_LIVE_RECEIVERS = 4096;
@@ -27,7 +28,7 @@ export class ReceiverLiveness {
     return this.#count;
   }
 
-  onStatusMessage(idLow: number, idHigh: number, nowNs: number): void {
+  onStatusMessage(idLow: number, idHigh: number, now: CycleTime): void {
     let index = this.#indexOf(idLow, idHigh);
     if (index < 0) {
       if (this.#count === MAX_LIVE_RECEIVERS) {
@@ -39,9 +40,9 @@ export class ReceiverLiveness {
       index = this.#count++;
       this.#lowWords[index] = idLow;
       this.#highWords[index] = idHigh;
-      this.#oldestReportNs = index === 0 ? nowNs : this.#oldestReportNs;
+      this.#oldestReportNs = index === 0 ? now.ns : this.#oldestReportNs;
     }
-    this.#lastReportNs[index] = nowNs;
+    this.#lastReportNs[index] = now.ns;
   }
 
   contains(idLow: number, idHigh: number): boolean {
@@ -59,12 +60,12 @@ export class ReceiverLiveness {
   }
 
   /** Removes receivers that have been silent for `timeoutNs`. */
-  onIdle(nowNs: number, timeoutNs: number): void {
-    const thresholdNs = nowNs - timeoutNs;
+  onIdle(now: CycleTime, timeoutNs: number): void {
+    const thresholdNs = now.ns - timeoutNs;
     if (this.#count === 0 || this.#oldestReportNs > thresholdNs) {
       return;
     }
-    let oldestNs = nowNs;
+    let oldestNs = now.ns;
     for (let i = this.#count - 1; i >= 0; i--) {
       const lastNs = this.#lastReportNs[i] as number;
       if (lastNs <= thresholdNs) {

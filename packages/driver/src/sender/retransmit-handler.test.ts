@@ -23,8 +23,8 @@ function handler(options: Partial<RetransmitOptions> = {}) {
     resends,
     overflows: () => overflows,
     nak: (termOffset: number, length: number, nowNs: number, termId = 1) =>
-      retransmits.onNak({ termId, termOffset, length }, TERM_LENGTH, flowControl, resend, nowNs),
-    tick: (nowNs: number) => retransmits.processTimeouts(resend, nowNs),
+      retransmits.onNak({ termId, termOffset, length }, TERM_LENGTH, flowControl, resend, { ns: nowNs }),
+    tick: (nowNs: number) => retransmits.processTimeouts(resend, { ns: nowNs }),
   };
 }
 

@@ -4,6 +4,7 @@
  * before the retransmission arrived. Runs in the sender. A unicast stream has one action, which each new NAK replaces. A group has a bounded
  * pool. If the pool is full, the NAK is counted and dropped, and the receiver repeats it.
  */
+import type { CycleTime } from '@aeron/core/internal';
 import type { FlowControl } from '../flow-control/flow-control.ts';
 
 const INACTIVE = 0;
@@ -58,7 +59,7 @@ export class RetransmitHandler {
     return this.#activeCount > 0;
   }
 
-  onNak(nak: NakRange, termLength: number, flowControl: FlowControl, resend: Resend, nowNs: number): void {
+  onNak(nak: NakRange, termLength: number, flowControl: FlowControl, resend: Resend, now: CycleTime): void {
     if (nak.length === 0) {
       return;
     }
@@ -70,22 +71,22 @@ export class RetransmitHandler {
     action.termOffset = nak.termOffset;
     action.length = flowControl.maxRetransmissionLength(nak.termOffset, nak.length, termLength);
     if (this.#options.delayNs === 0) {
-      this.#resend(action, resend, nowNs);
+      this.#resend(action, resend, now);
     } else {
-      this.#activate(action, DELAYED, nowNs + this.#options.delayNs);
+      this.#activate(action, DELAYED, now.ns + this.#options.delayNs);
     }
   }
 
-  processTimeouts(resend: Resend, nowNs: number): void {
+  processTimeouts(resend: Resend, now: CycleTime): void {
     if (this.#activeCount === 0) {
       return;
     }
     for (const action of this.#actions) {
-      if (action.state === INACTIVE || action.expiryNs >= nowNs) {
+      if (action.state === INACTIVE || action.expiryNs >= now.ns) {
         continue;
       }
       if (action.state === DELAYED) {
-        this.#resend(action, resend, nowNs);
+        this.#resend(action, resend, now);
       } else {
         this.#deactivate(action);
       }
@@ -117,9 +118,9 @@ export class RetransmitHandler {
     return available;
   }
 
-  #resend(action: RetransmitAction, resend: Resend, nowNs: number): void {
+  #resend(action: RetransmitAction, resend: Resend, now: CycleTime): void {
     resend(action.termId, action.termOffset, action.length);
-    this.#activate(action, LINGERING, nowNs + this.#options.lingerNs);
+    this.#activate(action, LINGERING, now.ns + this.#options.lingerNs);
   }
 
   #activate(action: RetransmitAction, state: typeof DELAYED | typeof LINGERING, expiryNs: number): void {

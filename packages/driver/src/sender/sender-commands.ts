@@ -7,7 +7,7 @@
  */
 
 import { ChannelUri, LogBuffers } from '@aeron/codecs/internal';
-import { AeronError, AtomicCounter, type Clock } from '@aeron/core/internal';
+import { AeronError, AtomicCounter, type CachedClock } from '@aeron/core/internal';
 import type { SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF, NO_COUNTER } from '../agents/agent-commands.ts';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
@@ -33,7 +33,7 @@ type OpenCommand = Extract<SenderCommand, { kind: 'open-send-endpoint' }>;
 /** Services shared by the parts of the sender. */
 export interface SenderShared {
   /** The time of this pass. */
-  readonly clock: Clock;
+  readonly clock: CachedClock;
   readonly counters: SenderCounters;
   readonly outbox: ConductorOutbox;
   readonly events: DriverEvents;

@@ -21,7 +21,7 @@ import {
   type LogBuffers,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, AtomicCounter, type Clock } from '@aeron/core/internal';
+import { type AtomicBuffer, AtomicCounter, type CachedClock, type CycleTime, Int64Cell } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -64,7 +64,7 @@ export class SenderPublication {
   readonly termLength: number;
   readonly output: StreamOutput;
   /** Time of the last status message or SETUP request; -Infinity before the first one. */
-  lastStatusMessageNs: number;
+  lastStatusMessageNs = Number.NEGATIVE_INFINITY;
   /** Session id and time of the last reported RSP_SETUP. */
   responseSessionId = 0;
   responseSetupNs = Number.NEGATIVE_INFINITY;
@@ -76,15 +76,16 @@ export class SenderPublication {
   readonly #limit: AtomicCounter;
   readonly #naksReceived: AtomicCounter;
   readonly #counters: SenderCounters;
-  readonly #clock: Clock;
+  readonly #clock: CachedClock;
   readonly #connectionTimeoutNs: number;
   readonly #onConnected: (publication: SenderPublication) => boolean;
+  readonly #cell = new Int64Cell();
   readonly #liveness = new ReceiverLiveness();
   readonly #frames: StreamFrames;
   readonly #dataSender: DataSender;
   readonly #retransmits: RetransmitHandler;
   readonly #resend: Resend;
-  #lastDataNs: number;
+  #lastDataNs = 0;
   #lastSetupNs: number;
   /** An idle stream checks only for new data until this time, unless a control frame arrives. */
   #restUntilNs = Number.NEGATIVE_INFINITY;
@@ -146,49 +147,50 @@ export class SenderPublication {
       onOverflow: () => counters.onRetransmitOverflow(),
     });
     const nowNs = clock.nanoTime();
-    this.lastStatusMessageNs = Number.NEGATIVE_INFINITY;
     this.#lastDataNs = nowNs - HEARTBEAT_INTERVAL_NS - 1;
     this.#lastSetupNs = nowNs - SETUP_INTERVAL_NS - 1;
     this.#showRequiredReceivers();
   }
 
   /** Does one pass. @returns bytes of data and heartbeats sent. */
-  send(nowNs: number): number {
-    if (nowNs < this.#restUntilNs && this.#dataSender.isWaiting) {
+  send(now: CycleTime): number {
+    if (now.ns < this.#restUntilNs && this.#dataSender.isWaiting) {
       this.#isQuiet ||= true; // avoid the write if it is already true: there may be thousands of idle streams
       return 0;
     }
     if (!this.output.endpoint.isOpen) {
       return 0;
     }
-    if (this.#isSetupElicited || (!this.#hasInitialConnection && this.#mayInvite(nowNs))) {
-      this.#checkSetup(nowNs);
+    if (this.#isSetupElicited || (!this.#hasInitialConnection && this.#mayInvite(now))) {
+      this.#checkSetup(now);
     }
     let bytesSent = this.#dataSender.send();
     if (bytesSent > 0) {
-      this.#lastDataNs = nowNs;
+      this.#lastDataNs = now.ns;
       this.#wakeConductor();
     } else {
       this.#isQuiet = true;
-      bytesSent = this.#checkHeartbeat(nowNs);
-      this.#onIdle(nowNs);
+      bytesSent = this.#checkHeartbeat(now);
+      this.#onIdle(now);
     }
-    this.#retransmits.processTimeouts(this.#resend, nowNs);
+    this.#retransmits.processTimeouts(this.#resend, now);
     this.#restUntilNs = this.#isResting
-      ? Math.min(nowNs + REST_CHECK_INTERVAL_NS, this.#lastDataNs + HEARTBEAT_INTERVAL_NS)
+      ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, this.#lastDataNs + HEARTBEAT_INTERVAL_NS)
       : Number.NEGATIVE_INFINITY;
     return bytesSent;
   }
 
   /** Whether the position of a status message is plausible: within half a term of the sender position. */
-  isPositionPlausible(position: number): boolean {
-    const distance = position - this.#position.getPlain();
+  isPositionPlausible(report: ReceiverReport): boolean {
+    this.#position.getInto(this.#cell);
+    const distance = report.position - this.#cell.value;
     const halfTerm = this.termLength >> 1;
     return distance >= -halfTerm && distance <= halfTerm;
   }
 
-  positionOf(termId: number, termOffset: number): number {
-    return computePosition(termId, termOffset, this.termLength, this.#initialTermId);
+  /** Sets the position of a report. */
+  locate(report: ReceiverReport, termId: number, termOffset: number): void {
+    report.position = computePosition(termId, termOffset, this.termLength, this.#initialTermId);
   }
 
   /** Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good. */
@@ -214,7 +216,7 @@ export class SenderPublication {
 
   /** Called for each status message with a plausible position. */
   onStatusMessage(report: ReceiverReport): void {
-    const nowNs = this.#clock.nanoTime();
+    const { now } = this.#clock;
     const { receiverIdLow: idLow, receiverIdHigh: idHigh } = report;
     if (report.isEndOfStream) {
       this.#liveness.remove(idLow, idHigh);
@@ -222,13 +224,15 @@ export class SenderPublication {
         this.#state.hasUnicastEos = true;
       }
     } else {
-      this.#liveness.onStatusMessage(idLow, idHigh, nowNs);
+      this.#liveness.onStatusMessage(idLow, idHigh, now);
     }
     this.#hasInitialConnection = true;
     this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
     this.#restUntilNs = Number.NEGATIVE_INFINITY;
-    this.lastStatusMessageNs = nowNs;
-    this.#setLimit(this.#flowControl.onStatusMessage(report, this.#limit.getPlain(), nowNs));
+    this.lastStatusMessageNs = now.ns;
+    this.#limit.getInto(this.#cell);
+    this.#cell.value = this.#flowControl.onStatusMessage(report, this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
     this.#showRequiredReceivers();
     this.#showReceivers();
     if (this.#hasReceivers && !this.#isConnectionTold) {
@@ -239,7 +243,7 @@ export class SenderPublication {
   onNak(range: NakRange): void {
     this.#naksReceived.incrementRelease();
     this.#restUntilNs = Number.NEGATIVE_INFINITY;
-    this.#retransmits.onNak(range, this.termLength, this.#flowControl, this.#resend, this.#clock.nanoTime());
+    this.#retransmits.onNak(range, this.termLength, this.#flowControl, this.#resend, this.#clock.now);
   }
 
   /** Answers a request to measure the round trip. */
@@ -287,17 +291,19 @@ export class SenderPublication {
     }
   }
 
-  #checkSetup(nowNs: number): void {
-    if (nowNs - this.#lastSetupNs <= SETUP_INTERVAL_NS) {
+  #checkSetup(now: CycleTime): void {
+    if (now.ns - this.#lastSetupNs <= SETUP_INTERVAL_NS) {
       return;
     }
-    this.#lastSetupNs = nowNs;
+    this.#lastSetupNs = now.ns;
     if (this.#isSetupElicited) {
-      this.#setLimit(this.#flowControl.onSetupSent(this.#limit.getPlain(), nowNs));
+      this.#limit.getInto(this.#cell);
+      this.#cell.value = this.#flowControl.onSetupSent(this.#cell.value, this.#clock.coarseNanoTime());
+      this.#limit.updateFrom(this.#cell);
     }
     const position = this.#position.getPlain();
-    if (!this.#isSetupElicited && nowNs > this.#joinDeadlineNs) {
-      this.#invitationNs = nowNs;
+    if (!this.#isSetupElicited && now.ns > this.#joinDeadlineNs) {
+      this.#invitationNs = now.ns;
       this.#invitationPosition = position;
     }
     if (!this.#frames.sendSetup(this.#termIdAt(position), this.#termOffsetAt(position))) {
@@ -309,10 +315,10 @@ export class SenderPublication {
     }
   }
 
-  #checkHeartbeat(nowNs: number): number {
+  #checkHeartbeat(now: CycleTime): number {
     if (
-      nowNs - this.#lastDataNs <= HEARTBEAT_INTERVAL_NS ||
-      !(this.#hasInitialConnection || this.#followsSpies(nowNs))
+      now.ns - this.#lastDataNs <= HEARTBEAT_INTERVAL_NS ||
+      !(this.#hasInitialConnection || this.#followsSpies(now))
     ) {
       return 0;
     }
@@ -322,7 +328,7 @@ export class SenderPublication {
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
       this.#counters.onShortSend();
     }
-    this.#lastDataNs = nowNs;
+    this.#lastDataNs = now.ns;
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;
   }
@@ -338,43 +344,41 @@ export class SenderPublication {
    * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has answered. So the
    * sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for it.
    */
-  #followsSpies(nowNs: number): boolean {
+  #followsSpies(now: CycleTime): boolean {
     return (
-      this.spec.spiesSimulateConnection && !this.#hasReceivers && this.#state.hasSpies && nowNs > this.#joinDeadlineNs
+      this.spec.spiesSimulateConnection && !this.#hasReceivers && this.#state.hasSpies && now.ns > this.#joinDeadlineNs
     );
   }
 
   /** The first SETUP is always sent, so that a receiver that is there already gets the stream from its start. */
-  #mayInvite(nowNs: number): boolean {
-    return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.#followsSpies(nowNs);
+  #mayInvite(now: CycleTime): boolean {
+    return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.#followsSpies(now);
   }
 
-  #followSpies(nowNs: number): void {
+  #followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
     // A receiver may still answer the last SETUP.
     const isTooFar =
-      nowNs < this.#invitationNs + JOIN_TIMEOUT_NS && spyPosition > this.#invitationPosition + (this.termLength >> 2);
+      now.ns < this.#invitationNs + JOIN_TIMEOUT_NS && spyPosition > this.#invitationPosition + (this.termLength >> 2);
     if (!isTooFar) {
       this.#position.proposeMaxRelease(spyPosition);
     }
-    this.#setLimit(this.#flowControl.onIdle(this.#position.getPlain(), nowNs));
+    this.#position.getInto(this.#cell);
+    this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
   }
 
-  #onIdle(nowNs: number): void {
-    if (this.#followsSpies(nowNs)) {
-      this.#followSpies(nowNs);
+  #onIdle(now: CycleTime): void {
+    if (this.#followsSpies(now)) {
+      this.#followSpies(now);
     } else {
-      this.#setLimit(this.#flowControl.onIdle(this.#limit.getPlain(), nowNs));
+      this.#limit.getInto(this.#cell);
+      this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
+      this.#limit.updateFrom(this.#cell);
     }
     this.#showRequiredReceivers();
-    this.#liveness.onIdle(nowNs, this.#connectionTimeoutNs);
+    this.#liveness.onIdle(now, this.#connectionTimeoutNs);
     this.#showReceivers();
-  }
-
-  #setLimit(limit: number): void {
-    if (limit !== this.#limit.getPlain()) {
-      this.#limit.set(limit);
-    }
   }
 
   #showReceivers(): void {

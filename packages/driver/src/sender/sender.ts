@@ -11,7 +11,14 @@
  * @source aeron-driver/Sender
  */
 
-import { type Agent, type AgentInbox, CachedClock, type Clock, DutyCycleTracker } from '@aeron/core/internal';
+import {
+  type Agent,
+  type AgentInbox,
+  CachedClock,
+  type Clock,
+  type CycleTime,
+  DutyCycleTracker,
+} from '@aeron/core/internal';
 import type { SenderCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
@@ -92,29 +99,27 @@ export class Sender implements Agent {
   }
 
   doWork(): number {
-    const nowNs = this.#realClock.nanoTime();
-    this.#clock.updateNanoTime(nowNs);
-    this.#dutyCycle.measureAndUpdate(nowNs);
+    const now = this.#clock.startCycle(this.#realClock, this.#dutyCycle);
     this.#events.refresh();
     let workCount = this.#outbox.flush();
     workCount += this.#inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     workCount += this.#commands.checkSockets();
 
     const shortSendsBefore = this.#counters.shortSendCount;
-    const bytesSent = this.#send(nowNs);
+    const bytesSent = this.#send(now);
     const isPollDue =
       bytesSent === 0 ||
       ++this.#passesSincePoll >= this.#pollRatio ||
-      this.#pollDeadlineNs < nowNs ||
+      this.#pollDeadlineNs < now.ns ||
       shortSendsBefore !== this.#counters.shortSendCount;
     if (isPollDue) {
       this.#passesSincePoll = 0;
-      this.#pollDeadlineNs = nowNs + this.#pollIntervalNs;
-      workCount += this.#poll(nowNs);
+      this.#pollDeadlineNs = now.ns + this.#pollIntervalNs;
+      workCount += this.#poll(now);
     }
-    if (this.#reResolutionIntervalNs > 0 && this.#reResolutionDeadlineNs < nowNs) {
-      this.#reResolutionDeadlineNs = nowNs + this.#reResolutionIntervalNs;
-      this.#checkReResolution(nowNs);
+    if (this.#reResolutionIntervalNs > 0 && this.#reResolutionDeadlineNs < now.ns) {
+      this.#reResolutionDeadlineNs = now.ns + this.#reResolutionIntervalNs;
+      this.#checkReResolution(now.ns);
     }
     return workCount + bytesSent;
   }
@@ -123,17 +128,17 @@ export class Sender implements Agent {
     this.#commands.close();
   }
 
-  #send(nowNs: number): number {
+  #send(now: CycleTime): number {
     const publications = this.#publications;
     const count = publications.length;
     const start = this.#startIndex < count ? this.#startIndex : 0;
     this.#startIndex = start + 1;
     let bytesSent = 0;
     for (let i = start; i < count; i++) {
-      bytesSent += this.#sendOne(publications[i] as SenderPublication, nowNs);
+      bytesSent += this.#sendOne(publications[i] as SenderPublication, now);
     }
     for (let i = 0; i < start; i++) {
-      bytesSent += this.#sendOne(publications[i] as SenderPublication, nowNs);
+      bytesSent += this.#sendOne(publications[i] as SenderPublication, now);
     }
     if (bytesSent > 0) {
       this.#counters.bytesSent.addRelease(bytesSent);
@@ -142,31 +147,31 @@ export class Sender implements Agent {
   }
 
   /** Catches errors, so that a failing stream does not affect others. */
-  #sendOne(publication: SenderPublication, nowNs: number): number {
+  #sendOne(publication: SenderPublication, now: CycleTime): number {
     try {
-      return publication.send(nowNs);
+      return publication.send(now);
     } catch (error) {
-      this.#onError(error, nowNs);
+      this.#onError(error, now.ns);
       return 0;
     }
   }
 
-  #poll(nowNs: number): number {
+  #poll(now: CycleTime): number {
     let bytesReceived = 0;
     for (let i = 0; i < this.#endpoints.length; i++) {
       const endpoint = this.#endpoints[i] as SendChannelEndpoint;
       if (endpoint.isOpen) {
-        bytesReceived += this.#pollEndpoint(endpoint, nowNs);
+        bytesReceived += this.#pollEndpoint(endpoint, now);
       }
     }
     return bytesReceived;
   }
 
-  #pollEndpoint(endpoint: SendChannelEndpoint, nowNs: number): number {
+  #pollEndpoint(endpoint: SendChannelEndpoint, now: CycleTime): number {
     try {
-      return this.#controlPoller.poll(endpoint, nowNs);
+      return this.#controlPoller.poll(endpoint, now);
     } catch (error) {
-      this.#onError(error, nowNs);
+      this.#onError(error, now.ns);
       return 0;
     }
   }

@@ -3,7 +3,7 @@ import { SharedImageState } from './shared-image-state.ts';
 import { createStateMemory, GAP_RING_CAPACITY, StateSlots, stateSlot } from './state-table.ts';
 
 const CONDUCTOR_SAYS: Readonly<Record<string, (state: SharedImageState) => unknown>> = {
-  'a status message': (state) => state.scheduleStatusMessage(64, 1024),
+  'a status message': (state) => state.scheduleStatusMessage({ value: 64 }, 1024),
   'a loss': (state) => state.scheduleLoss(1, 64, 32),
   'one of several gaps': (state) => state.offerGap(1, 64, 32),
   'the end of the stream': (state) => {
@@ -81,7 +81,7 @@ describe('the shared state of an image', () => {
     const [first, second] = [slots.allocate(), slots.allocate()];
     const state = new SharedImageState(stateSlot(memory, first));
     const other = new SharedImageState(stateSlot(memory, second));
-    state.scheduleStatusMessage(64, 1024);
+    state.scheduleStatusMessage({ value: 64 }, 1024);
     state.endStream();
     expect([other.conductorChange(0), other.isEndOfStream]).toEqual([0, false]);
     other.isRevoked = true;

@@ -11,7 +11,7 @@
  *
  *   conductor writes: status message, loss, isSendingEos, rttRequest, state     receiver writes: the rest
  */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import { type AtomicBuffer, type CycleTime, Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import { GAP_ENTRY_LENGTH, GAP_RING_CAPACITY, type StateSlot, WakeList } from './state-table.ts';
 import { Waker } from './wake-flags.ts';
 
@@ -46,6 +46,8 @@ const GAP_LENGTH_OFFSET = 8;
 export const NO_CHANGE = 0;
 /** Result of reading values that are being written. */
 export const IN_CHANGE = -1;
+
+const cell = new Int64Cell();
 
 /** @source aeron-driver/PublicationImage (the fields that both of its threads use) */
 export class SharedImageState {
@@ -90,9 +92,9 @@ export class SharedImageState {
   }
 
   /** Conductor: sets the contents of the next status message. */
-  scheduleStatusMessage(position: number, windowLength: number): void {
+  scheduleStatusMessage(position: Int64Cell, windowLength: number): void {
     const change = this.#begin(SM_BEGIN_OFFSET);
-    this.#buffer.putInt64(this.#start + SM_POSITION_OFFSET, position);
+    storeInt64ReleaseCell(this.#buffer, (this.#start + SM_POSITION_OFFSET) >> 3, position);
     this.#buffer.putInt32(this.#start + SM_WINDOW_OFFSET, windowLength);
     this.#buffer.putInt32Release(this.#start + SM_END_OFFSET, change);
     this.#notifyReceiver();
@@ -203,8 +205,11 @@ export class SharedImageState {
   get lastPacketTimeNs(): number {
     return this.#buffer.getInt64Volatile(this.#start + LAST_PACKET_TIME_OFFSET);
   }
-  set lastPacketTimeNs(value: number) {
-    this.#buffer.putInt64Release(this.#start + LAST_PACKET_TIME_OFFSET, value);
+
+  /** Receiver: sets `lastPacketTimeNs`. */
+  onPacket(now: CycleTime): void {
+    cell.value = now.ns;
+    storeInt64ReleaseCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, cell);
   }
 
   /** Writer: receiver. The log's metadata has the position of the end. */

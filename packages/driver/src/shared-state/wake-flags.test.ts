@@ -43,7 +43,11 @@ describe('waking an agent', () => {
   });
 
   it.each<[string, WakeList, (image: SharedImageState) => void]>([
-    ['a status message is scheduled', WakeList.RECEIVER_IMAGES, (image) => image.scheduleStatusMessage(64, 1024)],
+    [
+      'a status message is scheduled',
+      WakeList.RECEIVER_IMAGES,
+      (image) => image.scheduleStatusMessage({ value: 64 }, 1024),
+    ],
     ['a loss is scheduled', WakeList.RECEIVER_IMAGES, (image) => image.scheduleLoss(1, 64, 32)],
     ['a gap is offered', WakeList.RECEIVER_IMAGES, (image) => image.offerGap(1, 64, 32)],
     ['the image is given up', WakeList.RECEIVER_IMAGES, (image) => Object.assign(image, { isClosing: true })],

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A receiver that gets the same packets in each pass, over a socket without system calls. For tests of allocation and micro-benchmarks. */
-import { AtomicCounter, type DatagramHandler, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  type DatagramHandler,
+  type DatagramSocket,
+  Int64Cell,
+  UNBOUNDED_BURST,
+} from '@aeron/core/internal';
 import {
   dataFrame,
   INITIAL_TERM_ID,
@@ -14,6 +20,7 @@ import {
 } from './receiver-harness.ts';
 
 export const PACKET_COUNT = 4;
+const FIRST_POSITION = new Int64Cell();
 export const PACKET_LENGTH = 128;
 /** Datagrams are adjacent in memory, so most of them start at an address that is not a multiple of 8. */
 export const START = 12;
@@ -113,7 +120,7 @@ export function busyReceiver() {
     },
     answer: (): void => {
       socket.isBusy = false;
-      image.state.scheduleStatusMessage(0, 4096);
+      image.state.scheduleStatusMessage(FIRST_POSITION, 4096);
       image.state.scheduleLoss(INITIAL_TERM_ID, 0, 64);
       image.state.offerGap(INITIAL_TERM_ID, 128, 64);
       pass();

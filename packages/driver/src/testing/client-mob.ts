@@ -87,7 +87,7 @@ export class Mob {
   #receive(): void {
     const { agents } = this.driver;
     for (const image of agents.images) {
-      image.lastPacketTimeNs = this.driver.platform.clock.nanoTime();
+      image.onPacket({ ns: this.driver.platform.clock.nanoTime() });
       image.isDeactivated ||= this.#random.chance(0.1);
     }
     const endpoints = agents.of('open-receive-endpoint').slice(-2);

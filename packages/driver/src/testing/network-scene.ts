@@ -177,7 +177,7 @@ export class NetworkScene {
   /** Creates an image in state ACTIVE, which has received packets. */
   activeImage(endpointId: number, setup: Partial<Setup> = {}): SceneImage {
     const image = this.image(endpointId, setup);
-    image.state.lastPacketTimeNs = this.nowNs;
+    image.state.onPacket({ ns: this.nowNs });
     this.driver.settle();
     return image;
   }
@@ -194,7 +194,7 @@ export class NetworkScene {
     term?.putInt32Release(offset, length);
     file.unmap();
     hwmPosition.proposeMaxRelease(position + length);
-    state.lastPacketTimeNs = this.nowNs;
+    state.onPacket({ ns: this.nowNs });
     return position + length;
   }
 

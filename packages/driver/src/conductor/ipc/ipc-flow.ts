@@ -61,8 +61,8 @@ export class IpcFlow extends PublisherFlow {
     if (newLimit < this.tripLimit) {
       return 0;
     }
-    this.cleanTo(this.slowest);
-    this.setLimit(newLimit);
+    this.cleanBehind(0);
+    this.setWindow(this.windowLength);
     this.tripLimit = newLimit + this.tripGain;
     return 1;
   }
@@ -75,12 +75,13 @@ export class IpcFlow extends PublisherFlow {
   /** Without subscribers the publisher must not write what nobody will read. */
   private pullLimitBack(): number {
     const position = this.consumedPosition;
-    if (this.limitPosition <= position) {
+    if (this.limit.value <= position) {
       return 0;
     }
     this.tripLimit = position;
-    this.setLimit(position);
-    this.cleanTo(position);
+    this.slowest = position;
+    this.setWindow(0);
+    this.cleanBehind(0);
     return 1;
   }
 }

@@ -83,17 +83,17 @@ describe('ImageFlow', () => {
     const fixture = new Fixture();
     const { flow } = fixture;
     const position = fixture.subscribe();
-    flow.update(0);
-    flow.update(0);
+    flow.update({ ns: 0 });
+    flow.update({ ns: 0 });
     expect(flow.hasMoved).toBe(false);
     fixture.receive(0);
     for (let i = 0; i < 3; i++) {
-      flow.update(0);
+      flow.update({ ns: 0 });
       expect(flow.hasMoved).toBe(true);
     }
     position.set(FRAME);
-    flow.update(0);
-    flow.update(0);
+    flow.update({ ns: 0 });
+    flow.update({ ns: 0 });
     expect(flow.hasMoved).toBe(false);
   });
 
@@ -105,7 +105,7 @@ describe('ImageFlow', () => {
     expect(fixture.flow.isComplete).toBe(true);
     fixture.receive(join);
     expect(fixture.flow.isComplete).toBe(false);
-    fixture.flow.update(0);
+    fixture.flow.update({ ns: 0 });
     expect(fixture.flow.isComplete).toBe(true);
     expect(fixture.flow.isDrained()).toBe(false);
     position.set(join + FRAME);
@@ -115,7 +115,7 @@ describe('ImageFlow', () => {
   it('continues while all subscribers are resting', () => {
     const fixture = new Fixture();
     fixture.receive(0);
-    expect(fixture.flow.update(0)).toBe(0);
+    expect(fixture.flow.update({ ns: 0 })).toBe(0);
     expect(fixture.rebuild.get()).toBe(1024);
     expect(fixture.scheduled.change).toBe(0);
   });
@@ -125,9 +125,9 @@ describe('ImageFlow', () => {
     fixture.subscribe();
     fixture.receive(TERM_LENGTH - FRAME);
     fixture.receive(TERM_LENGTH);
-    fixture.flow.update(0);
+    fixture.flow.update({ ns: 0 });
     expect(fixture.rebuild.get()).toBe(TERM_LENGTH);
-    fixture.flow.update(1);
+    fixture.flow.update({ ns: 1 });
     expect(fixture.rebuild.get()).toBe(TERM_LENGTH + FRAME);
   });
 
@@ -135,7 +135,7 @@ describe('ImageFlow', () => {
     const fixture = new Fixture(TERM_LENGTH);
     fixture.subscribe();
     fixture.receive(TERM_LENGTH + 3 * FRAME);
-    fixture.flow.update(0);
+    fixture.flow.update({ ns: 0 });
     expect(fixture.gaps).toEqual([[TERM_ID + 1, 0, 3 * FRAME]]);
   });
 
@@ -158,20 +158,20 @@ describe('ImageFlow', () => {
     };
     const fixture = new Fixture(0, congestionControl);
     fixture.subscribe();
-    expect(fixture.flow.update(0)).toBe(0);
+    expect(fixture.flow.update({ ns: 0 })).toBe(0);
     windowLength = WINDOW / 2;
-    expect(fixture.flow.update(1)).toBe(1);
+    expect(fixture.flow.update({ ns: 1 })).toBe(1);
     expect(fixture.scheduled).toEqual({ position: 0, windowLength: WINDOW / 2, change: 1 });
     expect(fixture.flow.windowLength).toBe(WINDOW / 2);
-    expect(fixture.flow.update(2)).toBe(0);
+    expect(fixture.flow.update({ ns: 2 })).toBe(0);
     isForced = true;
-    expect(fixture.flow.update(3)).toBe(1);
+    expect(fixture.flow.update({ ns: 3 })).toBe(1);
     fixture.state.onRtt(1234);
-    fixture.flow.update(4);
-    fixture.flow.update(4);
+    fixture.flow.update({ ns: 4 });
+    fixture.flow.update({ ns: 4 });
     expect(rtts).toEqual([1234]);
     expect(fixture.state.rttRequestCount).toBe(0);
-    fixture.flow.update(5);
+    fixture.flow.update({ ns: 5 });
     expect(fixture.state.rttRequestCount).toBe(1);
   });
 
@@ -182,7 +182,7 @@ describe('ImageFlow', () => {
       fixture.receive(position);
     }
     first.set(WINDOW / 2);
-    fixture.flow.update(0);
+    fixture.flow.update({ ns: 0 });
     expect(fixture.flow.joinPosition()).toBe(WINDOW / 2);
     first.set(-77); // an invalid position
     expect(fixture.flow.joinPosition()).toBe(WINDOW / 2);
@@ -197,7 +197,7 @@ describe('ImageFlow', () => {
     const missing: number[] = [];
     let highest = 0;
     for (let i = 0; i < 2000; i++) {
-      fixture.flow.update(i);
+      fixture.flow.update({ ns: i });
       const { position: announced, windowLength } = fixture.scheduled;
       const limit = announced + (windowLength || WINDOW);
       for (let n = random.nextInt(20); n > 0 && highest + FRAME <= limit; n--) {
@@ -230,19 +230,19 @@ describe('ImageFlow', () => {
   it('allocates nothing per update', () => {
     const fixture = new Fixture();
     const subscriber = fixture.subscribe();
-    const now = new Float64Array(2);
+    const now = { ns: 0 };
+    let position = 0;
     const idle = () => {
-      now[0] = (now[0] as number) + 1000;
-      fixture.flow.update(now[0] as number);
+      now.ns += 1000;
+      fixture.flow.update(now);
     };
     expect(allocationPerCall(idle, 20_000)).toBeLessThan(8);
     const moving = () => {
-      const position = now[1] as number;
       fixture.receive(position);
-      now[1] = position + FRAME;
-      now[0] = (now[0] as number) + 1000;
-      subscriber.set(position + FRAME);
-      fixture.flow.update(now[0] as number);
+      position += FRAME;
+      now.ns += 1000;
+      subscriber.set(position);
+      fixture.flow.update(now);
     };
     expect(allocationPerCall(moving, 20_000)).toBeLessThan(8);
   });

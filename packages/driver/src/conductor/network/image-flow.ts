@@ -10,8 +10,8 @@
  * @hot
  */
 
-import { cleanImage, FRAME_ALIGNMENT, indexByPosition } from '@aeron/codecs/internal';
-import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { FRAME_ALIGNMENT, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
+import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
 import type { CongestionControl, RebuildProgress } from '../../congestion/congestion-control.ts';
 import type { ImageLossDetector } from '../../loss/image-loss-detector.ts';
 import type { SharedImageState } from '../../shared-state/shared-image-state.ts';
@@ -48,9 +48,9 @@ export class ImageFlow extends SubscribedFlow {
   private readonly highest = new Int64Cell();
   /** The value of `rcv-pos` during an update. */
   private readonly complete = new Int64Cell();
-  private smPosition = 0;
+  private readonly smPosition = new Int64Cell();
   private smWindowLength: number;
-  private cleanPosition = 0;
+  private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
   private rttChangeNumber: number;
 
@@ -67,9 +67,9 @@ export class ImageFlow extends SubscribedFlow {
     this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, initialTermId };
     this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
     this.highest.value = joinPosition;
-    this.smPosition = joinPosition;
+    this.smPosition.value = joinPosition;
     this.smWindowLength = fields.congestionControl.initialWindowLength;
-    this.cleanPosition = joinPosition;
+    this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
     fields.hwmPosition.set(joinPosition);
@@ -101,29 +101,29 @@ export class ImageFlow extends SubscribedFlow {
   }
 
   /** @returns 1 if the receiver must send a status message, else 0. */
-  update(nowNs: number): number {
+  update(now: CycleTime): number {
     this.hasMoved = this.hwmPosition.getInto(this.highest);
     this.rebuildCounter.getInto(this.complete);
     this.trackSubscribers();
     const { slowest } = this;
-    this.trackRtt(nowNs);
+    this.trackRtt(now);
     this.hasMoved ||= slowest < this.highest.value; // a subscriber that is behind can move at any time without waking the conductor
-    this.advance(nowNs);
+    this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
-    progress.lastStatusMessagePosition = this.smPosition;
+    progress.lastStatusMessagePosition = this.smPosition.value;
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss;
-    const isForced = congestionControl.onTrackRebuild(progress, nowNs);
+    const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const window = congestionControl.windowLength;
-    const isDue = isForced || slowest > this.smPosition + (window >> 2) || window !== this.smWindowLength;
+    const isDue = isForced || slowest > this.smPosition.value + (window >> 2) || window !== this.smWindowLength;
     if (!isDue) {
       return 0;
     }
     this.hasMoved = true;
-    this.cleanTo(slowest - this.termLength);
-    this.smPosition = slowest;
+    this.cleaner.clean(slowest - this.termLength - this.cleaner.position);
+    this.smPosition.value = slowest;
     this.smWindowLength = window;
-    this.state.scheduleStatusMessage(slowest, window);
+    this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
   }
 
@@ -134,7 +134,7 @@ export class ImageFlow extends SubscribedFlow {
 
   /** A new subscriber starts at the slowest one, but not before the last status message. */
   override joinPosition(): number {
-    return Math.max(alignedDown(this.slowestBelow(this.rebuildCounter.getPlain())), this.smPosition);
+    return Math.max(alignedDown(this.slowestBelow(this.rebuildCounter.getPlain())), this.smPosition.value);
   }
 
   /**
@@ -148,18 +148,18 @@ export class ImageFlow extends SubscribedFlow {
     this.scanSubscribers();
     // Subscribers write any value. Only whole frames that were received are plausible.
     this.fastestPosition = Math.min(this.fastest, this.highest.value);
-    this.slowest = Math.max(alignedDown(this.slowest), this.smPosition);
+    this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
 
   /** Searches for gaps, starting where the image was complete. */
-  private advance(nowNs: number): void {
+  private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     const hwm = this.highest.value;
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
       // Nothing is missing: the usual case of an idle stream.
-      this.lossDetector.onComplete(nowNs);
+      this.lossDetector.onComplete(now);
       complete.value = position;
       this.rebuildCounter.proposeMaxFrom(complete);
       return;
@@ -168,27 +168,20 @@ export class ImageFlow extends SubscribedFlow {
     rebuild.rebuildPosition = position;
     rebuild.hwmPosition = hwm;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
-    const completeOffset = this.lossDetector.scan(term, rebuild, nowNs);
+    const completeOffset = this.lossDetector.scan(term, rebuild, now);
     complete.value = position - (position & (termLength - 1)) + completeOffset;
     this.rebuildCounter.proposeMaxFrom(complete);
   }
 
-  private trackRtt(nowNs: number): void {
+  private trackRtt(now: CycleTime): void {
     const { state, congestionControl } = this;
     const change = state.rttChangeNumber;
     if (change !== this.rttChangeNumber) {
       this.rttChangeNumber = change;
-      congestionControl.onRttMeasurement(state.rttNs, nowNs);
+      congestionControl.onRttMeasurement(state.rttNs, now.ns);
     }
-    if (congestionControl.shouldMeasureRtt(nowNs)) {
+    if (congestionControl.shouldMeasureRtt(now.ns)) {
       state.requestRtt();
-    }
-  }
-
-  /** Zeroes the log up to `position`, but at most to the end of the term. The rest follows with the next status message. */
-  private cleanTo(position: number): void {
-    if (position > this.cleanPosition) {
-      this.cleanPosition = cleanImage(this.terms, this.termLength, this.cleanPosition, position);
     }
   }
 }

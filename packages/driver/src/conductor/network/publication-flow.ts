@@ -67,12 +67,12 @@ export class PublicationFlow extends PublisherFlow {
       this.updateMaxSpyPosition();
     }
     const newLimit = this.slowest + this.windowLength;
-    if (newLimit <= this.limitPosition) {
+    if (newLimit <= this.limit.value) {
       return 0;
     }
-    this.cleanTo(this.slowest - this.termLength);
-    if (this.isCleanFor(newLimit)) {
-      this.setLimit(newLimit);
+    this.cleanBehind(this.termLength);
+    if (this.isWindowClean()) {
+      this.setWindow(this.windowLength);
     }
     return 1;
   }
@@ -102,18 +102,19 @@ export class PublicationFlow extends PublisherFlow {
   /** Without receivers the publisher must not write what nobody will get. */
   private pullLimitBack(): number {
     const sent = this.sent.value;
-    if (this.limitPosition <= sent) {
+    if (this.limit.value <= sent) {
       return 0;
     }
-    this.setLimit(sent);
-    this.cleanTo(sent - this.termLength);
+    this.slowest = sent;
+    this.setWindow(0);
+    this.cleanBehind(this.termLength);
     return 1;
   }
 
-  /** Whether everything that the publisher may write up to `limit` is zeroed. Terms are zeroed from start to end. */
-  private isCleanFor(limit: number): boolean {
-    const dirtyTerm = Math.floor(this.cleanPosition / this.termLength);
-    const gap = Math.floor(limit / this.termLength) - dirtyTerm;
-    return gap < 2 || (gap === 2 && this.cleanPosition % this.termLength !== 0);
+  /** Whether everything that the publisher may write in a whole window is zeroed. Terms are zeroed from start to end. */
+  private isWindowClean(): boolean {
+    const dirtyTerm = Math.floor(this.cleaner.position / this.termLength);
+    const gap = Math.floor((this.slowest + this.windowLength) / this.termLength) - dirtyTerm;
+    return gap < 2 || (gap === 2 && this.cleaner.position % this.termLength !== 0);
   }
 }

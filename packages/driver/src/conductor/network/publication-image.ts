@@ -10,7 +10,7 @@
  */
 
 import { SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
-import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
+import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { NO_CHANGE, type SharedImageState } from '../../shared-state/shared-image-state.ts';
@@ -132,10 +132,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   /** Updates flow control and follows the receiver. */
-  track(nowNs: number): number {
-    const workCount = this.#isRebuilding ? this.#flow.update(nowNs) : 0;
+  track(now: CycleTime): number {
+    const workCount = this.#isRebuilding ? this.#flow.update(now) : 0;
     this.idlePasses = idlePassesAfter(this.idlePasses, this.#isRebuilding && this.#flow.hasMoved);
-    this.#followReceiver(nowNs);
+    this.#followReceiver(now.ns);
     return workCount;
   }
 

@@ -6,7 +6,7 @@
  * @hot
  */
 
-import { cleanPublication, indexByPosition, ProducerPosition, scanTermBlock } from '@aeron/codecs/internal';
+import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
@@ -25,9 +25,8 @@ export abstract class PublisherFlow extends SubscribedFlow {
   override readonly windowLength: number;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
-  protected limitPosition = 0;
-  /** The log is zeroed up to here. */
-  protected cleanPosition = 0;
+  protected readonly limit = new Int64Cell();
+  protected readonly cleaner: TermCleaner;
   private readonly cell = new Int64Cell();
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
@@ -42,8 +41,8 @@ export abstract class PublisherFlow extends SubscribedFlow {
     this.publisherPosition = publisherPosition;
     this.publisherLimit = publisherLimit;
     const start = this.producers.value;
-    this.limitPosition = start;
-    this.cleanPosition = start;
+    this.limit.value = start;
+    this.cleaner = new TermCleaner('publication', log.terms, start);
     publisherPosition.set(start);
     publisherLimit.set(start);
   }
@@ -82,21 +81,19 @@ export abstract class PublisherFlow extends SubscribedFlow {
 
   /** Stops the publisher. @returns its position. */
   closeLimit(): number {
-    const position = this.samplePublisherPosition();
-    this.setLimit(position);
-    return position;
+    this.limit.value = this.samplePublisherPosition();
+    this.publisherLimit.setFrom(this.limit);
+    return this.limit.value;
   }
 
-  protected setLimit(position: number): void {
-    this.limitPosition = position;
-    this.cell.value = position;
-    this.publisherLimit.setFrom(this.cell);
+  /** Sets the limit `length` bytes after the slowest consumer. */
+  protected setWindow(length: number): void {
+    this.limit.value = this.slowest + length;
+    this.publisherLimit.setFrom(this.limit);
   }
 
-  /** Zeroes the log up to `position`, but at most to the end of the term. The rest follows when the limit moves again. */
-  protected cleanTo(position: number): void {
-    if (position > this.cleanPosition) {
-      this.cleanPosition = cleanPublication(this.terms, this.termLength, this.cleanPosition, position);
-    }
+  /** Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit moves again. */
+  protected cleanBehind(length: number): void {
+    this.cleaner.clean(this.slowest - length - this.cleaner.position);
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All publications of one medium, or all images, with the loop that updates them in every duty cycle. Conductor only. */
-import { type ErrorHandler, type ManagedResource, ManagedResources } from '@aeron/core/internal';
+import { type CycleTime, type ErrorHandler, type ManagedResource, ManagedResources } from '@aeron/core/internal';
 import { FEW_TURNS, IdleTurns, MANY_TURNS } from '../../agents/idle-turns.ts';
 import type { WakeFlags } from '../../shared-state/wake-flags.ts';
 
@@ -12,7 +12,7 @@ export interface TrackedStream extends ManagedResource {
   /** Number of duty cycles in a row without progress. */
   idlePasses: number;
   /** Updates flow control. @returns the amount of work done. */
-  track(nowNs: number): number;
+  track(now: CycleTime): number;
 }
 
 export class StreamList<Stream extends TrackedStream> extends ManagedResources<Stream> {
@@ -31,11 +31,11 @@ export class StreamList<Stream extends TrackedStream> extends ManagedResources<S
   }
 
   /** Updates all streams. Idle streams take turns. @returns the amount of work done. */
-  track(nowNs: number): number {
+  track(now: CycleTime): number {
     const streams = this.items;
     const wakeFlags = this.#wakeFlags;
     let workCount = 0;
-    this.#turns.begin(streams.length, nowNs);
+    this.#turns.begin(streams.length, now);
     const hasWakeFlags = wakeFlags?.begin() ?? false;
     for (let i = 0; i < streams.length; i++) {
       const stream = streams[i] as Stream;
@@ -43,7 +43,7 @@ export class StreamList<Stream extends TrackedStream> extends ManagedResources<S
         stream.idlePasses = 0;
       }
       if (!this.#turns.canSkip(i, stream.idlePasses)) {
-        workCount += stream.track(nowNs);
+        workCount += stream.track(now);
       }
     }
     return workCount;
