@@ -54,7 +54,7 @@ const MEASUREMENTS: readonly Measurement[] = [
   },
   {
     name: 'replay',
-    rounds: 9,
+    rounds: 21,
     async measure(probe, length) {
       return { replayNs: await probe.replay(length, probe.countOf(WARM_UP_BYTES)) };
     },

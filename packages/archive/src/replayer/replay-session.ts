@@ -33,6 +33,7 @@ import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { SegmentReader } from '../storage/segment-reader.ts';
 import { enclosingFrame, isFrameOf } from './frame-search.ts';
+import { FreshPages } from './fresh-pages.ts';
 import { rewriteFrames } from './replay-block.ts';
 import { ReplayPublication } from './replay-publication.ts';
 import type { RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
@@ -62,6 +63,7 @@ export class ReplaySession {
   readonly #command: StartReplayCommand;
   readonly #services: ReplayServices;
   readonly #publication: ReplayPublication;
+  readonly #freshPages: FreshPages;
   readonly #reader: SegmentReader;
   readonly #deadlineNs: number;
   #limitCounter: GuardedCounter | undefined;
@@ -91,6 +93,7 @@ export class ReplaySession {
       this.#limitCounter = new GuardedCounter(counters, command.readLimit);
     }
     this.#reader = new SegmentReader(files, config.archiveDirectoryName, command.recordingId, command);
+    this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, services);
   }
@@ -145,6 +148,7 @@ export class ReplaySession {
     this.#state = 'ENDED';
     this.#reader.close();
     this.#publication.close();
+    this.#freshPages.close();
   }
 
   #open(): number {
@@ -224,6 +228,7 @@ export class ReplaySession {
     const position = this.#position;
     const offset = computeTermOffsetFromPosition(position, termBuffer.capacity);
     const bodyOffset = offset + DATA_HEADER_BLOCK_LENGTH;
+    this.#freshPages.provide(termBuffer, position, length);
     termBuffer.putBytes(offset + FIRST_WORD_LENGTH, header, FIRST_WORD_LENGTH, HEADER_REST_LENGTH);
     const bodyLength = length - DATA_HEADER_BLOCK_LENGTH;
     const startNs = clock.nanoTime();

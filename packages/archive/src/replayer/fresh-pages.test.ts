@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import { AtomicBuffer } from '@aeron/core';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { FreshPages } from './fresh-pages.ts';
+
+const TERM_LENGTH = 256 * 1024;
+const LOG_FILE = '/replay.logbuffer';
+const TERM_OFFSET = 96;
+/** In the last of the three terms of the file. */
+const START = 5 * TERM_LENGTH + TERM_OFFSET;
+const REST_OF_TERM = TERM_LENGTH - TERM_OFFSET;
+
+/** The file is filled with ones, so that each write shows. */
+function setUp() {
+  const { files } = new SimulatedWorld(1).platform('archive');
+  files.write(LOG_FILE, new Uint8Array(3 * TERM_LENGTH + 4096).fill(1));
+  const pages = new FreshPages(files, LOG_FILE, TERM_LENGTH, START);
+  const provide = (position: number) => pages.provide(AtomicBuffer.allocate(TERM_LENGTH), position, REST_OF_TERM);
+  return { files, provide };
+}
+
+describe('the fresh pages of a replay', () => {
+  it('are written exactly where the next block goes', () => {
+    const { files, provide } = setUp();
+    provide(START);
+    const content = files.read(LOG_FILE);
+    expect([content.indexOf(0), content.lastIndexOf(0) + 1]).toEqual([2 * TERM_LENGTH + TERM_OFFSET, 3 * TERM_LENGTH]);
+  });
+
+  it('are not written once the log reuses its terms', () => {
+    const { files, provide } = setUp();
+    provide(START + 3 * TERM_LENGTH);
+    expect(files.read(LOG_FILE).indexOf(0)).toBe(-1);
+  });
+
+  it('are left to page faults after the first failure', () => {
+    const { files, provide } = setUp();
+    files.deleteFile(LOG_FILE);
+    const open = jest.spyOn(files, 'open');
+    provide(START);
+    provide(START + TERM_LENGTH);
+    expect(open).toHaveBeenCalledTimes(1);
+  });
+});
