@@ -14,9 +14,11 @@ const REST_OF_TERM = TERM_LENGTH - TERM_OFFSET;
 function setUp() {
   const { files } = new SimulatedWorld(1).platform('archive');
   files.write(LOG_FILE, new Uint8Array(3 * TERM_LENGTH + 4096).fill(1));
+  const file = files.open(LOG_FILE, 'read-write');
+  jest.spyOn(files, 'open').mockReturnValueOnce(file);
   const pages = new FreshPages(files, LOG_FILE, TERM_LENGTH, START);
   const provide = (position: number) => pages.provide(AtomicBuffer.allocate(TERM_LENGTH), position, REST_OF_TERM);
-  return { files, provide };
+  return { files, file, provide };
 }
 
 describe('the fresh pages of a replay', () => {
@@ -33,12 +35,21 @@ describe('the fresh pages of a replay', () => {
     expect(files.read(LOG_FILE).indexOf(0)).toBe(-1);
   });
 
-  it('are left to page faults after the first failure', () => {
+  it('are not written to a newer log with the same name', () => {
     const { files, provide } = setUp();
     files.deleteFile(LOG_FILE);
-    const open = jest.spyOn(files, 'open');
+    files.write(LOG_FILE, Uint8Array.of(2));
+    provide(START);
+    expect(files.read(LOG_FILE)).toHaveLength(1);
+  });
+
+  it('are left to page faults after the first failure', () => {
+    const { file, provide } = setUp();
+    const write = jest.spyOn(file, 'write').mockImplementation(() => {
+      throw new Error('EINVAL');
+    });
     provide(START);
     provide(START + TERM_LENGTH);
-    expect(open).toHaveBeenCalledTimes(1);
+    expect(write).toHaveBeenCalledTimes(1);
   });
 });

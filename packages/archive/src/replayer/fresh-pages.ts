@@ -11,33 +11,34 @@ const FAULT_LENGTH = 64 * 1024;
 const ZEROS = new Uint8Array(2 * FAULT_LENGTH);
 
 export class FreshPages {
-  readonly #files: Files;
-  readonly #logFile: string;
   readonly #termsLength: number;
   /** From this position on, the log reuses its pages. */
-  #endPosition: number;
+  readonly #endPosition: number;
+  /** Undefined after a failure. The replay then works with page faults. */
   #file: OpenFile | undefined;
 
   /** @param position of the first frame of the log. */
   constructor(files: Files, logFile: string, termLength: number, position: number) {
-    this.#files = files;
-    this.#logFile = logFile;
     this.#termsLength = PARTITION_COUNT * termLength;
     this.#endPosition = position + this.#termsLength;
+    try {
+      this.#file = files.open(logFile, 'read-write'); // now, because a restarted driver may give this name to another log
+    } catch {
+      this.#file = undefined;
+    }
   }
 
   /** Prepares a range of one term that the caller is about to write. It must contain only zeros. */
   provide(termBuffer: AtomicBuffer, position: number, length: number): void {
-    if (length < FAULT_LENGTH || position >= this.#endPosition) {
+    if (this.#file === undefined || length < FAULT_LENGTH || position >= this.#endPosition) {
       return;
     }
     try {
-      this.#file ??= this.#files.open(this.#logFile, 'read-write');
       for (let done = 0; done < length; done += ZEROS.length) {
         this.#file.write((position + done) % this.#termsLength, ZEROS, 0, Math.min(ZEROS.length, length - done));
       }
     } catch {
-      this.#endPosition = position; // the replay works without this, and files of huge pages can't be written
+      this.close(); // files of huge pages can't be written
       return;
     }
     for (let done = 0; done < length; done += FAULT_LENGTH) {
@@ -48,5 +49,6 @@ export class FreshPages {
 
   close(): void {
     this.#file?.close();
+    this.#file = undefined;
   }
 }

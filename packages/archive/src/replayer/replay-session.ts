@@ -93,9 +93,9 @@ export class ReplaySession {
       this.#limitCounter = new GuardedCounter(counters, command.readLimit);
     }
     this.#reader = new SegmentReader(files, config.archiveDirectoryName, command.recordingId, command);
-    this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, services);
+    this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
   }
 
   get state(): ReplayState {

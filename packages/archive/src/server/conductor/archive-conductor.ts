@@ -22,7 +22,10 @@ import { conductorThreadName } from '../threads/thread-names.ts';
 const TICK_NS = 1_000_000;
 /** How often the mark file shows that the archive is running. */
 const ACTIVITY_INTERVAL_NS = 1_000_000_000;
-/** An idle conductor leaves a spinning thread to recorder and replayer for this time. Its cycle takes about as long as a short write. */
+/**
+ * An idle conductor leaves a spinning thread to recorder and replayer for at least this time. Its cycle takes about as long as a short
+ * write. A busy recorder extends the pause: see `BUSY_CYCLE_NS`.
+ */
 const IDLE_PAUSE_NS = 50_000;
 const REPLIES_PER_CYCLE = 100;
 
