@@ -9,7 +9,7 @@
 import { AtomicBuffer, copyFragment, storeInt32Release } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { putFragmentFlags, writeHeaderFields } from './header-writer.ts';
-import type { PayloadSource } from './payload-copy.ts';
+import { copyPayload, type PayloadSource } from './payload-copy.ts';
 import { framedLength, type PublicationLog } from './publication-log.ts';
 
 /** Takes about 10 µs to write. Subscribers read one group while the next is written. */
@@ -18,8 +18,6 @@ const GROUP_LENGTH = 64 * 1024;
 /** Writes into the claimed space. The caller has checked the range of `source`. */
 export function writeLongMessage(log: PublicationLog, source: PayloadSource, offset: number, length: number): void {
   const { termBuffer, termId, maxPayloadLength } = log;
-  const buffer = source instanceof AtomicBuffer ? source : wrap(source, offset, length);
-  const start = buffer === source ? offset : 0;
   const words = termBuffer.int32;
   let frameOffset = log.frameOffset;
   const claimEnd = frameOffset + framedLength(log, length);
@@ -32,7 +30,11 @@ export function writeLongMessage(log: PublicationLog, source: PayloadSource, off
     while (written < groupEnd) {
       const payloadLength = Math.min(length - written, maxPayloadLength);
       const frameLength = payloadLength + DATA_HEADER_LENGTH;
-      copyFragment(termBuffer, frameOffset + DATA_HEADER_LENGTH, buffer, start + written, payloadLength);
+      if (source instanceof AtomicBuffer) {
+        copyFragment(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + written, payloadLength);
+      } else {
+        copyPayload(termBuffer, frameOffset + DATA_HEADER_LENGTH, source, offset + written, payloadLength);
+      }
       if (frameOffset !== groupOffset) {
         words[frameOffset >> 2] = frameLength;
       }
@@ -43,9 +45,4 @@ export function writeLongMessage(log: PublicationLog, source: PayloadSource, off
     }
     storeInt32Release(words, groupOffset >> 2, firstFrameLength);
   }
-}
-
-/** @cold Once for a whole message. */
-function wrap(source: Uint8Array, offset: number, length: number): AtomicBuffer {
-  return new AtomicBuffer(source, offset, length);
 }

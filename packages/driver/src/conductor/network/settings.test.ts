@@ -60,7 +60,6 @@ describe('a setting that the channel does not override', () => {
       tetherSubscriptions: false,
       termBufferSparseFile: false,
       receiverGroupConsideration: 'true',
-      receiverGroupTag: 9n,
     });
     const { log, spec } = scene.image(scene.subscription().endpointId);
     expect(readLogParameters(log.metadata)).toMatchObject({
