@@ -67,6 +67,38 @@ describe('an ArchiveClient', () => {
     await stage.until(() => sessionCount(archive) === 1);
   });
 
+  it('keeps the order of requests that wait for the connection', async () => {
+    const archive = await connect();
+    const disconnected = once(archive, 'disconnected');
+    await stage.killArchive();
+    await stage.settle(disconnected);
+    const requests = [];
+    for (let i = 0; i < 10; i++) {
+      requests.push(archive.request('ArchiveIdRequest', {}, { timeoutMs: MINUTES_MS }));
+      await stage.advance(1, 1);
+    }
+    await stage.startArchive();
+    const ids = (await stage.settle(Promise.all(requests))).map(({ correlationId }) => correlationId);
+    expect(ids).toEqual(ids.toSorted((a, b) => a - b));
+  });
+
+  it.each(['awaitRecorded', 'awaitDurable'] as const)(
+    'ends %s after a restart, because positions may be used again',
+    async (wait) => {
+      const archive = await connect();
+      const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+      await stage.killArchive();
+      const result = archive[wait](recording.recordingId, publication.offer('lost'), { timeoutMs: MINUTES_MS }).catch(
+        (error) => error,
+      );
+      await stage.startArchive();
+      expect(await stage.settle(result)).toMatchObject({
+        code: 'ARCHIVE_DISCONNECTED',
+        message: expect.stringContaining('may be lost'),
+      });
+    },
+  );
+
   it.each([15_000, -15_000, 3_600_000])('does not mind that the system clock jumps by %d ms', async (jumpMs) => {
     const archive = await connect();
     const { session } = archive;

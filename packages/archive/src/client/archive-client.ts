@@ -80,6 +80,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #connectError: Error | undefined;
   #archiveId = -1n;
   #waiterCount = 0;
+  /** All who wait for a session share it, so that their requests keep their order. */
+  #nextLook: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
@@ -210,6 +212,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param options without `timeoutMs` it waits until the recording stops.
    * @returns how far the recording has got.
+   * @throws AeronError ARCHIVE if the recording stops before the position; ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: ArchiveWaitOptions = {}): Promise<number> {
     return awaitRecorded(this, recordingId, position, options);
@@ -330,7 +333,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         if (clock.nanoTime() >= deadlineNs) {
           throw this.#notConnected();
         }
-        await delay(scheduler, LOOK_INTERVAL_MS, signal);
+        this.#nextLook ??= delay(scheduler, LOOK_INTERVAL_MS).finally(() => {
+          this.#nextLook = undefined;
+        });
+        await this.#nextLook;
       }
     } finally {
       this.#waiterCount--;

@@ -26,7 +26,7 @@ export async function awaitRecorded(
     checkNotStoppedBefore(position, stopPosition, facts);
     return recorded >= position ? recorded : undefined;
   };
-  return await queryUntil(client, query, options, () => {
+  return await queryUntil(client, withinOneSession(client, facts, query), options, () => {
     return new AeronError('TIMEOUT', `not recorded in time: ${facts} timeoutMs=${options.timeoutMs}`);
   });
 }
@@ -47,10 +47,29 @@ export async function awaitDurable(
     checkNotStoppedBefore(position, await client.getStopPosition(recordingId, options), facts);
     return undefined;
   };
-  return await queryUntil(client, query, options, () => {
+  return await queryUntil(client, withinOneSession(client, facts, query), options, () => {
     const advice = 'see aeron.archive.file.sync.interval and aeron.archive.file.sync.level of the archive';
     return new AeronError('TIMEOUT', `not durable in time, ${advice}: ${facts} timeoutMs=${options.timeoutMs}`);
   });
+}
+
+/** An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer proves nothing. */
+function withinOneSession<T>(client: ArchiveClient, facts: string, query: () => Promise<T>): () => Promise<T> {
+  let { session } = client;
+  const check = (): void => {
+    session ??= client.session;
+    if (session !== client.session && !client.isClosed) {
+      const advice = 'resume the recording, and offer again what is behind the position of the new publication';
+      throw new AeronError(
+        'ARCHIVE_DISCONNECTED',
+        `lost the connection to the archive, so the message may be lost: ${facts}; ${advice}`,
+      );
+    }
+  };
+  return () => {
+    check();
+    return query().finally(check);
+  };
 }
 
 function checkNotStoppedBefore(position: number, stopPosition: number, facts: string): void {
@@ -62,6 +81,9 @@ function checkNotStoppedBefore(position: number, stopPosition: number, facts: st
 
 /** The quickest way, for an active recording of an archive that uses the same media driver. */
 function recordedByCounter({ aeron, archiveId }: ArchiveClient, recordingId: number): number | undefined {
+  if (aeron.isClosed) {
+    return undefined;
+  }
   const { countersReader } = aeron;
   const counterId = RecordingPos.findCounterIdByRecording(countersReader, recordingId, archiveId);
   const position = counterId === NULL_COUNTER_ID ? NULL_VALUE : countersReader.getCounterValue(counterId);
