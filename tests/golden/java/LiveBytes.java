@@ -186,7 +186,7 @@ public class LiveBytes
 
     private static void everyKind(final Publication publication)
     {
-        while (!publication.isConnected())
+        while (publication.availableWindow() <= 0)
         {
             Thread.onSpinWait();
         }
@@ -223,7 +223,7 @@ public class LiveBytes
     /** 2048 bytes before the end: one message fits, the next does not. */
     private static void overTheEnd(final Publication publication)
     {
-        while (!publication.isConnected())
+        while (publication.availableWindow() <= 0)
         {
             Thread.onSpinWait();
         }
