@@ -80,7 +80,13 @@ export function describeIpc(driverKind: DriverKind): void {
           await subscriber.addSubscription('s', CHANNEL, streamId);
           await subscriber.awaitImages('s', 1);
           await publisher.awaitConnected('p');
-          expect(await publisher.offer('p', 'hello')).toBe(64);
+          // The first limit comes a moment after the connection.
+          let position = 0;
+          await eventually('offered', async () => {
+            position = await publisher.offer('p', 'hello');
+            return position > 0;
+          });
+          expect(position).toBe(64);
           expect(await publisher.claim('p', 'never seen', 'abort')).toBe(128);
           expect(await publisher.claim('p', 'claimed', 'commit')).toBe(192);
           expect(await publisher.offer('p', '')).toBe(224);

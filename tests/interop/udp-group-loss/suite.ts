@@ -16,7 +16,12 @@ const SECONDS = 1000;
 const KINDS: readonly DriverKind[] = ['aeronmd', 'reference'];
 const COUNT = 500;
 
-const BACK_OFF = { 'aeron.nak.multicast.group.size': '2', 'aeron.nak.multicast.max.backoff': '20ms' };
+const BACK_OFF = {
+  'aeron.nak.multicast.group.size': '2',
+  'aeron.nak.multicast.max.backoff': '20ms',
+  // With the default of 100, each lost retransmit would cost 30 s in the test of `nak-delay`.
+  'aeron.nak.unicast.retry.delay.ratio': '5',
+};
 const RECEIVE_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name]) => !name.includes('send')));
 const SEND_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name]) => !name.includes('receive')));
 

@@ -2,7 +2,7 @@
 /** UDP between drivers of both implementations: the publisher's client on one, the subscriber's on the other. */
 
 import { freePort } from '../../support/ports.ts';
-import { connectClient, type InteropClient } from '../support/clients.ts';
+import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
 import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 
@@ -131,7 +131,8 @@ export function describeUdp(publisherDriver: DriverKind, subscriberDriver: Drive
         await publisher.addSubscription('spy', `aeron-spy:${channel}`, streamId);
         await publisher.awaitImages('spy', 1);
         await publisher.awaitConnected('p');
-        expect(await publisher.offer('p', 'seen')).toBeGreaterThan(0);
+        // The first limit comes a moment after the connection.
+        await eventually('offered', async () => (await publisher.offer('p', 'seen')) > 0);
         const fragments = [];
         while (fragments.length === 0) {
           fragments.push(...(await publisher.poll('spy', 10)));
