@@ -5,7 +5,8 @@
  *
  *     node bench/dist/archives.js [--before CHECKOUT] [--directory PARENT] [--only NAME,…] LENGTH…
  *
- * CHECKOUT is another commit, built. Each archive keeps up to 2 GB below PARENT; default: shared memory.
+ * CHECKOUT is a built clone of another commit, whose archive is measured too. PARENT is the folder for the recordings, by default in shared
+ * memory. Each archive needs up to 2 GB there.
  */
 import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -63,7 +64,7 @@ const MEASUREMENTS: readonly Measurement[] = [
     name: 'record',
     rounds: 31,
     async measure(probe) {
-      // The recording reuses this memory. A virtual machine may have to fetch other free memory from its host, which takes far longer.
+      // Purge first, so that the recording reuses the freed memory. On a virtual machine, other free memory is much slower at first.
       await probe.purge(SEGMENT_LENGTH);
       return { recordNs: await probe.record(probe.countOf(SEGMENT_LENGTH)) };
     },

@@ -67,7 +67,7 @@ export class ArchiveProbe {
     const startMs = performance.now();
     for (let sent = 0; sent < count; ) {
       sent += offerSome(this.publication, this.#message, Math.min(count - sent, STEPS_PER_TURN));
-      await pause(startMs);
+      await pause(startMs, 'room to publish');
     }
     this.#awaitRecorded(this.publication.position, this.#stream.counterId);
     return ((performance.now() - startMs) * NS_PER_MS) / count;
@@ -97,7 +97,7 @@ export class ArchiveProbe {
     const { image, subscription } = await this.#archive.replay(this.#recordingId, CHANNEL, ++lastStreamId, { length });
     while (!image.isEndOfStream && !image.isClosed) {
       received += pollSome(image);
-      await pause(startMs);
+      await pause(startMs, 'the end of the replay');
     }
     subscription.close();
     if (received !== expectedCount) {
@@ -144,7 +144,7 @@ export class ArchiveProbe {
     const startMs = performance.now();
     for (let step = 1; counters.getCounterValue(counterId) < position; step++) {
       if (step % STEPS_PER_TURN === 0) {
-        checkPatience(startMs);
+        checkPatience(startMs, 'the recording position');
       }
     }
   }
@@ -158,7 +158,7 @@ async function addRecordedStream(aeron: Aeron, archive: AeronArchive, channel: s
     if (counterId !== NULL_COUNTER_ID) {
       return { publication, counterId };
     }
-    await pause(startMs);
+    await pause(startMs, 'the start of the recording');
   }
 }
 
@@ -166,7 +166,7 @@ async function addRecordedStream(aeron: Aeron, archive: AeronArchive, channel: s
 async function burst(target: ExclusivePublication, reader: Subscription, message: AtomicBuffer): Promise<number> {
   const startMs = performance.now();
   while (reader.poll(ignore, BURST_BYTES) > 0 || !reader.isConnected || target.availableWindow < 2 * BURST_BYTES) {
-    await pause(startMs);
+    await pause(startMs, 'room for a burst');
   }
   const burstStartMs = performance.now();
   for (let remaining = Math.floor(BURST_BYTES / (message.capacity + HEADER_LENGTH)); remaining > 0; ) {
@@ -194,13 +194,13 @@ function pollSome(image: Image): number {
 
 function ignore(): void {}
 
-function pause(startMs: number): Promise<void> {
-  checkPatience(startMs);
+function pause(startMs: number, awaited: string): Promise<void> {
+  checkPatience(startMs, awaited);
   return turnOfEventLoop();
 }
 
-function checkPatience(startMs: number): void {
+function checkPatience(startMs: number, awaited: string): void {
   if (performance.now() - startMs > GIVE_UP_MS) {
-    throw new Error(`not finished within ${GIVE_UP_MS} ms`);
+    throw new Error(`timeout while waiting for ${awaited}: timeoutMs=${GIVE_UP_MS}`);
   }
 }

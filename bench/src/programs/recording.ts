@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Publishes until everything is recorded, takes the time from publishing single messages until they are recorded, and replays the
- * recording. Then it compares bursts of offers with and without recording.
- */
+/** Measures one archive: its recording rate, the delay until a message is recorded, its replay rate, and how much it slows a publisher. */
 import { AeronArchive, REPLAY_ALL_AND_STOP } from '@aeron/archive';
 import { ArchiveProbe } from './archive-probe.ts';
 import { connect, integer } from './arguments.ts';

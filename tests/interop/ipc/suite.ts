@@ -80,7 +80,7 @@ export function describeIpc(driverKind: DriverKind): void {
           await subscriber.addSubscription('s', CHANNEL, streamId);
           await subscriber.awaitImages('s', 1);
           await publisher.awaitConnected('p');
-          // The first limit comes a moment after the connection.
+          // Retry, because a connected publication is back pressured until the driver sets its first limit.
           let position = 0;
           await eventually('offered', async () => {
             position = await publisher.offer('p', 'hello');

@@ -131,7 +131,7 @@ export function describeUdp(publisherDriver: DriverKind, subscriberDriver: Drive
         await publisher.addSubscription('spy', `aeron-spy:${channel}`, streamId);
         await publisher.awaitImages('spy', 1);
         await publisher.awaitConnected('p');
-        // The first limit comes a moment after the connection.
+        // Retry, because a connected publication is back pressured until the driver sets its first limit.
         await eventually('offered', async () => (await publisher.offer('p', 'seen')) > 0);
         const fragments = [];
         while (fragments.length === 0) {

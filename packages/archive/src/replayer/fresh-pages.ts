@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Provides the memory of a new, sparse log in bulk. Reading a recording straight into it would cost a page fault for each page, which is
- * most of the time of a short replay. A write to the file creates pages without faults, and Linux then maps sixteen of them per fault.
+ * Avoids page faults in the log of a new replay. That log is a sparse file, so the first write to each mapped page causes a fault.
+ * Writing zeros to the file first creates the pages without faults. Linux then maps sixteen pages at a time.
  */
 import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import type { AtomicBuffer, Files, OpenFile } from '@aeron/core/internal';
@@ -42,7 +42,7 @@ export class FreshPages {
       return;
     }
     for (let done = 0; done < length; done += FAULT_LENGTH) {
-      // The compiler could remove a plain load whose result is not used.
+      // Reading one byte maps the pages around it. The read is atomic so that the compiler does not remove it.
       Atomics.load(termBuffer.bytes, (position + done) % termBuffer.capacity);
     }
   }

@@ -19,7 +19,8 @@ export class LogBuffersRegistry {
   }
 
   /**
-   * Maps a log, or reuses the mapping and counts another user. The log is released again if `createUser` throws.
+   * Maps a log, or reuses its mapping, for the publication or image that `createUser` returns. If that call throws, the log is released,
+   * because nobody else would do so.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.

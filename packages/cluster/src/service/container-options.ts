@@ -96,7 +96,9 @@ async function withDelegatingHandler(
   const property = 'aeron.cluster.service.delegating.error.handler';
   const handler = await createConfigured<unknown>(property, errorHandlerModule, 'createErrorHandler');
   if (typeof handler !== 'function') {
-    throw new ConfigurationError(`createErrorHandler must return a function: ${property}=${errorHandlerModule}`);
+    throw new ConfigurationError(
+      `createErrorHandler must return a function: returned=${typeof handler} ${property}=${errorHandlerModule}`,
+    );
   }
   return (error) => handler(error, next);
 }

@@ -13,7 +13,7 @@ import {
 import type { PublicationLog } from './publication-log.ts';
 
 /**
- * Writes a header with a negative length at `offset`.
+ * Writes a header at `offset`. Its length is negative, so that subscribers wait until the frame is committed.
  *
  * @source aeron-client/HeaderWriter
  */

@@ -86,7 +86,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#lastPacketTimeNs = endpoint.now.ns;
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
-    state.onPacket({ ns: this.#lastPacketTimeNs });
+    state.onPacket(endpoint.now);
     connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs);
   }
 

@@ -363,19 +363,17 @@ export class SenderPublication {
     if (!isTooFar) {
       this.#position.proposeMaxRelease(spyPosition);
     }
-    this.#position.getInto(this.#cell);
-    this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
-    this.#limit.updateFrom(this.#cell);
   }
 
   #onIdle(now: CycleTime): void {
     if (this.#followsSpies(now)) {
       this.#followSpies(now);
+      this.#position.getInto(this.#cell);
     } else {
       this.#limit.getInto(this.#cell);
-      this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
-      this.#limit.updateFrom(this.#cell);
     }
+    this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
     this.#showRequiredReceivers();
     this.#liveness.onIdle(now, this.#connectionTimeoutNs);
     this.#showReceivers();

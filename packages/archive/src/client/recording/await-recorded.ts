@@ -59,7 +59,8 @@ function withinOneSession<T>(client: ArchiveClient, facts: string, query: () => 
   const check = (): void => {
     session ??= client.session;
     if (session !== client.session && !client.isClosed) {
-      const advice = 'resume the recording, and offer again what is behind the position of the new publication';
+      const advice =
+        'call resumeRecording, then offer again each message with a higher position than the new publication';
       throw new AeronError(
         'ARCHIVE_DISCONNECTED',
         `lost the connection to the archive, so the message may be lost: ${facts}; ${advice}`,

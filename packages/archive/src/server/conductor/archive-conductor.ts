@@ -23,8 +23,8 @@ const TICK_NS = 1_000_000;
 /** How often the mark file shows that the archive is running. */
 const ACTIVITY_INTERVAL_NS = 1_000_000_000;
 /**
- * An idle conductor leaves a spinning thread to recorder and replayer for at least this time. Its cycle takes about as long as a short
- * write. A busy recorder extends the pause: see `BUSY_CYCLE_NS`.
+ * In SHARED mode, a conductor that found no work skips its duty cycles for this time. Otherwise it would delay each write of the recorder.
+ * A busy recorder extends the pause: see `BUSY_CYCLE_NS` in recorder.ts.
  */
 const IDLE_PAUSE_NS = 50_000;
 const REPLIES_PER_CYCLE = 100;

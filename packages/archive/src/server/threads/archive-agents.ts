@@ -67,7 +67,7 @@ export function createReplayer({
 export function createSharedAgent(services: AgentServices, conductor: ArchiveConductor): Agent {
   const replayer = createReplayer(services);
   const recorder = createRecorder(services, () => conductor.isPausing && replayer.isDormant === true);
-  // In the order in which agents close: the conductor needs to know where recordings and replays have ended.
+  // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have ended.
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
 }
 

@@ -135,7 +135,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   track(now: CycleTime): number {
     const workCount = this.#isRebuilding ? this.#flow.update(now) : 0;
     this.idlePasses = idlePassesAfter(this.idlePasses, this.#isRebuilding && this.#flow.hasMoved);
-    this.#followReceiver(now.ns);
+    this.#followReceiver(now);
     return workCount;
   }
 
@@ -163,16 +163,16 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#services.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
   }
 
-  #followReceiver(nowNs: number): void {
+  #followReceiver(now: CycleTime): void {
     if (this.state === 'INIT' && this.#shared.lastPacketTimeNs > 0) {
-      this.#enter('ACTIVE', nowNs);
+      this.#enter('ACTIVE', now.ns);
     }
     if (this.state !== 'INIT' && this.state !== 'ACTIVE') {
       return;
     }
     this.#readReceiverState();
     if (this.#isDeactivated || this.#isReceiverReleased || (this.#isEndOfStream && this.#flow.isComplete)) {
-      this.#drain(nowNs);
+      this.#drain(now.ns);
     }
   }
 
