@@ -15,7 +15,10 @@ const QUICK_SYSTEM_TESTS = [
   'vandal',
 ].map((name) => `tests/system/${name}.test.ts`);
 
-/** Unit tests and simulations that take more than about 4 s on a fast machine. `npm test` runs all others. */
+/** Simulations of whole nodes. A new file is thorough until it is listed here. */
+const QUICK_NODE_TESTS = ['tests/sim/cluster-nodes/sessions.test.ts'];
+
+/** Other unit tests and simulations that take more than about 4 s on a fast machine. `npm test` runs all others. */
 const LONG_TESTS = [
   'packages/archive/src/client/archive-client',
   'packages/archive/src/client/consuming/consumer',
@@ -34,12 +37,6 @@ const LONG_TESTS = [
   'packages/core/src/platform/node/mapping/mapping',
   'packages/driver/src/loss/loss-recovery',
   'tests/sim/archive/archive',
-  'tests/sim/cluster-nodes/event-log',
-  'tests/sim/cluster-nodes/extension',
-  'tests/sim/cluster-nodes/overload',
-  'tests/sim/cluster-nodes/services',
-  'tests/sim/cluster-nodes/settings',
-  'tests/sim/cluster-nodes/simulate',
   'tests/sim/ipc',
   'tests/sim/sabotage',
   'tests/sim/udp/faults',
@@ -51,10 +48,13 @@ const LONG_TESTS = [
 
 /** @returns the files that `npm test` leaves out, relative to `root`. */
 export function slowTests(root) {
-  const systemTests = readdirSync(join(root, 'tests', 'system'))
-    .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => `tests/system/${name}`);
-  return [...LONG_TESTS, ...systemTests.filter((path) => !QUICK_SYSTEM_TESTS.includes(path))];
+  const testsIn = (folder) =>
+    readdirSync(join(root, folder), { recursive: true })
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => `${folder}/${name}`);
+  const quick = [...QUICK_SYSTEM_TESTS, ...QUICK_NODE_TESTS];
+  const others = [...testsIn('tests/system'), ...testsIn('tests/sim/cluster-nodes')];
+  return [...LONG_TESTS, ...others.filter((path) => !quick.includes(path))];
 }
 
 /** @returns the slow files, and the quick ones that have more variants: see tests/support/variants.ts. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The test kit itself. tests/cluster/simulated-*.test.ts use it on the cluster. */
+/** The test kit itself. The other files of this folder use it on the cluster. */
 import type { ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { createTally } from './tally-service.ts';

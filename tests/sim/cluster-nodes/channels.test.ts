@@ -2,7 +2,7 @@
 /** The less common ways in which log and messages travel, on whole nodes in virtual time. */
 import { ClusterClient } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, hasReported, createCounter as service } from '../sim/cluster-nodes/counter-service.ts';
+import { count, hasReported, createCounter as service } from './counter-service.ts';
 
 jest.setTimeout(240_000);
 

@@ -2,8 +2,8 @@
 /** Clocks, names, cut clients and equal snapshots, on whole nodes in virtual time. docs/cluster-faults.md explains each case. */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { expectService } from '../sim/cluster-nodes/expect-service.ts';
-import { createTally as service } from '../sim/cluster-nodes/tally-service.ts';
+import { expectService } from './expect-service.ts';
+import { createTally as service } from './tally-service.ts';
 
 jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries, answers and snapshots of all members. */
 import { simulate } from '@aeron/cluster/testing';
-import { expectService } from '../sim/cluster-nodes/expect-service.ts';
-import { createTally as service } from '../sim/cluster-nodes/tally-service.ts';
+import { expectService } from './expect-service.ts';
+import { createTally as service } from './tally-service.ts';
 
 jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
 

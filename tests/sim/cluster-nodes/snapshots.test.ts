@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Snapshots that take long, fail, or can't be read, on whole nodes in virtual time. */
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, createCounter, hasReported, TOGGLE } from '../sim/cluster-nodes/counter-service.ts';
+import { count, createCounter, hasReported, TOGGLE } from './counter-service.ts';
 
 jest.setTimeout(240_000);
 

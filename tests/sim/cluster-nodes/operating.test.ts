@@ -3,7 +3,7 @@
 import { AeronArchive } from '@aeron/archive';
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { createTally } from '../sim/cluster-nodes/tally-service.ts';
+import { createTally } from './tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
 type Node = SimulatedNode<Tally>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** With a real process, because a simulation takes a log that begins anew for a lost one. */
-import { ClusterNodes } from '../support/cluster-nodes.ts';
-import { clusterTool } from '../support/cluster-tool.ts';
+import { ClusterNodes } from './support/cluster-nodes.ts';
+import { clusterTool } from './support/cluster-tool.ts';
 
 it('reconfigure changes term length and MTU of the log, and keeps the state', async () => {
   await using nodes = await ClusterNodes.start({ count: 1 });

@@ -2,7 +2,7 @@
 /** The check that members run in production. The simulation's own comparison is off where it would fail first. */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { createTally } from '../sim/cluster-nodes/tally-service.ts';
+import { createTally } from './tally-service.ts';
 
 jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
 

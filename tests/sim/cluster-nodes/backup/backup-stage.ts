@@ -9,7 +9,7 @@ import {
   type ClusterToolOptions,
 } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulationOptions, simulate } from '@aeron/cluster/testing';
-import { createTally } from '../../sim/cluster-nodes/tally-service.ts';
+import { createTally } from '../tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
 
