@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { PendingResource } from '@aeron/archive/internal';
+
 import type { Aeron, ConcurrentPublication } from '@aeron/client';
+import { PendingResource } from '@aeron/client/internal';
 
 /** Adds a publication that others on this media driver may share, without waiting. */
 export function addConcurrentPublication(

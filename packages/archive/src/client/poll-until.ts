@@ -2,8 +2,8 @@
 /** Runs polled, non-blocking code from the event loop. */
 import type { Aeron } from '@aeron/client';
 import { delay } from '@aeron/client/internal';
+import type { Task } from '@aeron/core/internal';
 import type { ArchiveSession } from './control/archive-session.ts';
-import type { Task } from './control/task.ts';
 import { invokeAgents, type PollingConfig } from './polling.ts';
 
 const INTERVAL_MS = 1;

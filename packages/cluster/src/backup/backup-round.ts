@@ -5,19 +5,18 @@
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive';
-import { type Task, until } from '@aeron/archive/internal';
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Task, until, watchProgress, within } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';
+import { snapshotSets } from '../files/snapshot-sets.ts';
+import { recordedPosition } from '../recordings/archive-calls.ts';
+import { copySnapshots } from '../recordings/copy-snapshots.ts';
 import type { BackupContext } from './backup-context.ts';
 import { withEndpoint } from './backup-options.ts';
-import { copySnapshots } from './copy-recording.ts';
 import { findSource } from './find-source.ts';
 import { LiveLog } from './live-log.ts';
-import { type RecordedLog, recordedPosition, resumePosition } from './resume-position.ts';
-import { snapshotSets } from './snapshot-sets.ts';
-import { watchProgress, within } from './within.ts';
+import { type RecordedLog, resumePosition } from './resume-position.ts';
 
 /** How often to ask whether a silent source has more. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
@@ -172,7 +171,7 @@ export class BackupRound {
 
   *#catchUp(source: RecordedLog): Task<void> {
     const { config, counters, platform } = this.#context;
-    const goal = yield* recordedPosition(source);
+    const goal = yield* recordedPosition(source.archive, source.recordingId);
     const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'the copy of the log has stalled:');
     while (counters.logPosition.get() < goal) {
       checkProgress(counters.logPosition.get());

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds a member to copy from. */
-import { type Task, until } from '@aeron/archive/internal';
+
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
-import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import type { BackupContext } from './backup-context.ts';
 import { withEndpoint } from './backup-options.ts';

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The running copy of the log: the member's archive replays up to the commit position, and the local archive records that. */
-import { type ArchiveRequest, type ArchiveSession, RecordingPos } from '@aeron/archive';
-import { addSubscription, replayFields, settled, stopReplay, type Task, until } from '@aeron/archive/internal';
-import { NULL_COUNTER_ID } from '@aeron/client';
-import { SourceLocation } from '@aeron/codecs/archive';
+
+import type { ArchiveSession } from '@aeron/archive';
+import { replayFields, settled, stopReplay } from '@aeron/archive/internal';
+import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
+import { Recording } from '../recordings/recording.ts';
 import type { BackupContext } from './backup-context.ts';
 import type { RecordedLog } from './resume-position.ts';
 
@@ -15,7 +16,7 @@ export class LiveLog {
   readonly #context: BackupContext;
   readonly #archive: ArchiveSession;
   readonly #undo: (() => void)[] = [];
-  #counterId: number = NULL_COUNTER_ID;
+  #recording: Recording | undefined;
   #failure: Error | undefined;
   readonly #follower = {
     onLaterError: (error: Error): void => {
@@ -35,7 +36,7 @@ export class LiveLog {
     // A new session id keeps the data of earlier replays out, also those of an earlier process.
     const sessionId = (platform.clock.epochMs() + aeron.nextCorrelationId()) | 0;
     enter('LIVE_LOG_RECORD');
-    const channel = yield* this.#record(sessionId);
+    const { channel, recording } = yield* this.#record(sessionId);
     enter('LIVE_LOG_REPLAY');
     const fields = replayFields(source.recordingId, channel, config.logStreamId, {
       position,
@@ -44,29 +45,24 @@ export class LiveLog {
     const replay = source.archive.request('BoundedReplayRequest', fields, this.#follower);
     this.#undo.push(() => stopReplay(source.archive, replay));
     yield* settled('START_REPLAY', replay);
-    this.#counterId = yield* until('AWAIT_LOG', () => {
-      const counterId = RecordingPos.findCounterIdBySession(aeron.countersReader, sessionId, this.#archive.archiveId);
-      return counterId === NULL_COUNTER_ID ? undefined : counterId;
-    });
-    this.recordingId = RecordingPos.getRecordingId(aeron.countersReader, this.#counterId);
+    this.recordingId = yield* recording.started();
     this.poll();
     return this.recordingId;
   }
 
   /** Shows the progress. @throws AeronError if the copy has ended. */
   poll(): void {
-    const { aeron, counters, emit } = this.#context;
+    const { counters, emit } = this.#context;
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
-    if (this.#counterId === NULL_COUNTER_ID || this.recordingId === undefined) {
+    if (this.#recording === undefined) {
       return;
     }
-    const position = aeron.countersReader.getCounterValue(this.#counterId);
-    if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.recordingId)) {
-      throw new AeronError('CLUSTER', 'the member has stopped sending the log: it is down or in an election', {
-        category: 'WARN',
-      });
+    const { failure: cause, position } = this.#recording;
+    if (cause !== undefined) {
+      const text = 'the member has stopped sending the log: it is down or in an election';
+      throw isAeronError(cause, 'CLUSTER') ? new AeronError('CLUSTER', text, { category: 'WARN' }) : cause;
     }
     if (position > counters.logPosition.get()) {
       counters.logPosition.set(position);
@@ -81,7 +77,7 @@ export class LiveLog {
   }
 
   /** A subscription of our own finds out the port. The archive then shares its socket by a tag. @returns the channel to replay to. */
-  *#record(sessionId: number): Task<string> {
+  *#record(sessionId: number): Task<{ readonly channel: string; readonly recording: Recording }> {
     const { aeron, config, platform } = this.#context;
     const { recordingId } = this;
     const uri = ChannelUri.parse(config.catchupChannel);
@@ -98,32 +94,16 @@ export class LiveLog {
       if (hasFreePort) {
         uri.remove('endpoint');
       }
-      const fields = {
-        channel: uri.toString(),
-        streamId: config.logStreamId,
-        sourceLocation: SourceLocation.REMOTE,
-        autoStop: true,
-      };
-      const request =
-        recordingId === undefined
-          ? this.#archive.request('StartRecordingRequest2', fields, this.#follower)
-          : this.#archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, this.#follower);
-      this.#undo.push(() => this.#stopRecording(request));
-      yield* settled('RECORD_LOG', request);
+      const source = { channel: uri.toString(), streamId: config.logStreamId, sourceLocation: 'REMOTE' } as const;
+      const recording = new Recording(this.#archive, source, recordingId);
+      this.#recording = recording;
+      this.#undo.push(() => recording.stop());
+      yield* recording.subscribed();
       const target = ChannelUri.parse(resolved);
       target.remove('tags');
-      return target.toString();
+      return { channel: target.toString(), recording };
     } finally {
       pending.cancel();
-    }
-  }
-
-  #stopRecording(request: ArchiveRequest): void {
-    if (!request.isDone) {
-      request.onDone = () => this.#stopRecording(request);
-    } else if (request.error === undefined && this.#archive.state === 'CONNECTED') {
-      this.#archive.abandon(request);
-      this.#archive.request('StopRecordingSubscriptionRequest', { subscriptionId: request.relevantId });
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks one member for its log, its last leadership term and a set of snapshots. */
-import { addPublication, type Task, until } from '@aeron/archive/internal';
+
 import {
   type Aeron,
   type CredentialsSupplier,
@@ -9,12 +9,12 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
 import { type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
-import { MessageWriter } from '../module/message-writer.ts';
-import { within } from './within.ts';
+import { MessageWriter } from '../message-writer.ts';
 
 const FRAGMENT_LIMIT = 10;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Where the copy of the log goes on. Positions alone don't show that two logs are the same, so the end of the copy is compared with the source. */
+
 import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
-import { openReplay, type ReplayTarget, settled, type Task } from '@aeron/archive/internal';
-import { AeronError, type AtomicBuffer } from '@aeron/core/internal';
-import { stoppedPosition } from '../module/log/log-recording.ts';
+import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
+import { AeronError, type AtomicBuffer, type Task, watchProgress, within } from '@aeron/core/internal';
+import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupContext } from './backup-context.ts';
-import { watchProgress, within } from './within.ts';
 
 const FRAGMENT_LIMIT = 1000;
 const FNV_PRIME = 0x01000193;
@@ -21,17 +21,15 @@ export interface RecordedLog {
 export function* resumePosition(context: BackupContext, copy: RecordedLog, source: RecordedLog): Task<number> {
   const { config, platform } = context;
   const { archive, recordingId } = copy;
-  // A backup that was killed has left its archive recording.
-  yield* settled('STOP_LOG', archive.request('StopRecordingByIdentityRequest', { recordingId }));
   const end = yield* within(
     platform.clock,
     config.progressTimeoutNs,
     'the copy of the log does not stop:',
-    stoppedPosition(archive, recordingId),
+    stopRecording(archive, recordingId),
   );
   const own = yield* describe(copy);
   const { startPosition } = yield* describe(source);
-  const sourceEnd = yield* recordedPosition(source);
+  const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
   const facts = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
   if (startPosition > end) {
     throw new AeronError('CLUSTER', `the member has purged log that the backup needs: ${facts}; ${ADVICE}`);
@@ -54,13 +52,8 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
   return end;
 }
 
-export function* recordedPosition({ archive, recordingId }: RecordedLog): Task<number> {
-  return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
-}
-
 function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescriptor> {
-  const [descriptor] = (yield* settled('DESCRIBE_LOG', archive.request('ListRecordingRequest', { recordingId })))
-    .descriptors;
+  const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
     throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${recordingId}`);
   }

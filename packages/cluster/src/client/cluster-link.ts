@@ -2,7 +2,7 @@
 /** Keeps a session with a cluster open: sends signs of life, and opens another one whenever it is lost. It works only while `poll` is called. */
 import type { Aeron } from '@aeron/client';
 import { toError } from '@aeron/core/internal';
-import type { SessionName } from '../consensus/replaced-session.ts';
+import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
 import { AsyncConnect } from './connect/async-connect.ts';

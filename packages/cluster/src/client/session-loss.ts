@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Why a client needed another session. While the cluster is silent, all causes look the same: only the next session tells them apart. */
-import { firstTermIdOf } from '../consensus/replaced-session.ts';
+import { firstTermIdOf } from '../state/replaced-session.ts';
 import type { OpenedSession } from './connect/async-connect.ts';
 
 /**

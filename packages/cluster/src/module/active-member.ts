@@ -11,6 +11,7 @@ import { type ConsensusView, createConsensusRules } from '../consensus/consensus
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
 import type { DigestExchange } from '../divergence/digest-exchange.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import { AwakeClock } from './awake-clock.ts';
 import { BackupRequests } from './backup/backup-requests.ts';
 import { consensusSettings } from './consensus-settings.ts';
@@ -24,15 +25,15 @@ import type { LogContext } from './log/log-context.ts';
 import { LogDestinations } from './log/log-destinations.ts';
 import { logEntryHandlers } from './log/log-entries.ts';
 import { LogPublisher } from './log/log-publisher.ts';
-import { LogReader } from './log/log-reader.ts';
 import { LogWatch } from './log/log-watch.ts';
+import { ModuleLogReader } from './log/module-log-reader.ts';
+import { publishCommitPosition } from './log/publish-commit-position.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { MemberProgresses } from './members/member-progress.ts';
 import type { ModuleServices } from './module-services.ts';
 import { NodeControl } from './node-control.ts';
 import { Maintenance } from './operating/maintenance.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
 import { ClientSide } from './sessions/client-side.ts';
@@ -113,7 +114,7 @@ export class ActiveMember {
         subscription: undefined,
         destinations: new LogDestinations(platform.clock),
       },
-      reader: new LogReader(entries, onRest, config.logFragmentLimit, services.extension?.onLogFragment),
+      reader: new ModuleLogReader(entries, onRest, config.logFragmentLimit, services.extension?.onLogFragment),
       catchupReplays: new CatchupReplays(services, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
@@ -189,9 +190,7 @@ export class ActiveMember {
     }
     this.#clients.sendNews();
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
-    if (this.#status.showCommitPosition()) {
-      serviceLink.wake(this.view.role === 'LEADER');
-    }
+    publishCommitPosition(this.#context, this.view);
     return workCount;
   }
 

@@ -20,14 +20,14 @@ import {
 } from '../files/cluster-mark-file.ts';
 import { NodeStateFile } from '../files/node-state-file.ts';
 import { RecordingLog } from '../files/recording-log.ts';
+import { ClusterClock } from '../state/cluster-clock.ts';
+import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
-import { ClusterClock } from './cluster-clock.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import { MemberProgresses } from './members/member-progress.ts';
-import { ReplicatedState } from './replicated-state.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
 

@@ -5,11 +5,9 @@
  * @source aeron-cluster/ConsensusModuleAgent
  */
 
-import type { ArchiveClientConfig } from '@aeron/archive';
-import { type ArchiveSession, AsyncConnect } from '@aeron/archive';
-import type { Task } from '@aeron/archive/internal';
+import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { isAeronError, type MarkFile } from '@aeron/core/internal';
+import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
 import { ActiveMember, type MemberParts } from './active-member.ts';
 import { Operator } from './operating/operator.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';

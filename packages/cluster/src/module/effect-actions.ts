@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Carries out what the consensus rules want, each effect by the part of the module that it concerns. */
-import type { Task } from '@aeron/archive/internal';
+
 import { AgentTerminationError } from '@aeron/core';
-import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
 import type { AppendClusterAction, Effect, ElectionCompleted, TakeSnapshot, Terminate } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
+import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ControlToggle } from './control-toggle.ts';
 import { catchupDestination, liveDestination } from './log/log-channels.ts';
 import type { LogContext } from './log/log-context.ts';
@@ -13,10 +14,9 @@ import { LogOperations } from './log/log-operations.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { NodeControl } from './node-control.ts';
 import type { Maintenance } from './operating/maintenance.ts';
-import type { ReplicatedState } from './replicated-state.ts';
 import { repairServiceMessages } from './services/repair-service-messages.ts';
 import type { ClientSide } from './sessions/client-side.ts';
-import { takeSnapshot } from './snapshots/take-snapshot.ts';
+import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
 
 export interface EffectTargets {
@@ -183,7 +183,7 @@ export class EffectActions {
     const { state, toggle } = this.#targets;
     let isInBackground = false;
     try {
-      yield* takeSnapshot(this.#context, state, effect, () => {
+      yield* takeSnapshotSet(this.#context, state, effect, () => {
         if (!effect.isLast) {
           isInBackground = true;
           toggle.hold();

@@ -2,7 +2,7 @@
 /** What the leader appends to the log by itself: timers that are due, and messages of its services. */
 
 import { AtomicBuffer } from '@aeron/core';
-import type { PendingServiceMessage } from '../consensus/pending-service-messages.ts';
+import type { PendingServiceMessage } from '../state/pending-service-messages.ts';
 import type { SessionContext } from './sessions/session-context.ts';
 
 export class LeaderWork {

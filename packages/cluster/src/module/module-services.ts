@@ -6,8 +6,8 @@ import type { Platform } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import type { NodeStateFile } from '../files/node-state-file.ts';
 import type { RecordingLog } from '../files/recording-log.ts';
+import type { ClusterClock } from '../state/cluster-clock.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
-import type { ClusterClock } from './cluster-clock.ts';
 import type { ClusterEvents } from './events/member-events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 

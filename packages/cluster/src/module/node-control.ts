@@ -5,8 +5,7 @@
  * @source aeron-cluster/NodeControl
  */
 import type { ArchiveSession } from '@aeron/archive';
-import type { Task } from '@aeron/archive/internal';
-import { toError } from '@aeron/core/internal';
+import { type Task, toError } from '@aeron/core/internal';
 import { fetchStandbySnapshots } from './backup/fetch-standby-snapshots.ts';
 import type { ModuleServices } from './module-services.ts';
 import { validateSnapshots } from './snapshots/validate-snapshots.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows in counters what the member does. The commit position is more than a display: services read the log up to there. */
+/** Shows in counters what the member does. */
 import { AeronError } from '@aeron/core';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../consensus/effects.ts';
@@ -13,7 +13,6 @@ const RELAXED = 0.8;
 export class StatusDisplay {
   readonly #services: ModuleServices;
   readonly #view: ConsensusView;
-  #commitPosition = -1;
   #snapshotStartNs = 0;
   #catchupPosition: number | undefined;
   #hasWarnedOfSessions = false;
@@ -22,17 +21,6 @@ export class StatusDisplay {
     this.#services = services;
     this.#view = view;
     services.counters.electionCount.increment(); // a member starts with an election
-  }
-
-  /** In each duty cycle. @returns whether it has advanced. */
-  showCommitPosition(): boolean {
-    const { commitPosition } = this.#view;
-    if (commitPosition > this.#commitPosition) {
-      this.#commitPosition = commitPosition;
-      this.#services.counters.commitPosition.set(commitPosition);
-      return true;
-    }
-    return false;
   }
 
   showStates(): void {

@@ -15,7 +15,7 @@ import {
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { MessageWriter } from '../module/message-writer.ts';
+import { MessageWriter } from '../message-writer.ts';
 import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 import { copyOf } from './copy-of.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The duty cycle of a service: its life (service-life.ts), and what must go on whatever it does at the moment. */
-import type { Task } from '@aeron/archive/internal';
+
 import { type Agent, AgentTerminationError, CounterState } from '@aeron/core';
-import { isAeronError, type MarkFile, toError } from '@aeron/core/internal';
+import { isAeronError, type MarkFile, type Task, toError } from '@aeron/core/internal';
 import { ServiceLife, type ServiceParts } from './service-life.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;

@@ -13,12 +13,22 @@
  * @source aeron-cluster/ClusteredServiceAgent
  */
 import { type ArchiveClientConfig, type ArchiveSession, RecordingPos } from '@aeron/archive';
-import { addSubscription, openReplay, type Task, until } from '@aeron/archive/internal';
+import { openReplay } from '@aeron/archive/internal';
 import { type Aeron, ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
+import { addSubscription } from '@aeron/client/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
-import { AeronError, type Clock, type DutyCycleTracker, type ErrorHandler, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  type Clock,
+  type DutyCycleTracker,
+  type ErrorHandler,
+  settledPromise,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
+import { withArchive } from '../recordings/with-archive.ts';
 import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
-import { settledPromise, withArchive } from './archive-tasks.ts';
 import { CLUSTER_ROLES, type Cluster, type ClusterRole, type LogState } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
 import type { ContainerConfig } from './config/container-config.ts';

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: plays a member of a cluster towards one client. The test decides what it answers. */
+
 import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { type Aeron, type ExclusivePublication, FragmentAssembler, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA, EventCode, type SessionConnectRequestFields } from '@aeron/codecs/cluster';
 import { type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
+import { SESSION_HEADER_LENGTH } from '../session-header.ts';
 
 type Messages = typeof CLUSTER_SCHEMA.messages;
 type Fields<Name extends keyof Messages> = Parameters<SbeMessageOf<Messages, Name>['set']>[0];
 
 const INGRESS_STREAM_ID = 101;
-const SESSION_HEADER_LENGTH = 32;
 const FRAGMENT_LIMIT = 10;
 const BUFFER_LENGTH = 2048;
 

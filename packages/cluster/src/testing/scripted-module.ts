@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and sees what the service asks for. */
+
 import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
 import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import {
@@ -13,6 +14,7 @@ import {
 import { CLUSTER_SCHEMA, ClusterAction, type JoinLogFields, type ServiceAckFields } from '@aeron/codecs/cluster';
 import { type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
+import { SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { clusterCounter, type RecoveryFacts, recoveryCounter } from '../status/cluster-counter-details.ts';
 
 type Messages = typeof CLUSTER_SCHEMA.messages;
@@ -24,7 +26,6 @@ const SERVICE_STREAM_ID = 104;
 const MODULE_STREAM_ID = 105;
 const LOG_CHANNEL = 'aeron:ipc?term-length=64k';
 const LOG_STREAM_ID = 100;
-const SESSION_HEADER_LENGTH = 32;
 const NO_SNAPSHOT: RecoveryFacts = {
   leadershipTermId: -1,
   logPosition: 0,

@@ -2,7 +2,7 @@
 import { FragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../module/message-writer.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
 import type { LiveNode } from './live-node.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 

@@ -6,11 +6,11 @@
  */
 import { CLUSTER_SCHEMA, CloseReason, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { latestSnapshots } from '../backup/snapshot-sets.ts';
 import { enumNames } from '../enum-names.ts';
+import { latestSnapshots } from '../files/snapshot-sets.ts';
 import { readRecordingLog } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
-import { withArchive } from './live-node.ts';
+import { withNodeArchive } from './live-node.ts';
 import { readMark } from './mark-files.ts';
 import { readRecording } from './read-recording.ts';
 import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
@@ -26,7 +26,7 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
   }
   const router = textRouter();
   let endPosition: number | undefined;
-  await withArchive(call, (archive) =>
+  await withNodeArchive(call, (archive) =>
     readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
       // What follows the end marker belongs to an extension.
       const text =

@@ -38,7 +38,7 @@ export async function withNode<Result>(
 }
 
 /** As `withNode`, with a client of the node's archive. */
-export function withArchive<Result>(
+export function withNodeArchive<Result>(
   call: ClusterToolCall,
   act: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `step-down` and `purge`. The running member does the work. */
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
-import type { ClusterMessageFields } from '../module/message-writer.ts';
+import type { ClusterMessageFields } from '../message-writer.ts';
 import { askModule } from './ask-module.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';

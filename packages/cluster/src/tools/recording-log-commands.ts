@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
 import { AeronError } from '@aeron/core/internal';
-import { latestSnapshots, snapshotSets } from '../backup/snapshot-sets.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
+import { latestSnapshots, snapshotSets } from '../files/snapshot-sets.ts';
 import { type IndexedEntry, readRecordingLog, replaceRecordingLog, syncFile } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
-import { withArchive } from './live-node.ts';
+import { withNodeArchive } from './live-node.ts';
 import { whileStopped } from './mark-files.ts';
 import { type ClusterToolCall, FAILURE, SUCCESS } from './tool-call.ts';
 
@@ -97,7 +97,7 @@ export async function printRecoveryPlan(
 }
 
 async function describeLog(call: ClusterToolCall, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
-  const recording = await withArchive(call, (archive) => archive.listRecording(term.recordingId));
+  const recording = await withNodeArchive(call, (archive) => archive.listRecording(term.recordingId));
   if (recording === undefined) {
     throw new AeronError('ARCHIVE', `the archive does not have the log: recordingId=${term.recordingId}`);
   }

@@ -7,9 +7,9 @@
  * address that the requests come from. Then the subscription comes first, because the request channel names it.
  */
 import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
+import { addPublication, addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
-import { addPublication, addSubscription, type PendingResource } from '../control/pending-resource.ts';
 
 export class ControlStreams {
   readonly #aeron: Aeron;

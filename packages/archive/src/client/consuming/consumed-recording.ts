@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One of the recordings that a consumer reads. */
 import type { Message } from '@aeron/client';
+import type { Task } from '@aeron/core/internal';
 import type { ArchiveClient } from '../archive-client.ts';
-import type { Task } from '../control/task.ts';
 import { RecordingFollower } from '../following/follow-recording.ts';
 import type { FollowState } from '../following/follow-states.ts';
 import { MessageStream } from '../following/message-stream.ts';

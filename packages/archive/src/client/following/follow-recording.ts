@@ -11,12 +11,11 @@
  */
 
 import type { Aeron, Image } from '@aeron/client';
-import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import type { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
-import { type Task, until } from '../control/task.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import { FROM_START } from '../replay/replay-params.ts';

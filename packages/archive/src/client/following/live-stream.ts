@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The subscription to the live stream of a recording. */
 import type { Aeron, Image, Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import type { Clock } from '@aeron/core/internal';
-import { addSubscription, type PendingResource } from '../control/pending-resource.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 
 export class LiveStream {

@@ -2,8 +2,8 @@
 /** Counters with the state of a PersistentSubscription. It starts to work before the media driver has added them. */
 
 import { type Aeron, type Counter, MAX_COUNTER_LABEL_LENGTH } from '@aeron/client';
+import { addCounter, type PendingResource } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName } from '@aeron/codecs/internal';
-import { addCounter, type PendingResource } from '../control/pending-resource.ts';
 import type { PersistentSubscriptionOptions } from './persistent-options.ts';
 
 const NO_KEY = new Uint8Array(0);

@@ -8,11 +8,10 @@
  */
 import { Aeron, ControlledAction, type ControlledFragmentHandler, type FragmentHandler } from '@aeron/client';
 import { archiveEvents, findEvents } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
+import { type Task, toError } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../events/archive-events.ts';
 import { type ArchiveClientConfig, resolveArchiveClientOptions } from '../config/archive-client-options.ts';
 import { ArchiveLink } from '../control/archive-link.ts';
-import type { Task } from '../control/task.ts';
 import { FollowError, finalFailure } from '../following/follow-error.ts';
 import { type FollowListener, FROM_LIVE, RecordingFollower } from '../following/follow-recording.ts';
 import { FOLLOW_STATES, type FollowState } from '../following/follow-states.ts';

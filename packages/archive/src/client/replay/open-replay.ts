@@ -10,14 +10,13 @@
  */
 
 import type { Image, Subscription } from '@aeron/client';
+import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { addSubscription } from '../control/pending-resource.ts';
-import { type Task, until } from '../control/task.ts';
 import { Replay, stopReplay } from './replay.ts';
 import { type ReplayParams, replayFields, replayRequestName } from './replay-params.ts';
 import { openRequestStream } from './request-stream.ts';

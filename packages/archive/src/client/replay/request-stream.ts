@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A stream of its own for the request of a replay over a response channel. */
 import type { Subscription } from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
+import { type Task, until } from '@aeron/core/internal';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { addPublication } from '../control/pending-resource.ts';
-import { type Task, until } from '../control/task.ts';
 
 /**
  * Opens the stream. The archive finds the way to the subscription by the stream that the request for the replay comes on.

@@ -4,9 +4,9 @@
  * Problems are only warnings, because the archive can still record and replay.
  */
 import type { Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, toError } from '@aeron/core/internal';
-import { addSubscription, type PendingResource } from '../../client/control/pending-resource.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
 

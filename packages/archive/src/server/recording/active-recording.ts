@@ -6,8 +6,8 @@
  * @source aeron-archive/ArchiveConductor, aeron-archive/RecordingSession
  */
 import type { Counter, Image } from '@aeron/client';
+import { addCounter, type PendingResource } from '@aeron/client/internal';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
-import { addCounter, type PendingResource } from '../../client/control/pending-resource.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { counterReference } from '../../recorder/guarded-counter.ts';
 import type { RecordingStoppedReply } from '../../recorder/recorder-commands.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A channel and stream that a client wants to be recorded. Each image of it becomes a recording, or extends one. */
 import type { Image, Subscription } from '@aeron/client';
-import { addSubscription, type PendingResource } from '../../client/control/pending-resource.ts';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';

@@ -6,9 +6,9 @@
  * @source aeron-archive/ReplaySession, aeron-archive/CreateReplayPublicationSession
  */
 import type { ExclusivePublication } from '@aeron/client';
+import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { producerPosition } from '@aeron/codecs/internal';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
-import { addPublication, type PendingResource } from '../../client/control/pending-resource.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';

@@ -12,10 +12,9 @@
  * @source aeron-archive/ReplicationSession
  */
 import type { Image, Subscription } from '@aeron/client';
-import { type AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { type AeronError, NS_PER_MS, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
-import { until } from '../../client/control/task.ts';
 import type { RecordingDescriptor } from '../../client/recording-descriptor.ts';
 import { stopReplay } from '../../client/replay/replay.ts';
 import { ReplayMerge } from '../../client/replay-merge/replay-merge.ts';

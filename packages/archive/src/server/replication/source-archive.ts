@@ -2,13 +2,12 @@
 /** The steps of a replication that talk to the source archive. */
 import type { CredentialsSupplier, Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { resolveArchiveClientOptions } from '../../client/config/archive-client-options.ts';
 import { AsyncConnect } from '../../client/connect/async-connect.ts';
 import type { ArchiveProxy } from '../../client/control/archive-proxy.ts';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
-import { type Task, until } from '../../client/control/task.ts';
 import type { RecordingDescriptor } from '../../client/recording-descriptor.ts';
 import { settled } from '../../client/replay/open-replay.ts';
 import { replayFields } from '../../client/replay/replay-params.ts';

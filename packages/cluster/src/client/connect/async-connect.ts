@@ -8,7 +8,7 @@
  *                                     └── another member leads ──────────┘
  * ```
  */
-import { addSubscription, type Task, until } from '@aeron/archive/internal';
+
 import {
   type Aeron,
   ControlledAction,
@@ -17,10 +17,11 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
+import { addSubscription } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { SessionName } from '../../consensus/replaced-session.ts';
+import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import type { SessionName } from '../../state/replaced-session.ts';
 import { loopbackAdvice } from '../config/cluster-channels.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import type { ClusterSessionEvent } from '../egress/egress-listener.ts';

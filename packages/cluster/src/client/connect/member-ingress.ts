@@ -4,8 +4,8 @@
  * because a name has no address yet, it is asked again after a pause.
  */
 
-import { PendingResource } from '@aeron/archive/internal';
 import type { Aeron, Publication } from '@aeron/client';
+import { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';

@@ -4,7 +4,7 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
-import { type SessionName, withReplacedSession } from '../../consensus/replaced-session.ts';
+import { type SessionName, withReplacedSession } from '../../state/replaced-session.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 
 export interface ConnectFacts {

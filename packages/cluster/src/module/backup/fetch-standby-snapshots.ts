@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { ArchiveSession } from '@aeron/archive';
-import type { Task } from '@aeron/archive/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, toError } from '@aeron/core/internal';
-import { type CopySource, copySnapshots } from '../../backup/copy-recording.ts';
-import { standbyCandidates } from '../../backup/snapshot-sets.ts';
+import { AeronError, type Task, toError } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { standbyCandidates } from '../../files/snapshot-sets.ts';
+import { copySnapshots } from '../../recordings/copy-snapshots.ts';
+import { type CopySource, sourceAt } from '../../recordings/replicate.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
@@ -36,15 +36,10 @@ export function* fetchStandbySnapshots(services: ModuleServices, archive: Archiv
 }
 
 function standbySource(services: ModuleServices, archive: ArchiveSession, endpoint: string): CopySource {
-  const { config } = services;
-  const uri = ChannelUri.parse(config.leaderArchiveControlChannel);
-  uri.put('endpoint', endpoint);
+  const source = sourceAt(services.config, archive, endpoint);
   return {
-    controlChannel: uri.toString(),
-    controlStreamId: config.archiveControlStreamId,
-    replicationChannel: config.replicationChannel,
-    progressTimeoutNs: 2 * archive.config.settings.messageTimeoutNs,
+    ...source,
     onEnded: (copy) =>
-      logEvent(services, 'REPLICATION_ENDED', { ...copy, purpose: 'STANDBY_SNAPSHOT', channel: uri.toString() }),
+      logEvent(services, 'REPLICATION_ENDED', { ...copy, purpose: 'STANDBY_SNAPSHOT', channel: source.controlChannel }),
   };
 }

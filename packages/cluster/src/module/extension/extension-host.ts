@@ -6,7 +6,6 @@
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive';
-import { addSubscription, type PendingResource, type Task, until } from '@aeron/archive/internal';
 import {
   ControlledAction,
   type FragmentHandler,
@@ -15,14 +14,22 @@ import {
   ImageFragmentAssembler,
   type Subscription,
 } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AgentTerminationError, type AtomicBuffer, assert, toError } from '@aeron/core/internal';
+import {
+  AgentTerminationError,
+  type AtomicBuffer,
+  assert,
+  settledPromise,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
 import { enumNames } from '../../enum-names.ts';
-import { settledPromise } from '../../service/archive-tasks.ts';
 import type { ServiceLog } from '../log/join-services.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';

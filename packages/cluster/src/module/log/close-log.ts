@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Task } from '@aeron/archive/internal';
+import type { Task } from '@aeron/core/internal';
 import type { CloseLog } from '../../consensus/effects.ts';
 import type { LogClosed } from '../../consensus/inputs.ts';
 import type { LogContext } from './log-context.ts';

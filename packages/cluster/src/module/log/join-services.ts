@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets the services read a log, and waits until all of them do. */
-import { type Task, until } from '@aeron/archive/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Task, until } from '@aeron/core/internal';
 import { ROLES, type Role } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
 import type { LogContext } from './log-context.ts';

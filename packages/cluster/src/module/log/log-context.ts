@@ -9,8 +9,8 @@ import type { ServiceLink } from '../services/service-link.ts';
 import type { CatchupReplays } from './catchup-replays.ts';
 import type { LogDestinations } from './log-destinations.ts';
 import type { LogPublisher } from './log-publisher.ts';
-import type { LogReader } from './log-reader.ts';
 import type { LogRecording } from './log-recording.ts';
+import type { ModuleLogReader } from './module-log-reader.ts';
 
 /** How the member takes part in the log of a leader, which may be itself. */
 export interface LogStreams {
@@ -26,7 +26,7 @@ export interface LogContext extends ModuleServices {
   readonly recording: LogRecording;
   readonly streams: LogStreams;
   readonly publisher: LogPublisher;
-  readonly reader: LogReader;
+  readonly reader: ModuleLogReader;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
   readonly catchupReplays: CatchupReplays;

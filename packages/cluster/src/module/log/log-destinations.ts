@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sockets at which a follower receives the log: that for the leader's replay, and that for its live log. */
-import { type Task, until } from '@aeron/archive/internal';
+
 import type { Subscription } from '@aeron/client';
-import type { Clock } from '@aeron/core/internal';
-import { settledPromise } from '../../service/archive-tasks.ts';
+import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 
 const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the last log is closed in the background, and has the same port. */

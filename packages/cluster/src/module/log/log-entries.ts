@@ -5,12 +5,12 @@ import { ClusterAction } from '@aeron/codecs/cluster';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
-import { serviceIdOf } from '../../consensus/pending-service-messages.ts';
-import type { ClusterClock } from '../cluster-clock.ts';
+import type { ClusterClock } from '../../state/cluster-clock.ts';
+import { serviceIdOf } from '../../state/pending-service-messages.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { checkCompatible } from '../compatibility.ts';
 import { type EventOrigin, logEvent } from '../events/member-events.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
-import type { LogEntryHandlers } from './log-reader.ts';
+import type { LogEntryHandlers } from './module-log-reader.ts';
 
 const ACTION_NAMES = new Map<number, ClusterActionName>(
   Object.entries(ClusterAction).map(([name, value]) => [value, name as ClusterActionName]),

@@ -11,18 +11,14 @@
  * | joinLogAsLeader, joinLogAsFollower | logJoined |
  * | appendTermEvent | termEventAppended |
  */
-import type { Task } from '@aeron/archive/internal';
-import { AgentTerminationError, toError } from '@aeron/core/internal';
+import { AgentTerminationError, type Task, toError } from '@aeron/core/internal';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
-import { appendTermEvent } from './append-term-event.ts';
 import { closeLog } from './close-log.ts';
-import { joinLogAsFollower } from './join-log-as-follower.ts';
-import { joinLogAsLeader } from './join-log-as-leader.ts';
+import { joinLogAsFollower, replicateLog } from './follower-log.ts';
+import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-log.ts';
 import type { LogContext } from './log-context.ts';
-import { openLogPublication } from './open-log-publication.ts';
 import { replayLog } from './replay-log.ts';
-import { replicateLog } from './replicate-log.ts';
 
 const OPERATIONS = {
   closeLog,

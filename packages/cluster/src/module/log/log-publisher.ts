@@ -5,6 +5,7 @@
  *
  * @source aeron-cluster/LogPublisher
  */
+
 import { ADMIN_ACTION, BufferClaim, type ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
 import {
   ClusterAction,
@@ -16,9 +17,9 @@ import {
 } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import type { ClusterActionName } from '../../consensus/inputs.ts';
-import { type ClusterMessageFields, MessageWriter } from '../message-writer.ts';
+import { type ClusterMessageFields, MessageWriter } from '../../message-writer.ts';
+import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 
-export const SESSION_HEADER_LENGTH = SessionMessageHeaderFlyweight.computeLength();
 const ATTEMPTS = 3;
 
 export interface NewTermEntry {

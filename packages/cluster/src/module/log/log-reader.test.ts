@@ -3,8 +3,8 @@ import type { ControlledFragmentHandler, Header, Image } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { DATA_HEADER_END_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { PendingServiceMessages } from '../../consensus/pending-service-messages.ts';
-import { LogReader } from './log-reader.ts';
+import { PendingServiceMessages } from '../../state/pending-service-messages.ts';
+import { ModuleLogReader } from './module-log-reader.ts';
 
 const COMMIT_POSITION = 1408;
 const END_POSITION = COMMIT_POSITION + 64;
@@ -27,7 +27,11 @@ describe('a former leader whose commit position lies inside a message of its ser
     messages.enqueue(new Uint8Array(1376));
     messages.append(() => END_POSITION);
     messages.rollBack(COMMIT_POSITION);
-    const reader = new LogReader({ TimerEvent: () => undefined }, (position) => messages.onRestLogged(position), 10);
+    const reader = new ModuleLogReader(
+      { TimerEvent: () => undefined },
+      (position) => messages.onRestLogged(position),
+      10,
+    );
     reader.image = imageWith(flags);
     reader.poll(END_POSITION);
     expect(messages.append(() => 2 * END_POSITION)).toBe(appendedCount);

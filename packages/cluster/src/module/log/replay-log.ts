@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { openReplay, type Task, until } from '@aeron/archive/internal';
+import { openReplay } from '@aeron/archive/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { ReplayLog } from '../../consensus/effects.ts';
 import type { ReplayEnded } from '../../consensus/inputs.ts';
 import { joinServices } from './join-services.ts';

@@ -3,7 +3,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
 import { MemberInbox } from './member-inbox.ts';
 import type { PeerSettings } from './peer-gate.ts';

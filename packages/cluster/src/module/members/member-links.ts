@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publications to the other members. A member that can't be reached, or whose name is unknown, is tried again and again. */
-import { addPublication, type PendingResource } from '@aeron/archive/internal';
+
 import type { ExclusivePublication } from '@aeron/client';
+import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
-import { MessageWriter } from '../message-writer.ts';
+import { MessageWriter } from '../../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
 

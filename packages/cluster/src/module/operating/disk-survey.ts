@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks the other members what they have on their disks. */
-import type { Task } from '@aeron/archive/internal';
+import type { Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import type { MemberLinks } from '../members/member-links.ts';

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a running member does beside the consensus rules: it steps down on request, deletes what is old, and answers questions about its disk. */
-import { type Task, until } from '@aeron/archive/internal';
-import { AeronError, ConfigurationError, isAeronError } from '@aeron/core/internal';
-import { within } from '../../backup/within.ts';
+import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { LogContext } from '../log/log-context.ts';

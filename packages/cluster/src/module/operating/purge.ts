@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Deletes the snapshots and the part of the log that `planRetention` does not keep. */
-import type { RecordingDescriptor } from '@aeron/archive';
-import { segmentBasePosition, settled, type Task } from '@aeron/archive/internal';
-import { assert } from '@aeron/core/internal';
+
+import { segmentBasePosition } from '@aeron/archive/internal';
+import { assert, type Task } from '@aeron/core/internal';
 import { completeSets } from '../../consensus/plan-recovery.ts';
 import { coveredPosition, planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 
@@ -42,7 +43,7 @@ export function* purge(
 ): Task<PurgeResult> {
   const { archive, config, recording, recordingLog } = context;
   const { recordingId } = recording;
-  const log = yield* describe(context, recordingId);
+  const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(context, snapshots, log.startPosition);
@@ -57,7 +58,7 @@ export function* purge(
   if (!isDryRun) {
     yield* deleteSnapshots(context, old);
     if (newStartPosition > log.startPosition) {
-      yield* settled('PURGE_LOG', archive.request('PurgeSegmentsRequest', { recordingId, newStartPosition }));
+      yield* purgeSegments(archive, recordingId, newStartPosition);
     }
   }
   return {
@@ -91,7 +92,7 @@ function* usablePositions(
   const present: RecordingLogEntry[] = [];
   for (const entry of snapshots) {
     const isUsable = entry.isValid && entry.logPosition >= logStartPosition && entry.logPosition <= commitPosition;
-    const found = isUsable ? yield* describe(context, entry.recordingId) : undefined;
+    const found = isUsable ? yield* describeRecording(context.archive, entry.recordingId) : undefined;
     if (found !== undefined && found.stopPosition > found.startPosition) {
       present.push(entry);
     }
@@ -118,15 +119,10 @@ function* deleteSnapshots(context: LogContext, old: readonly RecordingLogEntry[]
     ) {
       continue;
     }
-    if ((yield* describe(context, recordingId)) !== undefined) {
-      yield* settled('PURGE_SNAPSHOT', archive.request('PurgeRecordingRequest', { recordingId }));
+    if ((yield* describeRecording(archive, recordingId)) !== undefined) {
+      yield* purgeRecording(archive, recordingId);
     }
     recordingLog.removeSnapshot(recordingId);
   }
   recordingLog.sync();
-}
-
-function* describe({ archive }: LogContext, recordingId: number): Task<RecordingDescriptor | undefined> {
-  return (yield* settled('DESCRIBE_RECORDING', archive.request('ListRecordingRequest', { recordingId })))
-    .descriptors[0];
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Task } from '@aeron/archive/internal';
-import { AeronError, isAeronError, toError } from '@aeron/core/internal';
+import { AeronError, isAeronError, type Task, toError } from '@aeron/core/internal';
 
 /** Takes the end of a task. */
 export interface Outcome<Result> {

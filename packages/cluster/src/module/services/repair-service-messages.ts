@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AeronError } from '@aeron/core/internal';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { ModuleServices } from '../module-services.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 
 /**
  * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped as duplicates.

@@ -4,6 +4,7 @@
  *
  * @source aeron-cluster/ServiceProxy, aeron-cluster/ConsensusModuleAdapter
  */
+
 import {
   type Aeron,
   ControlledAction,
@@ -15,10 +16,10 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
+import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 
 const FRAGMENT_LIMIT = 25;
-const SESSION_HEADER_LENGTH = 32;
 
 export type ServiceRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,

@@ -3,10 +3,10 @@
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { DigestExchange } from '../../divergence/digest-exchange.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { MemberProgresses } from '../members/member-progress.ts';
 import type { ModuleServices } from '../module-services.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from './service-acks.ts';
 import type { ServiceLink, ServiceRequestHandlers } from './service-link.ts';
 

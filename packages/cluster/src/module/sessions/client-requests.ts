@@ -16,8 +16,8 @@ import {
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
-import { SESSION_HEADER_LENGTH } from '../log/log-publisher.ts';
 import { reportInvalid } from '../report-invalid.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';

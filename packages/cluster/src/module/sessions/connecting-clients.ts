@@ -10,7 +10,7 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
-import { replacedSession } from '../../consensus/replaced-session.ts';
+import { replacedSession } from '../../state/replaced-session.ts';
 import { logEvent, logSessionState, type SessionState } from '../events/member-events.ts';
 import { ConnectingClient, type ConnectRequest, type Refusal } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';

@@ -4,8 +4,9 @@
  *
  * @source aeron-cluster/IngressAdapter
  */
-import { addSubscription, type PendingResource } from '@aeron/archive/internal';
+
 import { ControlledFragmentAssembler, type Image, type Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

@@ -8,8 +8,8 @@
 import { CloseReason, EventCode } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
-import type { ClientSession, OpenedSession } from '../../consensus/client-sessions.ts';
-import { welcomeDetail } from '../../consensus/replaced-session.ts';
+import { welcomeDetail } from '../../state/replaced-session.ts';
+import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { logEvent, logSessionState } from '../events/member-events.ts';
 import type { ConnectingClient } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';
@@ -35,7 +35,7 @@ interface OpenClient {
 }
 
 interface Farewell {
-  readonly session: OpenedSession;
+  readonly session: SessionIdentity;
   readonly stream: ResponseStream;
   readonly detail: string;
   readonly untilMs: number;
@@ -196,7 +196,7 @@ export class OpenClients {
     );
   }
 
-  #close(session: ClientSession, nowMs: number): boolean {
+  #close(session: SessionRecord, nowMs: number): boolean {
     const { clusterClock, counters, publisher, state, view } = this.#context;
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
     const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };

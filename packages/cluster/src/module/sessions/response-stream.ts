@@ -4,13 +4,14 @@
  *
  * The services share it, and so do all sessions with the same channel. So a client has one image: it gets events and messages in order, and notices any loss.
  */
-import type { PendingResource } from '@aeron/archive/internal';
+
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
+import type { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /** An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat, and misses what is sent before. */

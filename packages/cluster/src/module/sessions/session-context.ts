@@ -3,10 +3,10 @@
 import type { Authenticator, AuthorisationService } from '@aeron/client';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { ClusterMessageFields } from '../../message-writer.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
-import type { ClusterMessageFields } from '../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 
 export interface SessionContext extends ModuleServices {
   readonly view: ConsensusView;

@@ -6,17 +6,20 @@
  *
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */
+
 import type { ArchiveSession } from '@aeron/archive';
-import { openReplay, settled, type Task, until } from '@aeron/archive/internal';
+import { openReplay } from '@aeron/archive/internal';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, CloseReason, ClusterTimeUnit, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import type { ClientSession, SessionCloseReason } from '../../consensus/client-sessions.ts';
-import type { PendingServiceMessage } from '../../consensus/pending-service-messages.ts';
+import { type Task, until } from '@aeron/core/internal';
+import { stoppedPosition } from '../../recordings/archive-calls.ts';
+import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import type { PendingServiceMessage } from '../../state/pending-service-messages.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { SessionCloseReason, SessionRecord } from '../../state/session-table.ts';
 import { checkCompatible, type EntryFormat } from '../compatibility.ts';
-import { SESSION_HEADER_LENGTH } from '../log/log-publisher.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import type { WriteMessage } from './record-snapshot.ts';
 
 const SNAPSHOT_TYPE_ID = 1;
@@ -76,10 +79,7 @@ export function* loadModuleSnapshot(
     readonly logPosition: number;
   },
 ): Task<readonly Buffer[]> {
-  const { relevantId: stopPosition } = yield* settled(
-    'LOAD_SNAPSHOT',
-    archive.request('StopPositionRequest', { recordingId }),
-  );
+  const stopPosition = yield* stoppedPosition(archive, recordingId);
   const loader = new SnapshotLoader(target.format);
   const replay = yield* openReplay(archive, {
     recordingId,
@@ -117,7 +117,7 @@ class SnapshotLoader {
   isComplete = false;
   readonly trailing: Buffer[] = [];
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
-  readonly #sessions: ClientSession[] = [];
+  readonly #sessions: SessionRecord[] = [];
   readonly #timers: { readonly correlationId: bigint; readonly deadline: bigint }[] = [];
   readonly #services: ServiceMessages[] = [];
   #nextSessionId = 1;

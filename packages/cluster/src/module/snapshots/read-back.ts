@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ArchiveSession } from '@aeron/archive';
-import { openReplay, type Task, until } from '@aeron/archive/internal';
+import { openReplay } from '@aeron/archive/internal';
 import type { FragmentHandler } from '@aeron/client';
 import { CLUSTER_SCHEMA, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError } from '@aeron/core/internal';
-import { findRecordingCounter, stoppedPosition } from '../log/log-recording.ts';
+import { AeronError, type Task, until } from '@aeron/core/internal';
+import { findRecordingCounter, stoppedPosition } from '../../recordings/archive-calls.ts';
 
 const FRAGMENT_LIMIT = 4096;
 const MARKER_LENGTH = SnapshotMarkerFlyweight.computeLength();

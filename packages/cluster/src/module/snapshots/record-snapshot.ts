@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes a snapshot as a recording of its own. */
-import { type ArchiveSession, RecordingPos } from '@aeron/archive';
-import { addPublication, settled, type Task, until } from '@aeron/archive/internal';
-import { type ExclusivePublication, isRetryable, NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
-import { SourceLocation } from '@aeron/codecs/archive';
-import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+
+import type { ArchiveSession } from '@aeron/archive';
+import { type ExclusivePublication, isRetryable } from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
+import { AeronError, type Task, until } from '@aeron/core/internal';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
+import { type Recording, recordPublication } from '../../recordings/recording.ts';
 
 export interface SnapshotTarget {
   readonly channel: string;
@@ -38,55 +38,35 @@ export function* recordSnapshot(
   const pending = addPublication(aeron, channel, streamId);
   try {
     const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
-    const counter = yield* startRecording(archive, publication);
-    const recordingId = RecordingPos.getRecordingId(aeron.countersReader, counter.counterId);
-    yield* write((name, fields, payload) => offerMessage(publication, name, fields, payload));
+    const recording = yield* recordPublication(archive, publication);
+    yield* write((name, fields, payload) => offered(recording, offerOf(publication, name, fields, payload)));
     for (const bytes of trailing) {
-      yield* offered(() => publication.offer(bytes));
+      yield* offered(recording, () => publication.offer(bytes));
     }
-    const { position } = publication;
-    yield* until('AWAIT_SNAPSHOT', () => {
-      if (!RecordingPos.isActive(aeron.countersReader, counter.counterId, recordingId)) {
-        throw new AeronError('AERON', `the recording of the snapshot has stopped: recordingId=${recordingId}`);
-      }
-      return counter.get() >= position || undefined;
-    });
-    return recordingId;
+    yield* recording.reached(publication.position);
+    return recording.recordingId;
   } finally {
     pending.cancel(); // the recording ends with it
   }
 }
 
-function* startRecording(archive: ArchiveSession, publication: ExclusivePublication): Task<ReadableCounter> {
-  const { sessionId, streamId } = publication;
-  const channel = ChannelUri.addSessionId(publication.channel, sessionId);
-  const fields = { channel, streamId, sourceLocation: SourceLocation.LOCAL, autoStop: true };
-  yield* settled('RECORD_SNAPSHOT', archive.request('StartRecordingRequest2', fields));
-  const counters = archive.aeron.countersReader;
-  const counterId = yield* until('RECORD_SNAPSHOT', () => {
-    const id = RecordingPos.findCounterIdBySession(counters, sessionId, archive.archiveId);
-    return id === NULL_COUNTER_ID ? undefined : id;
-  });
-  return new ReadableCounter(counters, counterId);
-}
-
-function* offerMessage<Name extends ClusterMessageName>(
+function offerOf<Name extends ClusterMessageName>(
   publication: ExclusivePublication,
   name: Name,
   fields: ClusterMessageFields<Name>,
   payload: Uint8Array | undefined,
-): Task<void> {
+): () => number {
   const writer = new MessageWriter();
   const length = writer.encode(name, fields);
-  yield* offered(() =>
+  return () =>
     payload === undefined
       ? publication.offer(writer.buffer, 0, length)
-      : publication.offer(writer.buffer, 0, length, payload, 0, payload.length),
-  );
+      : publication.offer(writer.buffer, 0, length, payload, 0, payload.length);
 }
 
-function* offered(offer: () => number): Task<void> {
+function* offered(recording: Recording, offer: () => number): Task<void> {
   yield* until('WRITE_SNAPSHOT', () => {
+    recording.check();
     const result = offer();
     if (result < 0 && !isRetryable(result)) {
       throw new AeronError('AERON', `the snapshot can't be written: result=${result}`);

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { type Task, until } from '@aeron/archive/internal';
-import { AeronError, assert } from '@aeron/core/internal';
+import { AeronError, assert, type Task, until } from '@aeron/core/internal';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogContext } from '../log/log-context.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import { repairServiceMessages } from '../services/repair-service-messages.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import { writeModuleSnapshot } from './module-snapshot.ts';
@@ -16,7 +15,7 @@ import { recordSnapshot } from './record-snapshot.ts';
  *
  * @param onBackground called if services are still writing when the state of the module is stored. The log can go on then.
  */
-export function* takeSnapshot(
+export function* takeSnapshotSet(
   context: LogContext,
   state: ReplicatedState,
   { leadershipTermId, logPosition, snapshotRecordingIds }: TakeSnapshot,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { ArchiveSession } from '@aeron/archive';
-import { settled, type Task } from '@aeron/archive/internal';
+import type { Task } from '@aeron/core/internal';
+import { describeRecording } from '../../recordings/archive-calls.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
@@ -15,11 +17,8 @@ export function* validateSnapshots(services: ModuleServices, archive: ArchiveSes
     type === 'SNAPSHOT' && isValid;
   for (const entry of recordingLog.entries.filter(isCandidate)) {
     const { recordingId, logPosition, serviceId } = entry;
-    const { descriptors } = yield* settled(
-      'VALIDATE_SNAPSHOTS',
-      archive.request('ListRecordingRequest', { recordingId }),
-    );
-    if (descriptors.length === 0 && recordingLog.entries.includes(entry)) {
+    const descriptor = yield* describeRecording(archive, recordingId);
+    if (descriptor === undefined && recordingLog.entries.includes(entry)) {
       const entryIndex = recordingLog.entries.indexOf(entry);
       logEvent(services, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
       recordingLog.invalidate(entry);

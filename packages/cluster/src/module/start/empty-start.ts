@@ -6,17 +6,16 @@
  *
  * The member then starts as usual, and gets the rest of the log from the leader. Until a term is stored, a restart begins again.
  */
+
 import type { ArchiveSession } from '@aeron/archive';
-import { type Task, until } from '@aeron/archive/internal';
 import type { Subscription } from '@aeron/client';
-import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, assert, NS_PER_MS, toError } from '@aeron/core/internal';
-import { type CopySource, copySnapshots } from '../../backup/copy-recording.ts';
+import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import { type DiskReport, type MemberMessage, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import { planRejoin, type RejoinPlan } from '../../consensus/plan-rejoin.ts';
 import type { RejoinFile } from '../../files/rejoin-file.ts';
+import { copySnapshots } from '../../recordings/copy-snapshots.ts';
+import { memberSource } from '../../recordings/replicate.ts';
 import { consensusSettings } from '../consensus-settings.ts';
-import { responseChannelOf } from '../log/replicate-log.ts';
 import { MemberInbox } from '../members/member-inbox.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -126,28 +125,12 @@ export class EmptyStart {
   *#copy({ memberId, snapshots }: DiskReport, logPosition: number): Task<readonly ReportedSnapshot[]> {
     try {
       const set = snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
-      return yield* copySnapshots(this.#archive, this.#source(memberId), set);
+      return yield* copySnapshots(this.#archive, memberSource(this.#services.config, this.#archive, memberId), set);
     } catch (cause) {
       const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
       this.#services.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
       return [];
     }
-  }
-
-  #source(memberId: number): CopySource {
-    const { config } = this.#services;
-    const member = config.members.find(({ id }) => id === memberId);
-    assert(member !== undefined, `not a member: memberId=${memberId}`);
-    const uri = ChannelUri.parse(config.leaderArchiveControlChannel);
-    uri.put('endpoint', member.archiveEndpoint);
-    const responseChannel = responseChannelOf(config.replicationChannel, member.archiveResponseEndpoint);
-    return {
-      controlChannel: uri.toString(),
-      controlStreamId: config.archiveControlStreamId,
-      replicationChannel: responseChannel ?? config.replicationChannel,
-      responseChannel,
-      progressTimeoutNs: 2 * this.#archive.config.settings.messageTimeoutNs,
-    };
   }
 
   #onMessage(message: MemberMessage): void {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the recording of the log, or creates an empty one: a term can only be stored with a recording, and that happens before its log begins. */
+
 import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
-import { addPublication, settled, type Task, until } from '@aeron/archive/internal';
-import { SourceLocation } from '@aeron/codecs/archive';
+import { addPublication } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, parseSize } from '@aeron/core/internal';
+import { AeronError, parseSize, type Task, until } from '@aeron/core/internal';
+import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
+import { Recording } from '../../recordings/recording.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
-import { LogRecording, stoppedPosition } from '../log/log-recording.ts';
+import { LogRecording } from '../log/log-recording.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 export interface FoundLog {
@@ -16,15 +18,12 @@ export interface FoundLog {
 
 export function* findLog(services: ModuleServices, archive: ArchiveSession): Task<FoundLog> {
   const recordingId = services.recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(services, archive));
-  const request = yield* settled('DESCRIBE_LOG', archive.request('ListRecordingRequest', { recordingId }));
-  const [descriptor] = request.descriptors;
+  const descriptor = yield* describeRecording(archive, recordingId);
   if (descriptor === undefined) {
     throw lostLog(recordingId);
   }
   explainOtherFormat(services, descriptor);
-  // A member that was killed has left its archive recording.
-  yield* settled('STOP_LOG_RECORDING', archive.request('StopRecordingByIdentityRequest', { recordingId }));
-  const position = yield* stoppedPosition(archive, recordingId);
+  const position = yield* stopRecording(archive, recordingId);
   const { startPosition } = descriptor;
   return { recording: new LogRecording(archive, recordingId, formatOf(descriptor), position), startPosition };
 }
@@ -38,25 +37,10 @@ export function* createLog(
 ): Task<number> {
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const pending = addPublication(aeron, publicationChannel(config, tags, position, format), config.logStreamId);
-  let recordingId: number | undefined;
   try {
     const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));
-    const request = archive.request(
-      'StartRecordingRequest2',
-      {
-        channel: localLogChannel(config, tags[0], sessionId),
-        streamId,
-        sourceLocation: SourceLocation.LOCAL,
-        autoStop: true,
-      },
-      {
-        onSignal: (signal) => {
-          recordingId ??= signal.recordingId;
-        },
-      },
-    );
-    yield* settled('CREATE_LOG', request);
-    return yield* until('CREATE_LOG', () => recordingId);
+    const channel = localLogChannel(config, tags[0], sessionId);
+    return yield* new Recording(archive, { channel, streamId, sourceLocation: 'LOCAL' }).started();
   } finally {
     pending.cancel();
   }

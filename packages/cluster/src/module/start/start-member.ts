@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** From what is on the disk to a member that can take part in elections: log, snapshots, services. */
 import type { ArchiveSession } from '@aeron/archive';
-import { type Task, until } from '@aeron/archive/internal';
 import type { Counter, Subscription } from '@aeron/client';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/consensus-rules.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
 import { RejoinFile } from '../../files/rejoin-file.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
-import type { ReplicatedState } from '../replicated-state.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
@@ -21,7 +20,6 @@ import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { EmptyStart, needsEmptyStart } from './empty-start.ts';
 import { findLog } from './find-log.ts';
-import { polling } from './polling.ts';
 
 const NONE = -1;
 

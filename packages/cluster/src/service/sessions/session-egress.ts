@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The way from the leader's service to one client. On other members it leads nowhere. */
-import type { PendingResource } from '@aeron/archive/internal';
+
 import {
   type Aeron,
   errorString,
@@ -9,6 +9,7 @@ import {
   type MessageParts,
   type Publication,
 } from '@aeron/client';
+import type { PendingResource } from '@aeron/client/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';

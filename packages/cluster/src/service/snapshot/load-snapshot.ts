@@ -4,8 +4,9 @@
  *
  * @source aeron-cluster/ServiceSnapshotLoader
  */
+
 import type { ArchiveSession, Replay } from '@aeron/archive';
-import { openReplay, settled, type Task } from '@aeron/archive/internal';
+import { openReplay } from '@aeron/archive/internal';
 import { ControlledAction, ImageControlledFragmentAssembler, type Message } from '@aeron/client';
 import {
   CLUSTER_SCHEMA,
@@ -16,9 +17,10 @@ import {
 } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Task } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
+import { stoppedPosition } from '../../recordings/archive-calls.ts';
 import type { ClusterTimeUnitName, SnapshotMessages } from '../clustered-service.ts';
 import type { ClientSessionFacts } from '../sessions/client-session.ts';
 import { SERVICE_SNAPSHOT_TYPE_ID } from './take-snapshot.ts';
@@ -44,8 +46,7 @@ export interface LoadedSnapshot {
 /** Reads up to the messages of the service. @throws AeronError CLUSTER if the snapshot is not one that this service can use. */
 export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Task<LoadedSnapshot> {
   const { recordingId, replayChannel, replayStreamId, appVersion } = place;
-  const request = yield* settled('AWAIT_STOP_POSITION', archive.request('StopPositionRequest', { recordingId }));
-  const stopPosition = request.relevantId;
+  const stopPosition = yield* stoppedPosition(archive, recordingId);
   const replay = yield* openReplay(archive, { recordingId, replayChannel, replayStreamId, params: { position: 0 } });
   try {
     const head = new SnapshotHead(recordingId);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86. */
-import { type Task, until } from '@aeron/archive/internal';
+
 import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
-import { AeronError, toError } from '@aeron/core/internal';
-import { withArchive } from '../archive-tasks.ts';
+import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import { withArchive } from '../../recordings/with-archive.ts';
 import { isBackgroundSnapshot, type SnapshotContents } from '../clustered-service.ts';
 import type { ServiceParts } from '../service-life.ts';
 import { takeSnapshot } from './take-snapshot.ts';

@@ -6,21 +6,19 @@
  *
  * @source aeron-cluster/ServiceSnapshotTaker
  */
-import { type ArchiveSession, RecordingPos } from '@aeron/archive';
-import { addPublication, settled, type Task, until } from '@aeron/archive/internal';
+
+import type { ArchiveSession } from '@aeron/archive';
 import {
   type ExclusivePublication,
   errorString,
   isRetryable,
   type MessageBytes,
   type MessageParts,
-  NULL_COUNTER_ID,
 } from '@aeron/client';
-import { SourceLocation } from '@aeron/codecs/archive';
+import { addPublication } from '@aeron/client/internal';
 import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
-import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
-import { settledPromise } from '../archive-tasks.ts';
+import { AeronError, AtomicBuffer, settledPromise, type Task, until } from '@aeron/core/internal';
+import { type Recording, recordPublication } from '../../recordings/recording.ts';
 import type { LogState } from '../cluster.ts';
 import type { SnapshotContents } from '../clustered-service.ts';
 import type { ClientSession } from '../sessions/client-session.ts';
@@ -50,7 +48,7 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
   const pending = addPublication(aeron, source.channel, source.streamId);
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
-    const recording = yield* startRecording(archive, publication);
+    const recording = yield* recordPublication(archive, publication);
     const writer = new SnapshotWriter(publication, recording, source.onWritten);
     yield* writer.mark('BEGIN', source);
     for (const session of source.sessions) {
@@ -58,69 +56,21 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
     }
     yield* writer.mark('END', source);
     yield* writer.contents(source.contents(recording.recordingId));
-    yield* until('AWAIT_RECORDED', () => recording.hasReached(publication.position) || undefined);
+    yield* recording.reached(publication.position);
     return recording.recordingId;
   } finally {
     pending.cancel();
   }
 }
 
-/** A recording of this member's archive, as its counter shows it. */
-interface ActiveRecording {
-  readonly recordingId: number;
-  /** @throws Error if the archive does not record any more. */
-  hasReached(position: number): boolean;
-}
-
-function* startRecording(archive: ArchiveSession, publication: ExclusivePublication): Task<ActiveRecording> {
-  const { streamId, sessionId } = publication;
-  let laterError: Error | undefined;
-  const request = archive.request(
-    'StartRecordingRequest2',
-    {
-      channel: ChannelUri.addSessionId(publication.channel, sessionId),
-      streamId,
-      sourceLocation: SourceLocation.LOCAL,
-      autoStop: true,
-    },
-    {
-      onLaterError: (error) => {
-        laterError = error;
-      },
-    },
-  );
-  yield* settled('START_RECORDING', request);
-  const { countersReader: counters } = archive.aeron;
-  const counterId = yield* until('AWAIT_RECORDING', () => {
-    if (laterError !== undefined) {
-      throw laterError;
-    }
-    const id = RecordingPos.findCounterIdBySession(counters, sessionId, archive.archiveId);
-    return id === NULL_COUNTER_ID ? undefined : id;
-  });
-  const recordingId = RecordingPos.getRecordingId(counters, counterId);
-  return {
-    recordingId,
-    hasReached: (position) => {
-      if (laterError !== undefined) {
-        throw laterError;
-      }
-      if (!RecordingPos.isActive(counters, counterId, recordingId)) {
-        throw new AeronError('CLUSTER', `the archive has stopped recording the snapshot: recordingId=${recordingId}`);
-      }
-      return counters.getCounterValue(counterId) >= position;
-    },
-  };
-}
-
 class SnapshotWriter {
   readonly #publication: ExclusivePublication;
-  readonly #recording: ActiveRecording;
+  readonly #recording: Recording;
   readonly #onWritten: () => void;
   #count = 0;
   #stepPosition = 0;
 
-  constructor(publication: ExclusivePublication, recording: ActiveRecording, onWritten: () => void) {
+  constructor(publication: ExclusivePublication, recording: Recording, onWritten: () => void) {
     this.#onWritten = onWritten;
     this.#publication = publication;
     this.#recording = recording;
@@ -193,7 +143,7 @@ class SnapshotWriter {
         throw new AeronError('CLUSTER', `the snapshot can't be written: result=${errorString(result)}`);
       }
       if (result < 0) {
-        this.#recording.hasReached(0); // it may have stopped
+        this.#recording.check();
       }
       return result > 0 || undefined;
     });

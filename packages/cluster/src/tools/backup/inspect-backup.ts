@@ -5,9 +5,9 @@ import type { AeronArchive } from '@aeron/archive';
 import { CLUSTER_SCHEMA, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
-import { latestSnapshots, type SnapshotEntries } from '../../backup/snapshot-sets.ts';
 import type { NewTerm } from '../../files/recording-log.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { latestSnapshots, type SnapshotEntries } from '../../files/snapshot-sets.ts';
 import { readRecording } from '../read-recording.ts';
 import type { ClusterToolCall } from '../tool-call.ts';
 

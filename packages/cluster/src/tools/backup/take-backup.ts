@@ -5,7 +5,7 @@
  * @source aeron-cluster/ClusterBackupMediaDriver
  */
 import { ClusterBackup } from '../../backup/cluster-backup.ts';
-import { latestSnapshots } from '../../backup/snapshot-sets.ts';
+import { latestSnapshots } from '../../files/snapshot-sets.ts';
 import { readRecordingLog } from '../../files/whole-recording-log.ts';
 import { type ClusterToolCall, fail, SUCCESS } from '../tool-call.ts';
 import { backupArchiveDirectory, withOwnArchive } from './own-archive.ts';

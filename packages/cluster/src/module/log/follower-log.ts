@@ -1,14 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-import { addSubscription, type Task, until } from '@aeron/archive/internal';
+/** The steps by which a follower gets the leader's log, in their order. */
+
 import type { Subscription } from '@aeron/client';
-import { AeronError } from '@aeron/core/internal';
-import type { JoinLogAsFollower } from '../../consensus/effects.ts';
-import type { LogJoined } from '../../consensus/inputs.ts';
+import { addSubscription } from '@aeron/client/internal';
+import { AeronError, type Task, until } from '@aeron/core/internal';
+import type { JoinLogAsFollower, ReplicateLog } from '../../consensus/effects.ts';
+import type { LogJoined, ReplicationEnded } from '../../consensus/inputs.ts';
+import { memberSource, replicate } from '../../recordings/replicate.ts';
+import { logEvent } from '../events/member-events.ts';
 import { joinServices, NO_LIMIT } from './join-services.ts';
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
 import type { LogContext } from './log-context.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+
+/** Copies the log from the archive of the leader. */
+export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<ReplicationEnded> {
+  const { archive, config, recording, submit } = context;
+  const { leaderMemberId, leaderRecordingId, stopPosition } = effect;
+  const source = memberSource(config, archive, leaderMemberId);
+  const ids = { srcRecordingId: leaderRecordingId, dstRecordingId: recording.recordingId };
+  const copy = { ...ids, position: recording.position, hasSynced: false };
+  const onProgress = (position: number): void => submit({ type: 'replicationProgress', position });
+  yield* replicate(archive, source, copy, { stopPosition, onProgress });
+  const position = yield* recording.refresh();
+  const hasSynced = position >= stopPosition;
+  logEvent(context, 'REPLICATION_ENDED', {
+    ...ids,
+    purpose: 'ELECTION',
+    channel: source.controlChannel,
+    position,
+    hasSynced,
+  });
+  if (!hasSynced) {
+    const facts = `position=${position} stopPosition=${stopPosition}`;
+    throw new AeronError('AERON', `the copy of the log is incomplete: ${facts}`);
+  }
+  return { type: 'replicationEnded', position };
+}
 
 /** Subscribes to the log of the leader, or first to its replay, which looks the same. */
 export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollower): Task<LogJoined> {

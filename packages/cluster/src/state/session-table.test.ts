@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { OpenedSession } from './client-sessions.ts';
-import { ClientSessions } from './client-sessions.ts';
 import { replacedSession, withReplacedSession } from './replaced-session.ts';
+import { type SessionIdentity, SessionTable } from './session-table.ts';
 
 const LIMITS = { maxConcurrentSessions: 2, sessionTimeoutMs: 1000 };
 const session = (clusterSessionId: number, openedLogPosition: number) => ({
@@ -15,7 +14,7 @@ const session = (clusterSessionId: number, openedLogPosition: number) => ({
 
 describe('client sessions', () => {
   it('are closed after silence, and asked for until the entry is appended', () => {
-    const sessions = new ClientSessions(LIMITS);
+    const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     sessions.onOpened(session(2, 192), 0);
     sessions.onActivity(2, 900);
@@ -28,7 +27,7 @@ describe('client sessions', () => {
   });
 
   it('come back when the entry that closed them was not committed, and go when the entry that opened them was not', () => {
-    const sessions = new ClientSessions(LIMITS);
+    const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     sessions.close(1, 'CLIENT_ACTION');
     sessions.onClosed(1, 192);
@@ -38,7 +37,7 @@ describe('client sessions', () => {
   });
 
   it('are remembered for a while after their end', () => {
-    const sessions = new ClientSessions(LIMITS);
+    const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     expect(sessions.former(1)).toBeUndefined();
     sessions.onClosed(1, 192);
@@ -54,20 +53,20 @@ describe('client sessions', () => {
   });
 
   it('leave room for a client that replaces its own session', () => {
-    const sessions = new ClientSessions(LIMITS);
+    const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     expect(sessions.hasRoom(0)).toBe(true);
     expect(sessions.hasRoom(1)).toBe(false);
     expect(sessions.hasRoom(1, 1)).toBe(true);
     expect(sessions.hasRoom(1, 9)).toBe(false);
-    const old = sessions.get(1) as OpenedSession;
+    const old = sessions.get(1) as SessionIdentity;
     expect(replacedSession(withReplacedSession('name=trader', old), sessions)).toBe(old);
     expect(replacedSession(withReplacedSession('', { ...old, correlationId: 999 }), sessions)).toBeUndefined();
     expect(replacedSession('name=trader', sessions)).toBeUndefined();
   });
 
   it('are closed when the whole cluster was down', () => {
-    const sessions = new ClientSessions(LIMITS);
+    const sessions = new SessionTable(LIMITS);
     sessions.onOpened(session(1, 96), 0);
     sessions.refresh(5000, false);
     expect(sessions.closing(5001)).toEqual([]);
@@ -76,8 +75,8 @@ describe('client sessions', () => {
   });
 
   it('have the same snapshot on the leader and on a follower', () => {
-    const leader = new ClientSessions(LIMITS);
-    const follower = new ClientSessions(LIMITS);
+    const leader = new SessionTable(LIMITS);
+    const follower = new SessionTable(LIMITS);
     leader.takeId(); // refused
     for (const [id, position] of [
       [leader.takeId(), 96],
@@ -94,7 +93,7 @@ describe('client sessions', () => {
     follower.onClosed(2, 288);
     expect(leader.snapshot(288)).toEqual(follower.snapshot(288));
     expect(leader.snapshot(288)).toMatchObject({ nextSessionId: 4, sessions: [{ clusterSessionId: 3 }] });
-    const restarted = new ClientSessions(LIMITS);
+    const restarted = new SessionTable(LIMITS);
     restarted.load(leader.snapshot(288), 0);
     expect(restarted.snapshot(288)).toEqual(leader.snapshot(288));
     expect(restarted.takeId()).toBe(4);
@@ -102,7 +101,7 @@ describe('client sessions', () => {
 });
 
 it('keeps the sessions of a snapshot through an election, also in a log that begins anew', () => {
-  const sessions = new ClientSessions({ maxConcurrentSessions: 1, sessionTimeoutMs: 1000 });
+  const sessions = new SessionTable({ maxConcurrentSessions: 1, sessionTimeoutMs: 1000 });
   const session = {
     clusterSessionId: 1,
     correlationId: 1,

@@ -2,22 +2,22 @@
 /** What the consensus module knows because of the log, and what its snapshots hold: sessions, timers, and messages of services. */
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
-import { type ClientSession, ClientSessions } from '../consensus/client-sessions.ts';
-import { PendingServiceMessages } from '../consensus/pending-service-messages.ts';
-import { ClusterTimers } from '../consensus/timers/cluster-timers.ts';
-import { TimerHeap } from '../consensus/timers/timer-heap.ts';
-import { TimerWheel } from '../consensus/timers/timer-wheel.ts';
 import { UNITS_PER_MS } from './cluster-clock.ts';
+import { PendingServiceMessages } from './pending-service-messages.ts';
+import { type SessionRecord, SessionTable } from './session-table.ts';
+import { ClusterTimers } from './timers/cluster-timers.ts';
+import { TimerHeap } from './timers/timer-heap.ts';
+import { TimerWheel } from './timers/timer-wheel.ts';
 
 export class ReplicatedState {
-  readonly sessions: ClientSessions;
+  readonly sessions: SessionTable;
   readonly timers: ClusterTimers;
   /** By service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
 
   constructor(config: ConsensusModuleConfig) {
     const { maxConcurrentSessions, sessionTimeoutNs, serviceCount } = config;
-    this.sessions = new ClientSessions({ maxConcurrentSessions, sessionTimeoutMs: sessionTimeoutNs / NS_PER_MS });
+    this.sessions = new SessionTable({ maxConcurrentSessions, sessionTimeoutMs: sessionTimeoutNs / NS_PER_MS });
     this.timers = new ClusterTimers(
       config.timerServiceSupplier === 'heap'
         ? new TimerHeap()
@@ -49,7 +49,7 @@ export class ReplicatedState {
   }
 
   /** Forgets what was appended after the position. @returns sessions that are gone with it. */
-  rollBack(commitPosition: number): readonly ClientSession[] {
+  rollBack(commitPosition: number): readonly SessionRecord[] {
     this.timers.rollBack(commitPosition);
     for (const messages of this.serviceMessages) {
       messages.rollBack(commitPosition);

@@ -5,14 +5,14 @@
  *
  * Times are in milliseconds of a monotonic clock: a step of the wall clock must not close sessions.
  */
-import { NULL_VALUE } from './messages.ts';
+import { NULL_VALUE } from '../consensus/messages.ts';
 
 const MAX_FORMER_SESSIONS = 1000;
 
 export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 
 /** What the log says of a session. */
-export interface OpenedSession {
+export interface SessionIdentity {
   readonly clusterSessionId: number;
   /** From the request of the client. */
   readonly correlationId: number;
@@ -24,7 +24,7 @@ export interface OpenedSession {
   readonly encodedPrincipal?: Uint8Array;
 }
 
-export interface ClientSession extends OpenedSession {
+export interface SessionRecord extends SessionIdentity {
   /** Set while the session waits for the entry that closes it. */
   readonly closeReason: SessionCloseReason | undefined;
   readonly lastActivityMs: number;
@@ -38,10 +38,10 @@ export interface ClientSessionLimits {
 /** The same on all members that have applied the same log. */
 export interface ClientSessionsSnapshot {
   readonly nextSessionId: number;
-  readonly sessions: readonly ClientSession[];
+  readonly sessions: readonly SessionRecord[];
 }
 
-interface MutableSession extends OpenedSession {
+interface MutableSession extends SessionIdentity {
   closeReason: SessionCloseReason | undefined;
   lastActivityMs: number;
 }
@@ -51,13 +51,13 @@ interface ClosedSession {
   readonly closedLogPosition: number;
 }
 
-export class ClientSessions {
+export class SessionTable {
   readonly #limits: ClientSessionLimits;
   readonly #sessions = new Map<number, MutableSession>();
   /** Closed by entries that may not be committed yet. */
   #closed: ClosedSession[] = [];
   /** The last ones that have ended, from old to new. Their clients may not know it. */
-  readonly #former = new Map<number, OpenedSession>();
+  readonly #former = new Map<number, SessionIdentity>();
   #nextId = 1;
   /** As all members know it: without ids of requests that were refused, or whose sessions are not committed. */
   #committedNextId = 1;
@@ -70,16 +70,16 @@ export class ClientSessions {
     return this.#sessions.size;
   }
 
-  get(clusterSessionId: number): ClientSession | undefined {
+  get(clusterSessionId: number): SessionRecord | undefined {
     return this.#sessions.get(clusterSessionId);
   }
 
-  [Symbol.iterator](): Iterator<ClientSession> {
+  [Symbol.iterator](): Iterator<SessionRecord> {
     return this.#sessions.values();
   }
 
   /** A session that has ended, as long as it is remembered. */
-  former(clusterSessionId: number): OpenedSession | undefined {
+  former(clusterSessionId: number): SessionIdentity | undefined {
     return this.#former.get(clusterSessionId);
   }
 
@@ -106,7 +106,7 @@ export class ClientSessions {
   }
 
   /** The entry that opens the session was appended, or read. */
-  onOpened(session: OpenedSession, nowMs: number): void {
+  onOpened(session: SessionIdentity, nowMs: number): void {
     const { clusterSessionId } = session;
     this.#sessions.set(clusterSessionId, { ...session, closeReason: undefined, lastActivityMs: nowMs });
     this.#nextId = Math.max(this.#nextId, clusterSessionId + 1);
@@ -141,8 +141,8 @@ export class ClientSessions {
   }
 
   /** On the leader: sessions whose closing has to be appended, those included that were silent for too long. Repeated until `onClosed`. */
-  closing(nowMs: number): readonly ClientSession[] {
-    const closing: ClientSession[] = [];
+  closing(nowMs: number): readonly SessionRecord[] {
+    const closing: SessionRecord[] = [];
     for (const session of this.#sessions.values()) {
       if (session.closeReason === undefined && nowMs - session.lastActivityMs > this.#limits.sessionTimeoutMs) {
         session.closeReason = 'TIMEOUT';
@@ -188,7 +188,7 @@ export class ClientSessions {
    *
    * @returns sessions that are gone, because they were opened by such entries. Their clients should be told.
    */
-  rollBack(commitPosition: number): readonly ClientSession[] {
+  rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
     for (const { session } of this.#closed.splice(0)) {
       this.#sessions.set(session.clusterSessionId, session);
@@ -228,7 +228,7 @@ export class ClientSessions {
     }
   }
 
-  #remember(session: OpenedSession): void {
+  #remember(session: SessionIdentity): void {
     this.#former.set(session.clusterSessionId, session);
     const [oldest] = this.#former.keys();
     if (oldest !== undefined && this.#former.size > MAX_FORMER_SESSIONS) {
@@ -236,7 +236,7 @@ export class ClientSessions {
     }
   }
 
-  #commitId({ clusterSessionId }: OpenedSession): void {
+  #commitId({ clusterSessionId }: SessionIdentity): void {
     this.#committedNextId = Math.max(this.#committedNextId, clusterSessionId + 1);
   }
 }

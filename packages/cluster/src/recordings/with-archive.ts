@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tasks that need the archive of the member for a while. */
 import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
-import { type Task, until } from '@aeron/archive/internal';
 import type { Aeron } from '@aeron/client';
-import { polling } from '../module/start/polling.ts';
+import { polling, type Task, until } from '@aeron/core/internal';
 
 /**
  * Connects to the archive, runs a task, and ends the session with the archive, also if the task fails or is given up. After a success it waits for answers that
@@ -28,22 +27,4 @@ export function* withArchive<Result>(
     connecting.close();
     archive?.close();
   }
-}
-
-/** Waits for a promise. @throws what it rejects with. */
-export function* settledPromise<T>(step: string, promise: PromiseLike<T>): Task<T> {
-  let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
-  promise.then(
-    (value) => {
-      outcome = { value };
-    },
-    (error: unknown) => {
-      outcome = { error };
-    },
-  );
-  const settled = yield* until(step, () => outcome);
-  if ('error' in settled) {
-    throw settled.error;
-  }
-  return settled.value;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Rules that choose snapshots among the entries of a recording log. */
-import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from '../files/recording-log-entry.ts';
+import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from './recording-log-entry.ts';
 
 /** The snapshots of one position: first that of the consensus module, then those of the services by id. */
 export type SnapshotEntries = readonly [RecordingLogEntry, ...RecordingLogEntry[]];

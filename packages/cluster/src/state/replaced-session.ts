@@ -5,11 +5,12 @@
  * The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until they time out.
  * The leader names the first term since its start. From that the client learns whether the cluster was restarted.
  */
-import type { OpenedSession } from './client-sessions.ts';
-import { NULL_VALUE } from './messages.ts';
+
+import { NULL_VALUE } from '../consensus/messages.ts';
+import type { SessionIdentity } from './session-table.ts';
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
-export type SessionName = Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>;
+export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
 const FIRST_TERM = /^firstTermId=(\d{1,15})$/;
@@ -22,8 +23,8 @@ export function withReplacedSession(clientInfo: string, { clusterSessionId, corr
 /** @returns the open session that the client information names. */
 export function replacedSession(
   clientInfo: string,
-  sessions: { get(clusterSessionId: number): OpenedSession | undefined },
-): OpenedSession | undefined {
+  sessions: { get(clusterSessionId: number): SessionIdentity | undefined },
+): SessionIdentity | undefined {
   const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
   const session = sessions.get(Number(id));
   return session?.correlationId === Number(correlationId) ? session : undefined;

@@ -19,7 +19,7 @@ import { isForeignMessage } from '../extension/foreign-message.ts';
 /** Called for each entry, with the position at which it ends. The reader stops after a handler that returns BREAK. */
 export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
 
-export class LogReader {
+export class ModuleLogReader {
   /** What is read. Its position tells how far the log was applied. */
   image: Image | undefined;
   readonly #fragmentLimit: number;

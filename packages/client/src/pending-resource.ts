@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A publication, subscription or counter that was requested from the media driver, for code that polls and never waits. */
 
-import {
-  type Aeron,
-  type Counter,
-  type ExclusivePublication,
-  type ImageHandlers,
-  RegistrationError,
-  type Subscription,
-} from '@aeron/client';
 import { ErrorCode } from '@aeron/codecs/internal';
-import type { ArchiveCounterDetails } from '../../status/archive-counter-details.ts';
+import type { Aeron, CounterDetails } from './aeron.ts';
+import type { ImageHandlers } from './conductor/registrations.ts';
+import type { Counter } from './counter/counter.ts';
+import { RegistrationError } from './errors/client-errors.ts';
+import type { ExclusivePublication } from './publication/exclusive-publication.ts';
+import type { Subscription } from './subscription/subscription.ts';
 
 /** How one kind of resource is added to an Aeron client without waiting. */
 export interface ResourceCalls<R> {
@@ -89,7 +86,10 @@ export function addSubscription(
   });
 }
 
-export function addCounter(aeron: Aeron, details: ArchiveCounterDetails): PendingResource<Counter> {
+export function addCounter(
+  aeron: Aeron,
+  details: CounterDetails & { readonly typeId: number },
+): PendingResource<Counter> {
   return new PendingResource({
     add: () => aeron.asyncAddCounter(details.typeId, details),
     get: (registrationId) => aeron.getCounter(registrationId),

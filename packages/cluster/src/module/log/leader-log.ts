@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The steps by which a new leader opens its log, in their order. */
+import { addPublication } from '@aeron/client/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { assert, type Task, until } from '@aeron/core/internal';
+import type { AppendTermEvent, JoinLogAsLeader, OpenLogPublication } from '../../consensus/effects.ts';
+import type { LogJoined, LogPublicationOpened, TermEventAppended } from '../../consensus/inputs.ts';
+import { joinServices, NO_LIMIT } from './join-services.ts';
+import { hasDestinations, localLogChannel, publicationChannel } from './log-channels.ts';
+import type { LogContext } from './log-context.ts';
+
+/** Adds the publication where the log ends, and sends it to all other members. */
+export function* openLogPublication(context: LogContext, { position }: OpenLogPublication): Task<LogPublicationOpened> {
+  const { aeron, config, platform, publisher, recording, streams } = context;
+  const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
+  const channel = publicationChannel(config, tags, position, recording.format);
+  const pending = addPublication(aeron, channel, config.logStreamId);
+  let isOpen = false;
+  try {
+    const publication = yield* until('ADD_LOG_PUBLICATION', () => pending.poll(platform.clock.nanoTime()));
+    isOpen = true;
+    if (hasDestinations(config)) {
+      for (const { logEndpoint } of config.members.filter(({ id }) => id !== config.member.id)) {
+        publication.asyncAddDestination(ChannelUri.createDestinationUri(config.logChannel, logEndpoint));
+      }
+    }
+    [streams.channelTag] = tags;
+    streams.publication = publication;
+    publisher.publication = publication;
+    return { type: 'logPublicationOpened', logSessionId: publication.sessionId };
+  } finally {
+    if (!isOpen) {
+      pending.cancel();
+    }
+  }
+}
+
+/** Archive first: the services must find nothing that is not recorded. */
+export function* joinLogAsLeader(context: LogContext, { position, isStartup }: JoinLogAsLeader): Task<LogJoined> {
+  const { config, recording, streams } = context;
+  const { publication, channelTag } = streams;
+  assert(publication !== undefined, 'the log has no publication');
+  const { sessionId, streamId } = publication;
+  const channel = localLogChannel(config, channelTag, sessionId);
+  yield* recording.start({ channel, streamId, sourceLocation: 'LOCAL' });
+  yield* joinServices(context, {
+    channel: channel.startsWith('aeron:ipc') ? channel : `aeron-spy:${channel}`,
+    streamId,
+    sessionId,
+    position,
+    maxPosition: NO_LIMIT,
+    isStartup,
+    role: 'LEADER',
+  });
+  return { type: 'logJoined' };
+}
+
+/** The first entry of a term: with it, everything before is committed for good. */
+export function* appendTermEvent(
+  { clusterClock, config, publisher }: LogContext,
+  { leadershipTermId, termBaseLogPosition }: AppendTermEvent,
+): Task<TermEventAppended> {
+  const logPosition = yield* until('APPEND_TERM_EVENT', () =>
+    publisher.appendNewTerm({
+      leadershipTermId,
+      termBaseLogPosition,
+      leaderMemberId: config.clusterMemberId,
+      timestamp: clusterClock.time(),
+      appVersion: config.appVersion,
+      timeUnit: config.timeUnit,
+    }),
+  );
+  return { type: 'termEventAppended', logPosition };
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The short requests that the cluster makes to an archive, as tasks. The caller polls the session. */
+import { type ArchiveSession, type RecordingDescriptor, RecordingPos } from '@aeron/archive';
+import { settled } from '@aeron/archive/internal';
+import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
+import type { Task } from '@aeron/core/internal';
+
+/** @returns undefined if the archive does not have the recording. */
+export function* describeRecording(
+  archive: ArchiveSession,
+  recordingId: number,
+): Task<RecordingDescriptor | undefined> {
+  const request = yield* settled('DESCRIBE_RECORDING', archive.request('ListRecordingRequest', { recordingId }));
+  return request.descriptors[0];
+}
+
+/** @returns the end of a recording, which may be active. */
+export function* recordedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
+  return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
+}
+
+/** The counter of an active recording. */
+export function findRecordingCounter(
+  { aeron, archiveId }: ArchiveSession,
+  recordingId: number,
+): ReadableCounter | undefined {
+  const counters = aeron.countersReader;
+  const counterId = RecordingPos.findCounterIdByRecording(counters, recordingId, archiveId);
+  return counterId === NULL_COUNTER_ID ? undefined : new ReadableCounter(counters, counterId);
+}
+
+/** Waits until a recording has stopped. @returns where it ends. */
+export function* stoppedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
+  for (;;) {
+    const request = yield* settled('AWAIT_RECORDING_STOP', archive.request('StopPositionRequest', { recordingId }));
+    if (request.relevantId >= 0) {
+      return request.relevantId;
+    }
+    yield 'AWAIT_RECORDING_STOP';
+  }
+}
+
+/** Stops a recording that a killed process may have left active. @returns its stop position. */
+export function* stopRecording(archive: ArchiveSession, recordingId: number): Task<number> {
+  yield* settled('STOP_RECORDING', archive.request('StopRecordingByIdentityRequest', { recordingId }));
+  return yield* stoppedPosition(archive, recordingId);
+}
+
+/** Deletes the end of a stopped recording. */
+export function* truncateRecording(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
+  yield* settled('TRUNCATE_RECORDING', archive.request('TruncateRecordingRequest', { recordingId, position }));
+}
+
+/** Deletes the segment files before a position. */
+export function* purgeSegments(archive: ArchiveSession, recordingId: number, newStartPosition: number): Task<void> {
+  yield* settled('PURGE_SEGMENTS', archive.request('PurgeSegmentsRequest', { recordingId, newStartPosition }));
+}
+
+/** Deletes a stopped recording. */
+export function* purgeRecording(archive: ArchiveSession, recordingId: number): Task<void> {
+  yield* settled('PURGE_RECORDING', archive.request('PurgeRecordingRequest', { recordingId }));
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies stopped recordings from another archive. The caller polls the session of the local archive.
+ *
+ * @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
+ */
+
+import type { ArchiveSession } from '@aeron/archive';
+import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
+import { purgeRecording, stoppedPosition } from './archive-calls.ts';
+import { type Copy, type CopySource, replicate } from './replicate.ts';
+
+const NONE = -1;
+
+/** Copies all snapshots or none. @returns the same snapshots with their local recording ids. */
+export function* copySnapshots<Snapshot extends { readonly recordingId: number }>(
+  archive: ArchiveSession,
+  source: CopySource,
+  snapshots: readonly Snapshot[],
+): Task<Snapshot[]> {
+  const copies: Snapshot[] = [];
+  try {
+    for (const snapshot of snapshots) {
+      copies.push({ ...snapshot, recordingId: yield* copyRecording(archive, source, snapshot.recordingId) });
+    }
+    return copies;
+  } catch (error) {
+    for (const { recordingId } of copies) {
+      yield* discard(archive, source, recordingId);
+    }
+    throw error;
+  }
+}
+
+/** @returns the id of the new recording. @throws AeronError if the copy is incomplete. It is deleted then. */
+function* copyRecording(archive: ArchiveSession, source: CopySource, srcRecordingId: number): Task<number> {
+  const copy: Copy = { srcRecordingId, dstRecordingId: NONE, position: NONE, hasSynced: false };
+  try {
+    yield* replicate(archive, source, copy);
+    if (!copy.hasSynced) {
+      const facts = `recordingId=${srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
+      throw new AeronError('AERON', `the copy is incomplete: ${facts}`);
+    }
+    copy.position = yield* awaitStop(archive, source, copy.dstRecordingId);
+    return copy.dstRecordingId;
+  } catch (error) {
+    if (copy.dstRecordingId !== NONE) {
+      yield* discard(archive, source, copy.dstRecordingId);
+    }
+    throw error;
+  } finally {
+    source.onEnded?.(copy);
+  }
+}
+
+function awaitStop(archive: ArchiveSession, source: CopySource, recordingId: number): Task<number> {
+  const problem = `the copy did not stop: recordingId=${recordingId}`;
+  return within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stoppedPosition(archive, recordingId));
+}
+
+/** Repeated attempts must not fill the disk. If this fails too, the caller's error is the one to report. */
+function* discard(archive: ArchiveSession, source: CopySource, recordingId: number): Task<void> {
+  yield* ignoring('TIMEOUT', awaitStop(archive, source, recordingId));
+  yield* ignoring('ARCHIVE', purgeRecording(archive, recordingId));
+}

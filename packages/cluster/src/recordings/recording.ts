@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A stream that the local archive records for the cluster: the log, its backup, or a snapshot. */
+
+import { type ArchiveRequest, type ArchiveSession, RecordingPos, type SourceLocationName } from '@aeron/archive';
+import { settled } from '@aeron/archive/internal';
+import { type ExclusivePublication, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
+import { SourceLocation } from '@aeron/codecs/archive';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, ignoring, type Task, until } from '@aeron/core/internal';
+
+/** The stream to record. */
+export interface RecordingSource {
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sourceLocation: SourceLocationName;
+}
+
+/** The recording stops by itself when its stream ends. */
+export class Recording {
+  readonly #archive: ArchiveSession;
+  readonly #request: ArchiveRequest;
+  #stopRequest: ArchiveRequest | undefined;
+  #recordingId: number = NULL_VALUE;
+  #counterId: number = NULL_COUNTER_ID;
+  #position: number = NULL_VALUE;
+  #laterError: Error | undefined;
+  #hasStopped = false;
+
+  /** Sends the request. @param recordingId the recording to extend. Without it, the archive creates one. */
+  constructor(archive: ArchiveSession, { channel, streamId, sourceLocation }: RecordingSource, recordingId?: number) {
+    const fields = { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop: true };
+    const follower: Parameters<ArchiveSession['request']>[2] = {
+      onSignal: (event) => {
+        this.#recordingId = event.recordingId;
+        if (event.signal === 'STOP') {
+          this.#hasStopped = true;
+          archive.abandon(this.#request);
+        }
+      },
+      onLaterError: (error) => {
+        this.#laterError ??= error;
+      },
+    };
+    this.#archive = archive;
+    this.#request =
+      recordingId === undefined
+        ? archive.request('StartRecordingRequest2', fields, follower)
+        : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, follower);
+  }
+
+  /** Known after `started`. */
+  get recordingId(): number {
+    return this.#recordingId;
+  }
+
+  /** The position that the archive has reached; -1 before `started`. */
+  get position(): number {
+    if (this.#counterId !== NULL_COUNTER_ID) {
+      const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
+      // The counter may have got another owner before it was read.
+      if (position > this.#position && this.#isActive) {
+        this.#position = position;
+      }
+    }
+    return this.#position;
+  }
+
+  /** The reason why the archive has stopped recording; undefined if it has not. */
+  get failure(): Error | undefined {
+    const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
+    if (this.#laterError === undefined && hasStopped) {
+      return new AeronError('CLUSTER', `the recording has stopped: recordingId=${this.#recordingId}`, {
+        category: 'WARN',
+      });
+    }
+    return this.#laterError;
+  }
+
+  /** @throws the failure, if there is one. */
+  check(): void {
+    const { failure } = this;
+    if (failure !== undefined) {
+      throw failure;
+    }
+  }
+
+  /** Ends when the archive has subscribed to the stream. */
+  *subscribed(): Task<void> {
+    yield* settled('START_RECORDING', this.#request);
+  }
+
+  /** Ends when the archive receives the stream. @returns the recording id. */
+  *started(): Task<number> {
+    const { aeron, archiveId } = this.#archive;
+    yield* this.subscribed();
+    this.#counterId = yield* until('AWAIT_RECORDING', () => {
+      this.check();
+      const counterId = RecordingPos.findCounterIdByRecording(aeron.countersReader, this.#recordingId, archiveId);
+      return counterId === NULL_COUNTER_ID ? undefined : counterId;
+    });
+    return this.#recordingId;
+  }
+
+  /** Ends when the archive has recorded up to the position. */
+  *reached(position: number): Task<void> {
+    while (this.position < position) {
+      this.check();
+      yield 'AWAIT_RECORDED';
+    }
+  }
+
+  /** Asks the archive to unsubscribe, as soon as it has subscribed. Idempotent. */
+  stop(): void {
+    const request = this.#request;
+    if (!request.isDone) {
+      request.onDone = () => this.stop();
+      return;
+    }
+    this.#archive.abandon(request);
+    if (request.error === undefined) {
+      const subscriptionId = request.relevantId;
+      this.#stopRequest ??= this.#archive.request('StopRecordingSubscriptionRequest', { subscriptionId });
+    }
+  }
+
+  /** Stops, and ends when the archive has unsubscribed. */
+  *stopped(): Task<void> {
+    yield* until('START_RECORDING', () => this.#request.isDone || undefined);
+    this.stop();
+    if (this.#stopRequest !== undefined) {
+      yield* ignoring('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped by itself
+    }
+  }
+
+  get #isActive(): boolean {
+    return RecordingPos.isActive(this.#archive.aeron.countersReader, this.#counterId, this.#recordingId);
+  }
+}
+
+/** Starts a new recording of a local publication. Ends when the archive receives it. */
+export function* recordPublication(archive: ArchiveSession, publication: ExclusivePublication): Task<Recording> {
+  const channel = ChannelUri.addSessionId(publication.channel, publication.sessionId);
+  const recording = new Recording(archive, { channel, streamId: publication.streamId, sourceLocation: 'LOCAL' });
+  yield* recording.started();
+  return recording;
+}
