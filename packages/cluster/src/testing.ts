@@ -4,8 +4,9 @@
  *
  * @packageDocumentation
  */
+export type { FileCopy, NodeDisk } from './testing/kit/node-disk.ts';
 export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
 export { SimulationFailure, type SimulationReport, simulate } from './testing/kit/simulate.ts';
 export type { SimulatedCluster } from './testing/kit/simulated-cluster.ts';
-export type { SimulatedNode } from './testing/kit/simulated-node.ts';
+export type { CrashKind, SimulatedNode } from './testing/kit/simulated-node.ts';
 export type { ServiceFactory, SimulationOptions } from './testing/kit/simulation-options.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for tests: the simulated platform and seeded random numbers. */
 
+export { changesDisk } from './platform/sim/disk-faults.ts';
 export type { UnsyncedFate } from './platform/sim/inode.ts';
 export type { LinkModel } from './platform/sim/network-model.ts';
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';

@@ -77,21 +77,24 @@ it.each([
 );
 
 it('members whose disks are all full at once lose nothing, and serve again when there is space', () =>
-  simulate({ service, seed, allowsNodeFailures: true }, async (cluster) => {
-    const client = await cluster.connect();
-    for (const node of cluster.nodes) {
-      node.fillDisk(cluster.random.nextInt(100_000));
-    }
-    for (let count = 0; count < 200; count++) {
-      client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
-      await cluster.advance(5);
-    }
-    await expect(expectService(cluster, client, 3000)).rejects.toThrow('does not answer');
-    await cluster.recover();
-    await expectService(cluster, client);
-    await cluster.snapshot();
-    expect(cluster.nodes.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
-  }));
+  simulate(
+    { service, seed, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve': '0' } },
+    async (cluster) => {
+      const client = await cluster.connect();
+      for (const node of cluster.nodes) {
+        node.fillDisk(cluster.random.nextInt(100_000));
+      }
+      for (let count = 0; count < 200; count++) {
+        client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
+        await cluster.advance(5);
+      }
+      await expect(expectService(cluster, client, 3000)).rejects.toThrow('does not answer');
+      await cluster.recover();
+      await expectService(cluster, client);
+      await cluster.snapshot();
+      expect(cluster.nodes.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
+    },
+  ));
 
 it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots', () => {
   const properties = { 'aeron.cluster.storage.reserve': '4m', 'aeron.cluster.session.timeout': '3s' };

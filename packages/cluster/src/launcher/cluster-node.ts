@@ -24,7 +24,7 @@ import { ConsensusModule } from '../module/consensus-module.ts';
 import { Doorbell } from './doorbell.ts';
 import { DriverTraffic } from './driver-traffic.ts';
 import { NodeAgent } from './node-agent.ts';
-import { type NodeSources, withDefaults, withoutSpinning, withStorageReserve } from './node-defaults.ts';
+import { type NodeSources, withDefaults, withNodeDefaults, withoutSpinning } from './node-defaults.ts';
 import { NodeIdleStrategy } from './node-idle.ts';
 import { startServiceThread } from './service-thread.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
@@ -79,7 +79,7 @@ class NodeParts {
 
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
-    this.#sources = withDefaults(options.sources, {
+    this.#sources = withDefaults(this.#has('archive') ? withNodeDefaults(options.sources) : options.sources, {
       ...(this.#has('module') && IN_ONE_THREAD),
       'aeron.cluster.service.count': String(Math.max(1, options.serviceModules.length)),
     });
@@ -159,7 +159,6 @@ class NodeParts {
   async #startModule(): Promise<Part> {
     const module = await ConsensusModule.launch({
       ...this.#common,
-      ...(this.#has('archive') && withStorageReserve(this.#sources)),
       platform: this.#platform,
       callingThread: 'invoked',
       ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),

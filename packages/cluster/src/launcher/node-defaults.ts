@@ -26,8 +26,13 @@ export function withoutSpinning(sources: NodeSources): NodeSources {
   return chosen === undefined ? withDefaults(sources, { [`${IDLE_STRATEGY}.init.args`]: PARK_AT_ONCE }) : sources;
 }
 
+/** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
+export function withNodeDefaults(sources: NodeSources): NodeSources {
+  return withStorageReserve(sources);
+}
+
 /** The leader stops its intake while the archive still accepts recordings, which elections and snapshots need. */
-export function withStorageReserve(sources: NodeSources): NodeSources {
+function withStorageReserve(sources: NodeSources): NodeSources {
   const { archiveDirectoryName, lowStorageSpaceThreshold, segmentFileLength } = resolveSettings(
     archiveSettings,
     sources,

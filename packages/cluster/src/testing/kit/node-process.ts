@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a simulated process. */
 import { Archive } from '@aeron/archive';
-import { Aeron } from '@aeron/client';
-import { type AgentInvoker, invokeServer, toError } from '@aeron/core/internal';
+import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
+import { type AgentInvoker, AtomicCounter, invokeServer, toError } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
+import { withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
 import { type ConsensusModuleWiring, planConsensusModule } from '../../module/consensus-module-options.ts';
@@ -12,6 +13,8 @@ import { assembleContainer } from '../../service/assemble-container.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/observe/service-observer.ts';
+import type { ClusterCounterName } from '../../status/cluster-counters.ts';
+import { findClusterCounter } from '../../status/find-cluster-counter.ts';
 import type { Timeline } from './timeline.ts';
 
 export type PartName = 'driver' | 'archive' | 'module' | 'service';
@@ -34,7 +37,10 @@ export class NodeProcess {
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
   readonly #parts: Part[] = [];
+  readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
   #isEnding = false;
+  /** When the blocking sync began that holds the main thread. */
+  #heldSinceMs: number | undefined;
 
   constructor(timeline: Timeline, plan: NodeProcessPlan) {
     this.#timeline = timeline;
@@ -45,6 +51,26 @@ export class NodeProcess {
 
   get isAlive(): boolean {
     return this.#platform.process.isAlive;
+  }
+
+  /** Scripts read counters in each step, so the result of the search is kept. */
+  counter(name: ClusterCounterName): AtomicCounter | undefined {
+    const known = this.#counters.get(name);
+    const counters = this.aeron?.countersReader;
+    if (counters === undefined || known?.isCurrent()) {
+      return known?.counter;
+    }
+    const id = findClusterCounter(counters, name, Number(this.#plan.properties['aeron.cluster.id'] ?? 0));
+    if (id === NULL_COUNTER_ID) {
+      return undefined;
+    }
+    const registrationId = counters.getCounterRegistrationId(id);
+    const counter = new AtomicCounter(counters.valuesBuffer, id);
+    this.#counters.set(name, {
+      counter,
+      isCurrent: () => counters.nextAllocated(id) === id && counters.getCounterRegistrationId(id) === registrationId,
+    });
+    return counter;
   }
 
   kill(): void {
@@ -62,7 +88,9 @@ export class NodeProcess {
   }
 
   async #launch(): Promise<void> {
-    const { hostName, properties, services, onError: errorHandler } = this.#plan;
+    const { hostName, services, onError } = this.#plan;
+    const { properties } = withNodeDefaults({ properties: this.#plan.properties, environment: {} });
+    const errorHandler = (error: Error): void => (this.isAlive ? onError(error) : undefined);
     const platform = this.#platform;
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform, properties, errorHandler, notice };
@@ -99,9 +127,26 @@ export class NodeProcess {
 
   #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined): void {
     const { duties } = this.#timeline;
-    const duty = (): number => (this.paused.has(name) ? 0 : (invoker?.invoke() ?? 0));
+    const duty = (): number =>
+      this.paused.has(name) || (name !== 'service' && this.#isHeld()) ? 0 : (invoker?.invoke() ?? 0);
     duties.add(duty);
     this.#platform.process.own(() => duties.delete(duty));
+  }
+
+  /** The main thread pays for its blocking syncs on a slow disk after the duty cycle that has made them. */
+  #isHeld(): boolean {
+    const { process } = this.#platform;
+    if (process.blockingSyncCount === 0) {
+      return false;
+    }
+    const { nowMs } = this.#timeline;
+    this.#heldSinceMs ??= nowMs;
+    if (nowMs - this.#heldSinceMs < process.blockingSyncCount * (process.host.disk.faults.syncMs - 1)) {
+      return true;
+    }
+    process.blockingSyncCount = 0;
+    this.#heldSinceMs = undefined;
+    return false;
   }
 
   /** As in a real node, the first part that ends takes the others with it. */

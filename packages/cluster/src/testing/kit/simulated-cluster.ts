@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a script of a simulation works with: nodes, network, clients and time. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient } from '../../client/cluster-client.ts';
@@ -29,6 +29,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   readonly #timeline: Timeline;
   readonly #setup: NodeSetup<Service>;
   readonly #ingressEndpoints: string;
+  readonly #logPorts: readonly number[];
   #clientDriver: Promise<unknown> | undefined;
 
   /** @internal */
@@ -40,9 +41,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       create,
       history: new ServiceHistory(serviceId, checksDeterminism, (error) => timeline.fail(error)),
     }));
+    const given = Object.entries({ ...SIMULATION_PROPERTIES, ...options.properties });
     const properties = {
-      ...SIMULATION_PROPERTIES,
-      ...options.properties,
+      ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
       'aeron.cluster.members': formatClusterMembers(members),
       'aeron.cluster.service.count': String(services.length),
     };
@@ -51,6 +52,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#timeline = timeline;
     this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures };
     this.#ingressEndpoints = formatIngressEndpoints(members);
+    this.#logPorts = members
+      .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
+      .map((endpoint) => Number(endpoint.split(':')[1]));
     this.nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
   }
 
@@ -157,10 +161,33 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
   }
 
+  /** Drops the live log and the catch-up replays that this member sends, until `heal`. Its heartbeats pass. */
+  breakLogPath(from: SimulatedNode): void {
+    this.note(`the log path is broken: from=${from.host.name}`);
+    this.world.network.filters.push(
+      ({ sourceAddress, targetPort }) =>
+        this.#logPorts.includes(targetPort) && from.host.addresses.includes(sourceAddress),
+    );
+  }
+
+  /** Drops the datagrams of more than `maxLength` bytes that this member sends, until `heal`: an MTU black hole. */
+  limitMtu(from: SimulatedNode, maxLength: number): void {
+    this.note(`long datagrams are lost: from=${from.host.name} maxLength=${maxLength}`);
+    this.world.network.filters.push(
+      ({ sourceAddress, content }) => content.length > maxLength && from.host.addresses.includes(sourceAddress),
+    );
+  }
+
+  /** Sets the one-way delay between all machines. `heal` keeps it. */
+  delay(delayMs: number): void {
+    this.world.network.setDefaultLink({ delayNs: delayMs * NS_PER_MS });
+  }
+
   /** Repairs the network. */
   heal(): void {
     this.note('the network is healed');
     this.world.network.heal();
+    this.world.network.filters.length = 0;
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }
 
@@ -168,6 +195,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   recover(): Promise<void> {
     this.heal();
     for (const node of this.nodes) {
+      node.cancelCrashes();
+      node.disk.heal();
       node.freeDisk();
       node.resume();
       node.start();

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A machine of a simulated cluster, and what can happen to it. */
-import { type Aeron, NULL_COUNTER_ID } from '@aeron/client';
-import { AeronError, AtomicCounter } from '@aeron/core/internal';
-import type { SimulatedHost } from '@aeron/core/testing';
+import type { Aeron } from '@aeron/client';
+import { AeronError, type AtomicCounter } from '@aeron/core/internal';
+import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
+import { enumNames } from '../../enum-names.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
-import { findClusterCounter } from '../../status/find-cluster-counter.ts';
+import { DATA_DIRECTORY, NodeDisk } from './node-disk.ts';
 import { NodeProcess } from './node-process.ts';
 import type { ServiceHistory } from './service-history.ts';
 import type { ServiceFactory, SimulationOptions } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
 
-const DATA_DIRECTORY = '/data';
+/** Whether only the process ends, or the machine loses power. */
+export type CrashKind = 'kill' | 'power';
+
+const electionStateName = enumNames(ELECTION_STATES);
 
 /** What all nodes of a cluster share. */
 export interface NodeSetup<Service extends ClusteredService> {
@@ -31,6 +35,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   readonly errors: Error[] = [];
   /** The settings. Changes apply from the next start on. */
   readonly properties: Record<string, string>;
+  /** Damages files, and disturbs syncs. */
+  readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
   readonly #setup: NodeSetup<Service>;
@@ -38,6 +44,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #process: NodeProcess | undefined;
   #services: readonly Service[] = [];
   #failure: Error | undefined;
+  /** Identifies the crash that waits for an election state. */
+  #electionCrash: object | undefined;
 
   /** @internal */
   constructor(id: number, hostName: string, setup: NodeSetup<Service>) {
@@ -45,6 +53,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host = setup.timeline.world.host(hostName);
     this.properties = { ...setup.properties, 'aeron.cluster.member.id': String(id) };
     this.#setup = setup;
+    this.disk = new NodeDisk(this.host, (text) => this.#note(text));
     this.#diskCapacity = this.host.disk.volumeOf(DATA_DIRECTORY).capacity;
   }
 
@@ -59,6 +68,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       return undefined;
     }
     return this.counter('CLUSTER_NODE_ROLE')?.get() === ROLES.LEADER ? 'LEADER' : 'FOLLOWER';
+  }
+
+  /** Name of the election state, such as CANVASS or CLOSED; undefined while the consensus module does not run. */
+  get electionState(): string | undefined {
+    return electionStateName(this.counter('ELECTION_STATE')?.get() ?? -1);
   }
 
   /** -1 while the node is down. */
@@ -89,12 +103,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** @internal A counter of the consensus module; undefined while that does not run. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
-    const counters = this.aeron?.countersReader;
-    if (counters === undefined) {
-      return undefined;
-    }
-    const id = findClusterCounter(counters, name, Number(this.properties['aeron.cluster.id'] ?? 0));
-    return id === NULL_COUNTER_ID ? undefined : new AtomicCounter(counters.valuesBuffer, id);
+    return this.aeron && this.#process?.counter(name);
   }
 
   /** Starts the node with new services and with what its disk has. No-op if it runs. */
@@ -134,10 +143,50 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#process?.kill();
   }
 
-  /** Ends the process, and loses or tears writes that were not synced. */
-  losePower(): void {
+  /** Ends the process. Writes that were not synced are lost or torn at random, or all lost. */
+  losePower(unsynced: 'random' | 'lost' = 'random'): void {
     this.#note('loses power');
-    this.host.losePower();
+    this.host.losePower(unsynced);
+  }
+
+  /** Crashes in place of the n-th call from now on, counted from 1, that changes or syncs a file. It outlasts restarts. */
+  crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
+    const { disk } = this.host;
+    let count = 0;
+    disk.faults.onCall = (operation, path) => {
+      if (this.isRunning && changesDisk(operation) && path.includes(pathIncludes) && ++count === n) {
+        this.#crash(kind, `operation=${operation} path=${path}`);
+        // The duty cycle still unwinds. What it stores to mapped memory must not reach the files.
+        for (const each of this.disk.files()) {
+          disk.file('stat', each).detach();
+        }
+        throw new Error('the simulated process has crashed');
+      }
+    };
+  }
+
+  /** Crashes after the duty cycle that enters the election state of this name, or at the n-th change from now on. */
+  crashOnElectionState(when: string | number, kind: CrashKind = 'power'): void {
+    if (typeof when === 'string' && !Object.hasOwn(ELECTION_STATES, when)) {
+      throw new RangeError(`unknown election state: state=${when} known=${Object.keys(ELECTION_STATES).join()}`);
+    }
+    const crash = { state: this.electionState, changeCount: 0 };
+    this.#electionCrash = crash;
+    void this.#setup.timeline.when(() => {
+      const state = this.electionState;
+      const hasChanged = this.#electionCrash === crash && state !== undefined && state !== crash.state;
+      crash.state = state;
+      if (hasChanged && (state === when || ++crash.changeCount === when)) {
+        this.#crash(kind, `electionState=${state}`);
+      }
+      return this.#electionCrash !== crash;
+    });
+  }
+
+  /** Cancels the crashes that have not happened yet. */
+  cancelCrashes(): void {
+    this.host.disk.faults.onCall = undefined;
+    this.#electionCrash = undefined;
   }
 
   /** Ends the process, and gives the machine an empty disk. */
@@ -187,6 +236,16 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   stepClock(offsetMs: number): void {
     this.#note(`steps its clock: offsetMs=${offsetMs}`);
     this.host.setClockBy(offsetMs);
+  }
+
+  #crash(kind: CrashKind, where: string): void {
+    this.cancelCrashes();
+    this.#note(`crashes: ${where}`);
+    if (kind === 'kill') {
+      this.kill();
+    } else {
+      this.losePower();
+    }
   }
 
   #onEnd(failure: Error | undefined): void {

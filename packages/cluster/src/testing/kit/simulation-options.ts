@@ -21,8 +21,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly nodes?: number;
   /** Decides everything that is random; default 1. */
   readonly seed?: number;
-  /** Settings for drivers, archives, consensus modules and services, by their property names. */
-  readonly properties?: Readonly<Record<string, string>>;
+  /** Settings for drivers, archives, consensus modules and services, by their property names. Undefined stands for the default of a real node. */
+  readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
   readonly allowsNodeFailures?: boolean;
   /** Whether the simulation fails if services act differently on two members; default true. Their entries are always compared. */

@@ -44,12 +44,23 @@ interface Fault {
 
 const WRITING: ReadonlySet<DiskOperation> = new Set(['write', 'truncate', 'allocate', 'delete', 'rename', 'create']);
 
+/** Whether a call of this kind changes what a crash leaves behind. */
+export function changesDisk(operation: DiskOperation): boolean {
+  return operation === 'sync' || WRITING.has(operation);
+}
+
 /** The failures of one disk, for all processes of its host. */
 export class DiskFaults {
   /** Probability that a call fails with EIO. */
   errorRate = 0;
   /** Changes and syncs in this directory fail with EROFS, also through open files. A kernel does that after an error of the device. */
   readOnlyDirectory: string | undefined;
+  /** Virtual time that a sync takes. Infinity stalls syncs until the value is lowered. */
+  syncMs = 1;
+  /** Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it. */
+  failedSyncDropsData = false;
+  /** Sees each call before it takes effect. What it throws, the call throws. */
+  onCall: ((operation: DiskOperation, path: string) => void) | undefined;
   readonly #random: SeededRandom;
   readonly #permissions = new Map<string, Permission>();
   #faults: Fault[] = [];
@@ -104,8 +115,9 @@ export class DiskFaults {
    * @throws SystemError if this call is to fail.
    */
   strike(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {
+    this.onCall?.(operation, path);
     const isReadOnly = this.readOnlyDirectory !== undefined && `${path}/`.startsWith(`${this.readOnlyDirectory}/`);
-    if (isReadOnly && (operation === 'sync' || WRITING.has(operation))) {
+    if (isReadOnly && changesDisk(operation)) {
       throw systemError('EROFS', operation, path);
     }
     const fault = this.#next(operation, path);

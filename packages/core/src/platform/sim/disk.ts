@@ -163,6 +163,43 @@ export class SimulatedDisk {
     this.#journal.sync(path);
   }
 
+  /** Paths of all files below a directory, sorted. No fault affects it. */
+  filesBelow(path: string): string[] {
+    return this.#below(path)
+      .filter((each) => this.#nodes.get(each) !== 'directory')
+      .sort();
+  }
+
+  /** Deletes a file at once and for good, as a repair of the file system does. No fault affects it. */
+  loseFile(path: string): void {
+    this.file('delete', path).unlink();
+    this.#nodes.delete(path);
+    this.#journal.sync(parentPath(path));
+  }
+
+  /** Gives a file this content at once and for good. The rest up to `length` is a hole. No fault affects it. */
+  plantFile(path: string, data: Uint8Array, length: number): void {
+    const inode = this.#nodes.has(path) ? this.file('open', path) : this.#create(path);
+    inode.resize(0, inode.modifiedMs);
+    inode.resize(length, inode.modifiedMs);
+    inode.allocate(data.length);
+    inode.write(0, data, inode.modifiedMs);
+    inode.sync();
+    this.#journal.sync(parentPath(path));
+  }
+
+  /** @throws SystemError if this sync of a file is to fail. */
+  strikeSync(path: string, inode: Inode): void {
+    try {
+      this.faults.strike('sync', path);
+    } catch (error) {
+      if (this.faults.failedSyncDropsData && (error as { code?: string }).code === 'EIO') {
+        inode.dropUnsynced();
+      }
+      throw error;
+    }
+  }
+
   /** Call it after all processes of the host have ended. */
   losePower(fate: UnsyncedFate): void {
     this.#undoNames(this.#journal.takeLost(fate, this.#random, this.#epochMs()));

@@ -32,11 +32,15 @@ export class Inode {
   isLinked = true;
   readonly #writableRanges = new Set<{ readonly offset: number; readonly length: number }>();
   #references = 0;
-  #syncCount = 0;
+  #startedSyncCount = 0;
+  /** Number of the latest sync that has completed. */
+  #completedSync = 0;
   #lockHolder: object | undefined;
   #durableLength = 0;
   /** For each sector that differs from the disk: its content on the disk. */
   readonly #durableSectors = new Map<number, Sector>();
+  /** The same for sectors that a failed sync has given up. Only another write makes a sync store them. */
+  readonly #droppedSectors = new Map<number, Sector>();
   /** 1 for each sector that was written. All others are holes. */
   #writtenSectors = new Uint8Array(0);
 
@@ -107,7 +111,9 @@ export class Inode {
   }
 
   resize(length: number, nowMs: number): void {
-    this.#remember(Math.min(length, this.length), Math.abs(this.length - length));
+    // Holes need no record: they read the same before and after.
+    const dataEnd = Math.min(this.length, this.#writtenSectors.length * SECTOR_LENGTH);
+    this.#remember(length, Math.max(0, dataEnd - length));
     this.content.resize(length);
     this.#forgetWritten(length);
     this.allocate(Math.min(this.allocated, length));
@@ -146,15 +152,19 @@ export class Inode {
 
   /** Starts a sync of the present content. @returns a function that completes it. */
   startSync(): () => void {
-    const syncCount = this.#syncCount;
+    const number = ++this.#startedSyncCount;
     const length = this.length;
     const sectors = [...this.#durableSectors.keys()].map((sector) => [sector, this.#readSector(sector)] as const);
     return () => {
-      if (this.#syncCount !== syncCount) {
+      if (this.#completedSync > number) {
         return; // a later sync has completed and covered more
       }
+      this.#completedSync = number;
       this.#durableLength = length;
       for (const [sector, durable] of sectors) {
+        if (this.#droppedSectors.has(sector)) {
+          continue;
+        }
         if (this.#writableRanges.size === 0 && isEqual(this.#readSector(sector), durable)) {
           this.#durableSectors.delete(sector);
         } else {
@@ -165,11 +175,52 @@ export class Inode {
   }
 
   sync(): void {
-    this.#syncCount++;
+    this.#completedSync = ++this.#startedSyncCount;
     this.#durableSectors.clear();
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
       this.#remember(range.offset, range.length); // stores to mapped memory are not observed, so any of it may change after this
+    }
+  }
+
+  /** After a failed sync. Mapped files are spared, because stores that would dirty their pages again are not observed. */
+  dropUnsynced(): void {
+    if (this.#writableRanges.size === 0) {
+      for (const [sector, durable] of this.#durableSectors) {
+        this.#droppedSectors.set(sector, durable);
+      }
+      this.#durableSectors.clear();
+    }
+  }
+
+  /** Inverts bits of one byte, in memory and on the disk. */
+  flip(position: number, mask: number): void {
+    const sector = Math.floor(position / SECTOR_LENGTH);
+    const flipped = ({ bytes }: Sector): Uint8Array =>
+      bytes.map((byte, index) => (index === position % SECTOR_LENGTH ? byte ^ mask : byte));
+    const start = sector * SECTOR_LENGTH;
+    this.content.write(start, flipped(this.#readSector(sector)).subarray(0, this.length - start));
+    this.#markWritten(position, 1);
+    const durable = this.#durableSectors.get(sector);
+    if (durable !== undefined) {
+      this.#durableSectors.set(sector, { bytes: flipped(durable), isWritten: true });
+    }
+  }
+
+  /** The content without the hole at its end. */
+  readData(): Uint8Array {
+    const bytes = new Uint8Array(Math.min(this.length, (this.#writtenSectors.lastIndexOf(1) + 1) * SECTOR_LENGTH));
+    this.content.read(0, bytes, 0, bytes.length);
+    return bytes;
+  }
+
+  /** Moves the content of an unused file to new memory, where the former mappings of an ended process can't reach it. */
+  detach(): void {
+    if (this.#references === 0) {
+      const content = new FileContent();
+      content.resize(this.length);
+      content.write(0, this.readData());
+      this.content = content;
     }
   }
 
@@ -196,25 +247,22 @@ export class Inode {
   /** Replaces the content by what is on the disk. Call it after all processes have ended. */
   losePower(fate: UnsyncedFate, random: SeededRandom): void {
     const keeps = (): boolean => fate === 'kept' || (fate === 'random' && random.chance(0.5));
-    const current = this.content;
-    const length = current.length === this.#durableLength || keeps() ? current.length : this.#durableLength;
-    const bytes = new Uint8Array(length);
-    current.read(0, bytes, 0, length);
-    for (const [sector, durable] of this.#durableSectors) {
+    const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;
+    this.#references = 0;
+    this.detach();
+    this.content.resize(length);
+    const lost = [...this.#durableSectors].filter(() => !keeps());
+    for (const [sector, durable] of [...lost, ...this.#droppedSectors]) {
       const position = sector * SECTOR_LENGTH;
-      if (!keeps() && position < length) {
-        bytes.set(durable.bytes.subarray(0, length - position), position);
-        if (!durable.isWritten) {
-          this.#writtenSectors[sector] = 0;
-        }
+      if (position < length) {
+        this.content.write(position, durable.bytes.subarray(0, length - position));
+        this.#writtenSectors[sector] = durable.isWritten ? 1 : 0;
       }
     }
+    this.#droppedSectors.clear();
     this.#forgetWritten(length);
-    this.content = new FileContent();
-    this.content.write(0, bytes);
     this.allocate(Math.min(this.allocated, length));
     this.#writableRanges.clear();
-    this.#references = 0;
     this.sync();
   }
 
@@ -225,18 +273,19 @@ export class Inode {
     const last = Math.floor((position + length - 1) / SECTOR_LENGTH);
     for (let sector = Math.floor(position / SECTOR_LENGTH); sector <= last; sector++) {
       if (!this.#durableSectors.has(sector)) {
-        this.#durableSectors.set(sector, this.#readSector(sector));
+        this.#durableSectors.set(sector, this.#droppedSectors.get(sector) ?? this.#readSector(sector));
+        this.#droppedSectors.delete(sector);
       }
     }
   }
 
   #readSector(sector: number): Sector {
-    if (sector * SECTOR_LENGTH >= this.length) {
+    if (this.#writtenSectors[sector] !== 1) {
       return HOLE;
     }
     this.content.read(sector * SECTOR_LENGTH, scratch.fill(0), 0, SECTOR_LENGTH);
     const bytes = Buffer.compare(scratch, EMPTY_SECTOR) === 0 ? EMPTY_SECTOR : scratch.slice();
-    return { bytes, isWritten: this.#writtenSectors[sector] === 1 };
+    return { bytes, isWritten: true };
   }
 
   #markWritten(position: number, length: number): void {

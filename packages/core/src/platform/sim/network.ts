@@ -43,6 +43,8 @@ export class SimulatedNetwork {
   burstLength = UNBOUNDED_BURST;
   /** Whether a socket on the wildcard address also receives from groups that other sockets of its host have joined, as on Linux. */
   multicastAll = true;
+  /** Each drops the datagrams between hosts for which it returns true, as a firewall does. */
+  readonly filters: ((datagram: DatagramInFlight) => boolean)[] = [];
   readonly #events: EventQueue;
   readonly #random: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
@@ -156,7 +158,7 @@ export class SimulatedNetwork {
       this.counts.partitioned++;
       return;
     }
-    if (this.#interceptor?.(datagram) === 'drop') {
+    if (this.#interceptor?.(datagram) === 'drop' || (!isLocal && this.filters.some((drops) => drops(datagram)))) {
       this.counts.lost++;
       return;
     }

@@ -8,8 +8,8 @@ import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import { systemError } from './system-error.ts';
 
-/** Virtual time of a sync in the background. */
-const SYNC_MS = 1;
+/** A slow sync looks at this interval whether the disk has become faster. */
+const SYNC_CHECK_MS = 20;
 
 /** Throws if its process has ended. */
 export class SimulatedFiles implements Files {
@@ -66,6 +66,7 @@ export class SimulatedFiles implements Files {
 
   syncDirectory(path: string): void {
     this.#disk.syncDirectory(canonicalPath(path));
+    this.#process.blockingSyncCount++;
   }
 
   read(path: string): Uint8Array {
@@ -118,22 +119,26 @@ export class SimulatedFiles implements Files {
     const complete = inode.startSync();
     const sync: { state: FileSync['state']; error: Error | undefined } = { state: 'pending', error: undefined };
     this.pendingSyncCount++;
-    this.#scheduler.after(
-      SYNC_MS,
-      () => {
-        this.pendingSyncCount--;
-        try {
-          this.#disk.faults.strike('sync', path);
-          complete();
-          sync.state = 'done';
-        } catch (error) {
-          sync.state = 'failed';
-          sync.error = toError(error);
-        }
-      },
-      true,
-    );
+    this.#afterSyncTime(0, () => {
+      this.pendingSyncCount--;
+      try {
+        this.#disk.strikeSync(path, inode);
+        complete();
+        sync.state = 'done';
+      } catch (error) {
+        sync.state = 'failed';
+        sync.error = toError(error);
+      }
+    });
     return sync;
+  }
+
+  #afterSyncTime(waitedMs: number, finish: () => void): void {
+    const { faults } = this.#disk;
+    const delayMs = Math.min(faults.syncMs - waitedMs, SYNC_CHECK_MS);
+    const totalMs = waitedMs + delayMs;
+    const check = (): void => (totalMs >= faults.syncMs ? finish() : this.#afterSyncTime(totalMs, finish));
+    this.#scheduler.after(delayMs, check, true);
   }
 
   #with<T>(path: string, mode: FileMode | 'replace' | 'append', use: (file: OpenFile) => T): T {
@@ -226,7 +231,8 @@ class SimulatedOpenFile implements OpenFile {
 
   sync(): void {
     const inode = this.#use('read');
-    this.#process.host.disk.faults.strike('sync', this.path);
+    this.#process.host.disk.strikeSync(this.path, inode);
+    this.#process.blockingSyncCount++;
     inode.sync();
   }
 

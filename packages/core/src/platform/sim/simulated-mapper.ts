@@ -65,11 +65,13 @@ export class SimulatedMapper implements FileMapper {
     }
     const release = this.#process.own(pinned.release);
     const sync = (): void => {
+      this.#process.assertAlive();
       try {
         this.#process.host.disk.faults.strike('sync', canonicalPath(path));
       } catch (error) {
         throw asFileError(error, 'sync', path);
       }
+      this.#process.blockingSyncCount++;
       inode.sync();
     };
     return new SimulatedMappedFile(path, length, pinned, { release, sync });

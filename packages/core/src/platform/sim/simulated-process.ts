@@ -7,6 +7,8 @@ export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
   readonly startedNs: number;
+  /** Syncs that the process has waited for. They take no virtual time, so a simulation can hold the process afterwards. */
+  blockingSyncCount = 0;
   #isAlive = true;
   readonly #owned = new Set<() => void>();
   readonly #exitCallbacks = new Set<() => void>();
