@@ -2,7 +2,7 @@
 /** The scenarios of the simulation, by name. */
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
-import { ClusterSimulation } from './cluster/cluster-simulation.ts';
+import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
 import { UdpSimulation } from './udp/udp-simulation.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One member alone with messages. How members act together is in tests/sim/cluster. */
+/** One member alone with messages. How members act together is in tests/sim/consensus. */
 import {
   type ConsensusSettings,
   type ConsensusView,
