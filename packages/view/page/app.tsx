@@ -23,6 +23,7 @@ const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   DISK_LOW: 'Archives',
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',
+  NOT_READY: 'Clusters',
 };
 const SHORTEST_RANGE_MS = 10_000;
 

@@ -99,6 +99,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
           'Snapshots since start': member.snapshotCount,
         }}
       />
+      {phase !== 'down' && member.problems.length > 0 && <p>Not ready, because {member.problems.join('; ')}.</p>}
       <small title={driverText(driver)}>
         Driver in process {driver.pid} {driver.machine && `on ${driver.machine}`}
       </small>

@@ -7,7 +7,7 @@ import { EXIT_FAILURE, type ProgramCall } from '@aeron/core/program';
 import { directorySettings } from '../config/directory-settings.ts';
 import { examineConfig, formatFinding } from './doctor/config-doctor.ts';
 import { serveHealth } from './health/health-server.ts';
-import { readNodeHealth } from './health/node-health.ts';
+import { NodeHealthReader } from './health/node-health.ts';
 
 type Call = Pick<ProgramCall, 'arguments' | 'sources'>;
 
@@ -29,6 +29,7 @@ export async function answerProbes(endpoint: string | undefined, sources: Call['
       directorySettings,
       sources,
     );
-    await serveHealth(endpoint, () => readNodeHealth(platform, { aeronDirectoryName, clusterId }));
+    const health = new NodeHealthReader(platform, { aeronDirectoryName, clusterId });
+    await serveHealth(endpoint, () => health.read());
   }
 }

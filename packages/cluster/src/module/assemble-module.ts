@@ -23,6 +23,7 @@ import { RecordingLog } from '../files/recording-log.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
+import { Readiness } from '../status/readiness.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
@@ -117,6 +118,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     recordingLog,
     nodeState,
     counters,
+    readiness: new Readiness(counters.problems, notice),
     events,
     extension,
     onError,

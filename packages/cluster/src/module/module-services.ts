@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the parts of the consensus module share. Made once, when the module starts. */
+
 import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
 import type { Platform } from '@aeron/core/internal';
@@ -8,6 +9,7 @@ import type { NodeStateFile } from '../files/node-state-file.ts';
 import type { RecordingLog } from '../files/recording-log.ts';
 import type { ClusterClock } from '../state/cluster-clock.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
+import type { Readiness } from '../status/readiness.ts';
 import type { ClusterEvents } from './events/member-events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 
@@ -20,6 +22,7 @@ export interface ModuleServices {
   readonly recordingLog: RecordingLog;
   readonly nodeState: NodeStateFile;
   readonly counters: ModuleCounters;
+  readonly readiness: Readiness;
   readonly events: ClusterEvents;
   /** Set if and only if there are no services. */
   readonly extension?: ExtensionHost | undefined;

@@ -25,6 +25,7 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
+import { Readiness } from '../status/readiness.ts';
 import { Cluster, type LogState } from './cluster.ts';
 import type { ContainerConfig } from './config/container-config.ts';
 import type { ContainerPlan } from './container-options.ts';
@@ -124,6 +125,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     requests: new ModuleRequests(subscription, link, state),
     entries,
     reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
+    readiness: new Readiness(counters.problems, plan.notice),
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
     onError,

@@ -29,6 +29,7 @@ import {
 } from '@aeron/core/internal';
 import { withArchive } from '../recordings/with-archive.ts';
 import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
+import type { Readiness } from '../status/readiness.ts';
 import { CLUSTER_ROLES, type Cluster, type ClusterRole, type LogState } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
 import type { ContainerConfig } from './config/container-config.ts';
@@ -61,6 +62,7 @@ export interface ServiceParts {
   readonly requests: ModuleRequests;
   readonly entries: LogEntries;
   readonly reader: LogReader;
+  readonly readiness: Readiness;
   /** Show in counters how long duty cycles and snapshots take. */
   readonly cycleTracker: DutyCycleTracker;
   readonly snapshotTracker: DutyCycleTracker;

@@ -247,6 +247,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Messages that a service has offered on the leader, but not on this member. Above 0, the service is not deterministic.',
   },
+  PROBLEMS: {
+    typeId: 10_230,
+    label: 'Cluster problems',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Reasons why the member is not ready. The label names them. Each service has such a counter, too.',
+  },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;

@@ -7,6 +7,7 @@ import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts
 
 export interface ContainerCounters {
   readonly errors: Counter;
+  readonly problems: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
 }
@@ -27,8 +28,9 @@ export async function addContainerCounters(aeron: Aeron, config: CountedService)
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, maxCycle, longCycles, maxSnapshot, longSnapshots] = await Promise.all([
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots] = await Promise.all([
     add('CONTAINER_ERRORS'),
+    add('PROBLEMS'),
     add('CONTAINER_MAX_CYCLE_TIME'),
     add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
     add('CONTAINER_MAX_SNAPSHOT_DURATION'),
@@ -36,6 +38,7 @@ export async function addContainerCounters(aeron: Aeron, config: CountedService)
   ]);
   return {
     errors,
+    problems,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
   };

@@ -23,6 +23,7 @@ export interface ModuleCounters {
   readonly electionCount: Counter;
   readonly leadershipTermId: Counter;
   readonly errors: Counter;
+  readonly problems: Counter;
   readonly openSessions: Counter;
   readonly catchupDistance: Counter;
   readonly catchupLength: Counter;
@@ -53,6 +54,7 @@ const NAMES = {
   cycleTimeThresholdExceeded: 'CYCLE_TIME_THRESHOLD_EXCEEDED',
   maxSnapshotDuration: 'TOTAL_MAX_SNAPSHOT_DURATION',
   snapshotDurationThresholdExceeded: 'TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED',
+  problems: 'PROBLEMS',
   openSessions: 'OPEN_SESSIONS',
   catchupDistance: 'CATCHUP_DISTANCE',
   catchupLength: 'CATCHUP_LENGTH',

@@ -103,6 +103,15 @@ function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] 
 
 function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
   const subject = `${memberText(member)} of cluster ${member.clusterId}`;
+  for (const problem of member.problems) {
+    const text = `${subject} is not ready, because ${problem}.`;
+    yield {
+      code: 'NOT_READY',
+      severity: 'critical',
+      text,
+      advice: 'Read the output of the member. Keep the others running.',
+    };
+  }
   const advice = 'A majority of the members must run and reach each other.';
   if (member.electionState !== 'CLOSED') {
     const since =

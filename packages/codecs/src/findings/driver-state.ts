@@ -115,6 +115,8 @@ export interface MemberState {
   readonly appendPosition: number | null;
   /** For how long appended entries have waited at the same commit position. */
   readonly uncommittedMs: number;
+  /** Why the member says that it is not ready. */
+  readonly problems: readonly string[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
 }

@@ -14,7 +14,17 @@ export const MEMBER_COUNTERS = {
   ELECTION_COUNT: { typeId: 238 },
   LEADERSHIP_TERM_ID: { typeId: 239 },
   CLUSTER_SESSION: { typeId: 241 },
+  PROBLEMS: { typeId: 10_230 },
 };
+
+/** Precedes the reasons in the label of a PROBLEMS counter. */
+export const NOT_READY_MARK = ' not ready: ';
+
+/** The reasons in the label of a PROBLEMS counter. A label that is being rewritten may have none. */
+export function problemInLabel(label: string): string {
+  const index = label.indexOf(NOT_READY_MARK);
+  return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
+}
 
 export const ROLE_NAMES = ['FOLLOWER', 'CANDIDATE', 'LEADER'];
 export const MODULE_STATE_NAMES = ['INIT', 'ACTIVE', 'SUSPENDED', 'SNAPSHOT', 'QUITTING', 'TERMINATING', 'CLOSED'];

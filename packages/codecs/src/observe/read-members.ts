@@ -4,7 +4,13 @@ import type { DriverState, MemberState } from '../findings/driver-state.ts';
 import { channelParameter } from '../findings/wording.ts';
 import { RECORDING_KEY } from '../status/archive-counter-keys.ts';
 import { ARCHIVE_COUNTERS } from '../status/archive-counters.ts';
-import { ELECTION_STATE_NAMES, MEMBER_COUNTERS, MODULE_STATE_NAMES, ROLE_NAMES } from './cluster-codes.ts';
+import {
+  ELECTION_STATE_NAMES,
+  MEMBER_COUNTERS,
+  MODULE_STATE_NAMES,
+  problemInLabel,
+  ROLE_NAMES,
+} from './cluster-codes.ts';
 import type { CounterType } from './counter-table.ts';
 import { clientOf } from './read-clients.ts';
 import { channelIn } from './read-streams.ts';
@@ -40,6 +46,9 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
           (appendPosition ?? 0) > commitPosition,
           commitPosition,
         ),
+        problems: all(MEMBER_COUNTERS.PROBLEMS)
+          .filter(({ value }) => value > 0)
+          .map(({ label }) => problemInLabel(label)),
         snapshotCount: one(MEMBER_COUNTERS.SNAPSHOT_COUNT),
         sessions: all(MEMBER_COUNTERS.CLUSTER_SESSION).map(({ value, label }) => ({
           id: value,

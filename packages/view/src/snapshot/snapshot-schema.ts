@@ -74,6 +74,7 @@ const member = v.object({
   commit: reading,
   appendPosition: maybeNumber,
   uncommittedMs: number,
+  problems: v.optional(list(text), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
 });

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Whether a node lives and whether it takes part in the cluster, read from the counters of its media driver. */
-import { cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
+import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { type Platform, toError } from '@aeron/core/internal';
+import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
 import { ELECTION_STATES, MODULE_STATES, type ModuleState, ROLES } from '../../consensus/states.ts';
 import { enumNames } from '../../enum-names.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
+import { readProblems } from '../../status/readiness.ts';
 
 /** A suspended member still counts for the quorum, so a rolling restart may go on. */
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
@@ -14,7 +15,7 @@ const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT'
 export interface NodeHealth {
   /** True also without a quorum: a restart would not bring the other members back. */
   readonly isHealthy: boolean;
-  /** The member leads, or has caught up with a leader. */
+  /** The member leads, or has caught up with a leader, and reports no problem. */
   readonly isReady: boolean;
   readonly problem?: string;
   readonly role?: string | undefined;
@@ -29,19 +30,48 @@ export interface HealthTarget {
   readonly clusterId: number;
 }
 
-/** Maps the driver's file for each call, so it never reads that of an earlier driver. */
-export function readNodeHealth(platform: Platform, { aeronDirectoryName, clusterId }: HealthTarget): NodeHealth {
-  try {
-    const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
+/** Keeps the driver's file mapped, because each new mapping of that size causes a full garbage collection. */
+export class NodeHealthReader {
+  readonly #platform: Platform;
+  readonly #target: HealthTarget;
+  /** Tells when a new driver has deleted the mapped file. */
+  #file: OpenFile | undefined;
+  #cnc: CncFile | undefined;
+
+  constructor(platform: Platform, target: HealthTarget) {
+    this.#platform = platform;
+    this.#target = target;
+  }
+
+  read(): NodeHealth {
     try {
-      return isDriverRunning(platform, cnc, DRIVER_TIMEOUT_MS)
-        ? healthOf(new CountersReader(cnc.countersMetadata, cnc.countersValues), clusterId)
+      const cnc = this.#currentCnc();
+      return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
+        ? healthOf(new CountersReader(cnc.countersMetadata, cnc.countersValues), this.#target.clusterId)
         : unhealthy('the media driver does not run');
-    } finally {
-      cnc.close();
+    } catch (error) {
+      this.#release();
+      return unhealthy(toError(error).message);
     }
-  } catch (error) {
-    return unhealthy(toError(error).message);
+  }
+
+  #currentCnc(): CncFile {
+    if (this.#cnc === undefined || (this.#file?.linkCount() ?? 0) === 0) {
+      this.#release();
+      const { files } = this.#platform;
+      const path = cncFilePath(this.#target.aeronDirectoryName);
+      // Opened first: if the file is replaced in between, the next request notices that.
+      this.#file = files.kind(path) === 'file' ? files.open(path, 'read') : undefined;
+      this.#cnc = mapCncFile(this.#platform, path);
+    }
+    return this.#cnc;
+  }
+
+  #release(): void {
+    this.#cnc?.close();
+    this.#file?.close();
+    this.#cnc = undefined;
+    this.#file = undefined;
   }
 }
 
@@ -55,9 +85,11 @@ function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
     return unhealthy('the consensus module does not run');
   }
   const electionState = enumNames(ELECTION_STATES)(read('ELECTION_STATE'));
+  const problem = readProblems(counters, clusterId).join('; ');
   return {
     isHealthy: true,
-    isReady: electionState === 'CLOSED' && READY_STATES.includes(moduleState),
+    isReady: electionState === 'CLOSED' && READY_STATES.includes(moduleState) && problem === '',
+    ...(problem !== '' && { problem }),
     role: enumNames(ROLES)(read('CLUSTER_NODE_ROLE')),
     moduleState,
     electionState,

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Why a member is not ready although it runs. The consensus module and each service have one counter for this. Its
+ * value is the number of problems, and its label names them, so that probes and tools in other processes see them.
+ */
+import type { Counter } from '@aeron/client';
+import { NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
+import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
+import { CLUSTER_KEY } from './cluster-counter-details.ts';
+import { CLUSTER_COUNTERS } from './cluster-counters.ts';
+
+export class Readiness {
+  readonly #counter: Counter;
+  readonly #label: string;
+  readonly #notice: (text: string) => void;
+  readonly #reasons = new Map<string, string>();
+
+  constructor(counter: Counter, notice: (text: string) => void) {
+    this.#counter = counter;
+    this.#label = counter.label;
+    this.#notice = notice;
+  }
+
+  /**
+   * The member is not ready until the topic is cleared. Each new reason is printed, so leave out values that change.
+   *
+   * @param reason completes "not ready, because …".
+   */
+  report(topic: string, reason: string): void {
+    if (this.#reasons.get(topic) !== reason) {
+      this.#reasons.set(topic, reason);
+      this.#notice(`not ready, because ${reason}`);
+      this.#publish();
+    }
+  }
+
+  /** No-op if the topic has no problem. */
+  clear(topic: string): void {
+    const reason = this.#reasons.get(topic);
+    if (reason !== undefined) {
+      this.#reasons.delete(topic);
+      this.#notice(`resolved: ${reason}`);
+      this.#publish();
+    }
+  }
+
+  #publish(): void {
+    const reasons = [...this.#reasons.values()];
+    if (!this.#counter.isClosed) {
+      this.#counter.updateLabel(reasons.length === 0 ? this.#label : this.#label + NOT_READY_MARK + reasons.join('; '));
+      this.#counter.set(reasons.length);
+    }
+  }
+}
+
+/** The reasons that the module and the services of a member have reported. */
+export function readProblems(counters: CountersReader, clusterId: number): string[] {
+  const problems: string[] = [];
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+    if (
+      counters.getCounterTypeId(id) === CLUSTER_COUNTERS.PROBLEMS.typeId &&
+      counters.getCounterKey(id).getInt32(CLUSTER_KEY.clusterId) === clusterId &&
+      counters.getCounterValue(id) > 0
+    ) {
+      problems.push(problemInLabel(counters.getCounterLabel(id)));
+    }
+  }
+  return problems;
+}
