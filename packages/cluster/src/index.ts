@@ -13,7 +13,9 @@ export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts'
 export {
   ClusterClient,
   type ClusterClientEvents,
+  type ClusterConnectOptions,
   type ClusterRequestOptions,
+  type ClusterSessionFacts,
   type ClusterWaitOptions,
 } from './client/cluster-client.ts';
 export { ClusterMessage } from './client/cluster-message.ts';
@@ -34,7 +36,7 @@ export type {
   EgressListener,
   NewLeader,
 } from './client/egress/egress-listener.ts';
-export type { ClusterSessionFacts } from './client/exchange.ts';
+export type { RequestKey } from './client/requests/request-list.ts';
 export type { SessionLossCause } from './client/session-loss.ts';
 export type { AppVersionValidator } from './config/app-version.ts';
 export type { ClusterMember } from './config/cluster-members.ts';

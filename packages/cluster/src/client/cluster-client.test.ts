@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { ScriptedMember } from '../testing/scripted-member.ts';
-import { ClusterClient } from './cluster-client.ts';
-import type { ClusterClientOptions } from './config/cluster-client-options.ts';
+import { ClusterClient, type ClusterConnectOptions } from './cluster-client.ts';
 
 describe('a ClusterClient', () => {
   let stage: ArchiveStage;
@@ -20,7 +19,7 @@ describe('a ClusterClient', () => {
 
   const endpoints = (): string => members.map(({ memberId, endpoint }) => `${memberId}=${endpoint}`).join();
 
-  const connecting = (options: ClusterClientOptions = {}): Promise<ClusterClient> =>
+  const connecting = (options: ClusterConnectOptions = {}): Promise<ClusterClient> =>
     ClusterClient.connect({
       aeron: stage.connect(),
       ingressEndpoints: endpoints(),
@@ -32,8 +31,8 @@ describe('a ClusterClient', () => {
     });
 
   /** A client whose session the first member has opened. */
-  const connected = async (): Promise<ClusterClient> => {
-    const client = connecting();
+  const connected = async (options?: ClusterConnectOptions): Promise<ClusterClient> => {
+    const client = connecting(options);
     const { correlationId } = await first().awaitConnectRequest();
     await first().answer(correlationId, 'OK');
     return await stage.settle(client);
@@ -162,6 +161,69 @@ describe('a ClusterClient', () => {
     }
     await stage.until(() => first().texts.length === indexes.length);
     expect(first().texts.map(Number)).toEqual(indexes);
+  });
+
+  const answersTo = async (requests: Promise<{ text(): string }>[], answers: string[]): Promise<string[]> => {
+    for (const text of answers) {
+      await first().message(text);
+    }
+    return (await stage.settle(Promise.all(requests))).map((message) => message.text());
+  };
+
+  it('gives each answer to the oldest request that accepts it, and asks no later one', async () => {
+    const client = await connected();
+    let callCount = 0;
+    const requests = [1, 2, 3].map(() => client.request('next', () => ++callCount > 0));
+    expect(await answersTo(requests, ['a', 'b', 'c'])).toEqual(['a', 'b', 'c']);
+    expect(callCount).toBe(3);
+  });
+
+  it('matches answers by key in any order, and refuses a key that is pending', async () => {
+    const client = await connected({ keyOf: (message) => message.text()[0] });
+    const requests = ['a', 'b', 'c'].map((key) => client.request(key, key));
+    await expect(client.request('again', 'b')).rejects.toThrow('pending: key=b');
+    expect(await answersTo(requests, ['b1', 'event', 'b2', 'c3', 'a4'])).toEqual(['a4', 'b1', 'c3']);
+    expect(await answersTo([client.request('b', 'b')], ['b5'])).toEqual(['b5']);
+  });
+
+  it('ends each request by its own timeout or signal, and the rest on close', async () => {
+    const client = await connected();
+    const controller = new AbortController();
+    const { signal } = controller;
+    const ends: string[] = [];
+    for (const [i, options] of [{}, { timeoutMs: 300 }, { signal }, { signal }, { timeoutMs: 100 }].entries()) {
+      client.request('', () => true, options).catch((error) => ends.push(`${i} ${error.code ?? error}`));
+    }
+    await stage.advance(200);
+    controller.abort('aborted');
+    await stage.advance(200);
+    await stage.settle(client.close());
+    expect(ends).toEqual(['4 TIMEOUT', '2 aborted', '3 aborted', '1 TIMEOUT', '0 CLOSED']);
+  });
+
+  it('finds an answer behind messages that a loop has not read', async () => {
+    const client = await connected();
+    client.messages();
+    const request = client.request('', (message) => message.text() === 'answer');
+    expect(await answersTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
+  });
+
+  it('backs off while the service closes its sessions, and gives up the request that causes it', async () => {
+    const client = await connected();
+    const { clock } = client.config.platform;
+    const fatal = client.request('fatal', () => false, { isRepeatable: true }).catch(String);
+    client.request('harmless', () => false, { isRepeatable: true }).catch(() => undefined);
+    for (const [round, pauseNs] of [200e6, 400e6, 800e6].entries()) {
+      await stage.until(() => first().texts.length === 2 * (round + 1));
+      const closedNs = clock.nanoTime();
+      await first().answer(0, 'CLOSED', { detail: 'SERVICE_ACTION' });
+      const { correlationId } = await first().awaitConnectRequest();
+      expect(clock.nanoTime() - closedNs).toBeGreaterThanOrEqual(pauseNs);
+      await first().answer(correlationId, 'OK');
+    }
+    await stage.until(() => first().texts.length > 6);
+    expect(first().texts.slice(6)).toEqual(['harmless']);
+    expect(await fatal).toContain('closed 3 sessions');
   });
 
   it('shows that it is alive while it sends nothing', async () => {

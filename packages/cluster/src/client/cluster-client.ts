@@ -25,10 +25,18 @@ import {
   resolveClusterClientOptions,
 } from './config/cluster-client-options.ts';
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
-import { type ClusterSessionFacts, Exchange, OrderedSender } from './exchange.ts';
 import { MessageQueue } from './message-queue.ts';
+import { PendingRequests } from './requests/pending-requests.ts';
+import type { RequestKey } from './requests/request-list.ts';
 import type { SessionLossCause } from './session-loss.ts';
 import { Waiters } from './waiters.ts';
+
+/** A session with the leader of a cluster. */
+export interface ClusterSessionFacts {
+  readonly clusterSessionId: number;
+  readonly leadershipTermId: number;
+  readonly leaderMemberId: number;
+}
 
 /** What a {@link ClusterClient} emits, with the arguments of its listeners. */
 export interface ClusterClientEvents {
@@ -51,6 +59,14 @@ export interface ClusterWaitOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The options of {@link ClusterClient.connect}. */
+export type ClusterConnectOptions = ClusterClientOptions & {
+  /** Ends the wait for the first session. */
+  readonly signal?: AbortSignal | undefined;
+  /** For requests by key: reads the key from an answer. It returns undefined for any other message. */
+  readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
+};
+
 /** How to wait for an answer. */
 export interface ClusterRequestOptions extends ClusterWaitOptions {
   /**
@@ -69,17 +85,19 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
   readonly #waiters: Waiters;
-  readonly #exchanges = new Set<Exchange>();
-  readonly #requests = new OrderedSender(this);
+  readonly #requests: PendingRequests;
   /** By correlation id. */
   readonly #adminRequests = new Map<number, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
   #connectError: Error | undefined;
+  #lossReason: Error | undefined;
+  /** Whether a request has asked for the next poll. */
+  #isPollDue = false;
   #hadSession = false;
   #offerCount = 0;
   #isClosed = false;
 
-  private constructor(config: ClusterClientConfig, aeron: Aeron) {
+  private constructor(config: ClusterClientConfig, aeron: Aeron, keyOf: ClusterConnectOptions['keyOf']) {
     super();
     this.config = config;
     this.#aeron = aeron;
@@ -90,7 +108,18 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       onAdminResponse: (response) => this.#adminRequests.get(response.correlationId)?.(response),
       onConnected: (cause) => this.#onConnected(cause),
       onConnectError: (error) => this.#onConnectError(error),
-      onSessionLost: (reason) => this.emit('sessionLost', reason),
+      onSessionLost: (reason, isClosedByService) => {
+        this.#lossReason = reason;
+        this.#requests.onSessionLost(reason, isClosedByService);
+        this.emit('sessionLost', reason);
+      },
+    });
+    this.#requests = new PendingRequests({
+      clock: config.platform.clock,
+      keyOf,
+      onError: config.errorHandler,
+      offer: (message) => this.#link.offer(message),
+      obstacle: () => this.#obstacle(),
     });
     const client = this;
     this.#offers = new OfferQueue(
@@ -117,13 +146,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED; ConfigurationError; whatever
    * connecting to the media driver throws; the reason of the signal.
    */
-  static async connect(
-    options: ClusterClientOptions & Pick<ClusterWaitOptions, 'signal'> = {},
-  ): Promise<ClusterClient> {
-    const { signal, ...others } = options;
+  static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
+    const { signal, keyOf, ...others } = options;
     const config = resolveClusterClientOptions(others);
     const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
-    const client = new ClusterClient(config, aeron);
+    const client = new ClusterClient(config, aeron, keyOf);
     try {
       await client.#until(
         'a session with the cluster',
@@ -172,9 +199,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (this.#isClosed) {
       return CLOSED;
     }
-    const result = this.#link.session?.offer(message) ?? NOT_CONNECTED;
+    const result = this.#link.offer(message);
     if (result > 0) {
-      this.#link.onSent();
       this.#polling.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;
@@ -199,25 +225,32 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message and waits for its answer. Requests are sent in the order of the calls.
+   * Sends a message and waits for its answer. Requests are sent in the order of the calls. One answer settles one
+   * request. Do not change the bytes until the promise settles.
    *
-   *     const answer = await client.request(order, (message) => orderIdOf(message.data) === orderId);
+   *     const client = await ClusterClient.connect({ ingressEndpoints, keyOf: ({ data }) => orderIdOf(data) });
+   *     const answer = await client.request(order, orderId);
    *
-   * @param isAnswer finds the answer among the messages of the cluster.
-   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLOSED; the signal's reason. Then it is unknown whether the cluster has handled the message.
+   * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Functions are
+   * asked from the oldest request on, so they are as fast as keys only while all messages are answers in that order.
+   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLOSED; the signal's reason. Then it is unknown whether the
+   * cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without `keyOf`.
    */
-  async request(
+  request(
     message: MessageBytes | MessageParts,
-    isAnswer: (message: ClusterMessage) => boolean,
+    match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterRequestOptions = {},
   ): Promise<ClusterMessage> {
-    const exchange = new Exchange(this.#requests, message, isAnswer, options.isRepeatable ?? false);
-    this.#exchanges.add(exchange);
-    try {
-      return await this.#until('the answer of the cluster', () => exchange.poll(), options);
-    } finally {
-      this.#exchanges.delete(exchange);
+    if (this.#isClosed) {
+      return Promise.reject(closedError());
     }
+    const { signal, isRepeatable = false, timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS } = options;
+    const answer = this.#requests.add(message, match, { signal, timeoutMs, isRepeatable });
+    if (!this.#isPollDue && this.#requests.size > 0) {
+      this.#isPollDue = true;
+      this.#polling.wake();
+    }
+    return answer;
   }
 
   /**
@@ -225,7 +258,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    *     for await (const message of client.messages()) …
    *
-   * While the loop does not take them, the cluster holds them back. Messages that arrive while there is neither a loop nor a listener for `message` are dropped.
+   * While the loop does not take them, the cluster holds them back. While a request waits for its answer, up to
+   * 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for `message` are dropped.
    *
    * @param options with a signal, the loop rejects with its reason when it fires. Otherwise it ends when the client is closed.
    */
@@ -290,6 +324,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#isClosed = true;
     this.#polling.stop();
     this.#offers.close();
+    this.#requests.failAll(closedError());
     this.#waiters.check();
     for (const queue of this.#queues) {
       queue.end();
@@ -307,9 +342,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** @internal Called by the event loop. */
   poll(): number {
-    this.#requests.isBlocked = true; // a listener's request must not overtake those that a new leader gets again
-    const workCount = this.#link.poll();
-    this.#requests.isBlocked = false;
+    this.#isPollDue = false;
+    const workCount = this.#link.poll() + this.#requests.poll();
     this.#waiters.check();
     return workCount;
   }
@@ -318,6 +352,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   get isAwaited(): boolean {
     return (
       this.#offerCount > 0 ||
+      this.#requests.size > 0 ||
       !this.#waiters.isEmpty ||
       this.listenerCount('message') > 0 ||
       [...this.#queues].some((queue) => queue.isAwaited)
@@ -347,27 +382,45 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   #onNewLeader(): void {
+    this.#requests.repeat();
     if (this.session !== undefined) {
       this.emit('leaderChanged', this.session);
     }
   }
 
-  #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
+  /** Whether a loop over `messages` has no room. It may itself wait for an answer that is behind its messages. */
+  #isHeldBack(): boolean {
+    const awaitsAnswer = this.#requests.size > 0 || this.#adminRequests.size > 0;
     for (const queue of this.#queues) {
-      if (queue.isFull) {
-        return ControlledAction.ABORT; // comes again when the loop has taken some
+      if (awaitsAnswer ? queue.isAtLimit : queue.isFull) {
+        return true;
       }
     }
-    if (this.#queues.size > 0 || this.#exchanges.size > 0 || this.listenerCount('message') > 0) {
+    return false;
+  }
+
+  #obstacle(): string {
+    if (this.#isHeldBack()) {
+      return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
+    }
+    if (this.#link.session === undefined) {
+      return `; there is no session: ${(this.#connectError ?? this.#lossReason)?.message}`;
+    }
+    return this.isConnected ? '' : '; the client waits for a new leader';
+  }
+
+  #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
+    if (this.#isHeldBack()) {
+      return ControlledAction.ABORT; // comes again when the loop has taken some
+    }
+    if (this.#queues.size > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       buffer.getBytes(offset, data, 0, length);
       const message = new ClusterMessage(data, timestamp);
       for (const queue of this.#queues) {
         queue.push(message);
       }
-      for (const exchange of this.#exchanges) {
-        exchange.onMessage(message);
-      }
+      this.#requests.onMessage(message);
       this.emit('message', message);
     }
     return ControlledAction.CONTINUE;
@@ -378,7 +431,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       what,
       () => {
         if (this.#isClosed) {
-          throw new AeronError('CLOSED', 'the cluster client is closed');
+          throw closedError();
         }
         return probe();
       },
@@ -387,6 +440,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#polling.wake();
     return found;
   }
+}
+
+function closedError(): AeronError {
+  return new AeronError('CLOSED', 'the cluster client is closed');
 }
 
 /** @returns a function that calls `action` until that has succeeded. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps a session with a cluster open: sends signs of life, and opens another one whenever it is lost. It works only while `poll` is called. */
-import type { Aeron } from '@aeron/client';
+import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { toError } from '@aeron/core/internal';
 import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';
@@ -11,6 +11,9 @@ import { inferLossCause, type SessionLossCause } from './session-loss.ts';
 
 /** Pause after an attempt that has failed at once, such as one with wrong credentials. */
 const RETRY_DELAY_NS = 1_000_000_000;
+/** Pause after a service has closed the session. It doubles as long as sessions last less than the longest pause. */
+const FIRST_BACK_OFF_NS = 200_000_000;
+const LONGEST_BACK_OFF_NS = 10e9;
 const POLLS_PER_TURN = 16;
 
 export interface ClusterLinkListener extends EgressListener {
@@ -18,7 +21,7 @@ export interface ClusterLinkListener extends EgressListener {
   onConnected(cause: SessionLossCause | undefined): void;
   /** An attempt to connect has failed. The next one follows by itself. */
   onConnectError(error: Error): void;
-  onSessionLost(reason: Error): void;
+  onSessionLost(reason: Error, isClosedByService: boolean): void;
 }
 
 export class ClusterLink {
@@ -33,6 +36,9 @@ export class ClusterLink {
   #knownCause: SessionLossCause | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #lastSentNs = 0;
+  #hasSent = false;
+  #openedNs = 0;
+  #backOffNs = 0;
 
   /** @param aeron gives the client of the media driver for each attempt to connect. It may throw. */
   constructor(aeron: () => Aeron, config: ClusterClientConfig, listener: ClusterLinkListener) {
@@ -54,9 +60,11 @@ export class ClusterLink {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /** The application has sent something, which is a sign of life, too. */
-  onSent(): void {
-    this.#lastSentNs = this.#config.platform.clock.nanoTime();
+  /** @returns as `Publication.offer`. A message is a sign of life, too. */
+  offer(message: MessageBytes | MessageParts): number {
+    const result = this.session?.offer(message) ?? NOT_CONNECTED;
+    this.#hasSent ||= result > 0;
+    return result;
   }
 
   /** @returns how much there was to do. */
@@ -92,11 +100,22 @@ export class ClusterLink {
   #onLost(reason: Error): void {
     this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
-    this.#listener.onSessionLost(reason);
+    const isClosedByService = this.#knownCause === 'CLOSED_BY_SERVICE';
+    if (isClosedByService) {
+      const nowNs = this.#config.platform.clock.nanoTime();
+      const doubledNs = nowNs - this.#openedNs < LONGEST_BACK_OFF_NS ? 2 * this.#backOffNs : 0;
+      this.#backOffNs = Math.min(Math.max(doubledNs, FIRST_BACK_OFF_NS), LONGEST_BACK_OFF_NS);
+      this.#retryAtNs = nowNs + this.#backOffNs;
+    }
+    this.#listener.onSessionLost(reason, isClosedByService);
   }
 
   #sendSignOfLife(session: AeronCluster): void {
     const nowNs = this.#config.platform.clock.nanoTime();
+    if (this.#hasSent) {
+      this.#hasSent = false;
+      this.#lastSentNs = nowNs;
+    }
     // A new leader is only known to serve this client when it has taken a message.
     const isDue =
       nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || session.state !== 'CONNECTED';
@@ -120,6 +139,7 @@ export class ClusterLink {
         const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
         this.#knownCause = undefined;
         this.#lastSession = opened;
+        this.#openedNs = nowNs;
         this.#lastSentNs = nowNs;
         this.#session = new AeronCluster(aeron, this.#config, this.#listener, opened);
         this.#listener.onConnected(cause);

@@ -5,6 +5,8 @@
 import type { ClusterMessage } from './cluster-message.ts';
 
 const CAPACITY = 64;
+const READ_AHEAD_COUNT = 8192;
+const READ_AHEAD_LENGTH = 16 * 1024 ** 2;
 const DONE: IteratorResult<ClusterMessage, undefined> = { done: true, value: undefined };
 
 interface Request {
@@ -17,6 +19,8 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   readonly #onTaken: () => void;
   readonly #messages: ClusterMessage[] = [];
   readonly #requests: Request[] = [];
+  /** Bytes of the messages. */
+  #length = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;
 
@@ -33,6 +37,11 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this.#messages.length >= CAPACITY;
   }
 
+  /** Whether it takes no more even while the client looks for an answer. */
+  get isAtLimit(): boolean {
+    return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);
+  }
+
   /** Whether the loop waits for a message. */
   get isAwaited(): boolean {
     return this.#requests.length > 0;
@@ -42,6 +51,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     const request = this.#requests.shift();
     if (request === undefined) {
       this.#messages.push(message);
+      this.#length += message.data.length;
     } else {
       request.resolve({ done: false, value: message });
     }
@@ -89,6 +99,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   #next(): Promise<IteratorResult<ClusterMessage, undefined>> {
     const message = this.#messages.shift();
     if (message !== undefined) {
+      this.#length -= message.data.length;
       return Promise.resolve({ done: false, value: message });
     }
     if (this.#failure !== undefined) {

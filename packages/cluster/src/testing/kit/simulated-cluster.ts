@@ -3,8 +3,7 @@
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { ClusterClient } from '../../client/cluster-client.ts';
-import type { ClusterClientOptions } from '../../client/config/cluster-client-options.ts';
+import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/control-toggle.ts';
@@ -106,7 +105,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /** Connects a real client. All clients share one more machine, and need not be closed. */
-  async connect(options: ClusterClientOptions = {}): Promise<ClusterClient> {
+  async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const notice = (text: string): void => this.note(`${CLIENT_HOST}: ${text}`);
     const common = {
       platform: this.world.platform(CLIENT_HOST),
