@@ -6,7 +6,6 @@ export { openReplay, type ReplayTarget, settled } from './client/replay/open-rep
 export { stopReplay } from './client/replay/replay.ts';
 export { replayFields, replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
-export { syncNamesAbove } from './storage/catalog-file.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
 export { localTime } from './tools/local-time.ts';
 export { sbeText } from './tools/sbe-text.ts';

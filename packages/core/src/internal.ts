@@ -48,6 +48,7 @@ export { lockUnusedMarkFile } from './mark-file/lock-unused-mark-file.ts';
 export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
 export * from './mark-file/mark-file-link.ts';
+export * from './platform/durable-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';
 export * from './platform/node/mapping/choose-mapper.ts';

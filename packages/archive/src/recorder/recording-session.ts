@@ -16,10 +16,9 @@ import {
   LogBuffers,
   scanTermBlock,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type CountersReader, type FileMapper } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type CountersReader, type FileMapper, syncFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
-import { syncFile } from '../storage/replace-file.ts';
 import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { StartRecordingCommand } from './recorder-commands.ts';

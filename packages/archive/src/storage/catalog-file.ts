@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The file of a catalog, with a copy of its content in memory. A change applies to both or to neither. */
-import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  type Files,
+  type OpenFile,
+  syncNamesAbove,
+  writeReplacement,
+} from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import { CATALOG_FILE_NAME } from './catalog-layout.ts';
 
@@ -15,7 +22,6 @@ export type CatalogSync = 'configured' | 'always' | 'never';
 
 /** Offsets are int32 in the reference. */
 const MAX_CAPACITY = 2 ** 31 - 1;
-const NEW_FILE_SUFFIX = '.new';
 
 export class CatalogFile {
   readonly #files: Files;
@@ -118,11 +124,9 @@ export class CatalogFile {
 
   /** Replaces everything. After a crash the file has either the old or the new content. Then call `syncName`. */
   replace(content: AtomicBuffer): void {
-    const newPath = this.#path + NEW_FILE_SUFFIX;
-    this.#files.write(newPath, content.bytes);
+    const newPath = writeReplacement(this.#files, this.#path, content.bytes);
     const file = this.#files.open(newPath, 'read-write');
     try {
-      file.sync();
       this.#files.rename(newPath, this.#path);
     } catch (error) {
       file.close();
@@ -167,23 +171,6 @@ export class CatalogFile {
       this.#file.syncData();
     } else if (this.#config.catalogFileSyncLevel > 1) {
       this.#file.sync();
-    }
-  }
-}
-
-/** Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with its content. */
-export function syncNamesAbove(files: Files, directory: string): void {
-  for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
-    try {
-      files.syncDirectory(directory.slice(0, end) || '/');
-    } catch (error) {
-      if ((error as { readonly code?: unknown }).code === 'EACCES') {
-        return; // it belongs to somebody else, so it was there before
-      }
-      throw error;
-    }
-    if (end === 0) {
-      return;
     }
   }
 }

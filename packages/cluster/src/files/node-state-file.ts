@@ -7,7 +7,6 @@
  *
  * @source aeron-cluster/NodeStateFile
  */
-import { syncNamesAbove } from '@aeron/archive/internal';
 import {
   CANDIDATE_TERM_CANDIDATE_TERM_ID_OFFSET,
   CandidateTermFlyweight,
@@ -17,7 +16,7 @@ import {
   NodeStateFrameFlyweight,
 } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Files, type OpenFile, syncNamesAbove } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 
 export const NODE_STATE_FILE_NAME = 'node-state.dat';

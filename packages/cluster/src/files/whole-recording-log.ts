@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** recording.log as a whole, for tools. */
-import type { Files } from '@aeron/core/internal';
+import { type Files, replaceFile } from '@aeron/core/internal';
 import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
 import { ENTRY_ALIGNMENT, encodeEntry, entryLength, type RecordingLogEntry } from './recording-log-entry.ts';
 
@@ -29,17 +29,5 @@ export function readRecordingLog(files: Files, directory: string): IndexedEntry[
 /** After a crash the directory has either the old file or the new one. */
 export function replaceRecordingLog(files: Files, directory: string, entries: readonly RecordingLogEntry[]): void {
   const path = `${directory}/${RECORDING_LOG_NAME}`;
-  files.write(`${path}.tmp`, Uint8Array.from(entries.flatMap((entry) => [...encodeEntry(entry)])));
-  syncFile(files, `${path}.tmp`);
-  files.rename(`${path}.tmp`, path);
-  files.syncDirectory(directory);
-}
-
-export function syncFile(files: Files, path: string): void {
-  const file = files.open(path, 'read-write');
-  try {
-    file.syncData();
-  } finally {
-    file.close();
-  }
+  replaceFile(files, path, Uint8Array.from(entries.flatMap((entry) => [...encodeEntry(entry)])));
 }

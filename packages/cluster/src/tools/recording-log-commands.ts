@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, syncFile } from '@aeron/core/internal';
 import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { latestSnapshots, snapshotSets } from '../files/snapshot-sets.ts';
-import { type IndexedEntry, readRecordingLog, replaceRecordingLog, syncFile } from '../files/whole-recording-log.ts';
+import { type IndexedEntry, readRecordingLog, replaceRecordingLog } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';
 import { whileStopped } from './mark-files.ts';

@@ -67,8 +67,10 @@ export interface OpenFile {
   /**
    * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed meanwhile. The
    * thread's event loop must turn for `state` to change.
+   *
+   * @param includesMetadata as `sync` instead.
    */
-  startSync(): FileSync;
+  startSync(includesMetadata?: boolean): FileSync;
   /**
    * Locks the file for this opening of it, without waiting. The operating system releases the lock when the file is closed or the
    * process ends, however that happens. `busy`: another opening has the lock, in this or another process. `unsupported`: the
@@ -106,6 +108,8 @@ export interface Files {
   rename(from: string, to: string): void;
   /** Returns once the names in the directory are on the disk: files created, renamed and deleted in it. */
   syncDirectory(path: string): void;
+  /** As `syncDirectory`, without blocking the thread: see `OpenFile.startSync`. */
+  startDirectorySync(path: string): FileSync;
   read(path: string): Uint8Array;
   /** Replaces the content. */
   write(path: string, content: Uint8Array): void;

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How far a named consumer has got, and where that is kept. */
 import { delay } from '@aeron/client/internal';
-import { ConfigurationError, type Files, type Platform } from '@aeron/core/internal';
+import {
+  ConfigurationError,
+  type FileSync,
+  type Files,
+  type Platform,
+  replaceFileInBackground,
+} from '@aeron/core/internal';
 
 const SYNC_POLL_MS = 1;
 
@@ -66,17 +72,13 @@ export class CheckpointFiles implements CheckpointStore {
       return;
     }
     this.#files.createDirectories(this.#directory);
-    this.#files.write(`${path}.new`, new TextEncoder().encode(text));
-    await this.#sync(`${path}.new`); // or a power failure could leave an empty checkpoint
-    this.#files.rename(`${path}.new`, path);
+    for (const sync of replaceFileInBackground(this.#files, path, new TextEncoder().encode(text))) {
+      await this.#completed(sync);
+    }
     this.#saved.set(name, text);
   }
 
-  /** Does not block the event loop. */
-  async #sync(path: string): Promise<void> {
-    const file = this.#files.open(path, 'read-write');
-    const sync = file.startSync();
-    file.close();
+  async #completed(sync: FileSync): Promise<void> {
     while (sync.state === 'pending') {
       await delay(this.#scheduler, SYNC_POLL_MS);
     }

@@ -3,8 +3,7 @@
  * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed meanwhile, it
  * finishes them when it starts again.
  */
-import { type Files, toError } from '@aeron/core/internal';
-import { replaceFile } from '../../storage/replace-file.ts';
+import { type Files, replaceFile, toError } from '@aeron/core/internal';
 
 /** Segment files to be deleted. */
 export interface PendingDeletion {

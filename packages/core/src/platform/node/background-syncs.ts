@@ -19,9 +19,10 @@ export class BackgroundSyncs {
   /** Descriptors with syncs in progress. */
   readonly #descriptors = new Map<number, Descriptor>();
 
-  start(descriptor: number): FileSync {
+  start(descriptor: number, includesMetadata: boolean): FileSync {
     const sync: MutableSync = { state: 'pending', error: undefined };
-    fs.fdatasync(descriptor, (error) => this.#onSynced(descriptor, sync, error));
+    const startSync = includesMetadata ? fs.fsync : fs.fdatasync;
+    startSync(descriptor, (error) => this.#onSynced(descriptor, sync, error));
     const syncing = this.#descriptors.get(descriptor) ?? { syncCount: 0, isClosing: false };
     syncing.syncCount++;
     this.#descriptors.set(descriptor, syncing);

@@ -2,7 +2,7 @@
 /** The operating system's files. All calls block. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import type { FileMode, Files, OpenFile, PathKind } from '../ports.ts';
+import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../ports.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
 import { NodeOpenFile } from './open-file.ts';
 
@@ -71,6 +71,18 @@ export class NodeFiles implements Files {
 
   rename(from: string, to: string): void {
     fs.renameSync(from, to);
+  }
+
+  startDirectorySync(name: string): FileSync {
+    if (process.platform === 'win32') {
+      return { state: 'done', error: undefined };
+    }
+    const descriptor = fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
+    try {
+      return this.#syncs.start(descriptor, true);
+    } finally {
+      this.#syncs.close(descriptor);
+    }
   }
 
   syncDirectory(name: string): void {

@@ -71,8 +71,8 @@ export class NodeOpenFile implements OpenFile {
     fs.fsyncSync(this.#descriptor);
   }
 
-  startSync(): FileSync {
-    return this.#syncs.start(this.#descriptor);
+  startSync(includesMetadata = false): FileSync {
+    return this.#syncs.start(this.#descriptor, includesMetadata);
   }
 
   tryLock(): 'locked' | 'busy' | 'unsupported' {

@@ -156,11 +156,16 @@ export class SimulatedDisk {
 
   syncDirectory(path: string): void {
     this.faults.strike('sync', path);
+    this.startDirectorySync(path)();
+  }
+
+  /** Starts a sync of the present names. @returns a function that completes it. */
+  startDirectorySync(path: string): () => void {
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
       throw systemError(node === undefined ? this.#missingCode(path) : 'ENOTDIR', 'fsync', path);
     }
-    this.#journal.sync(path);
+    return this.#journal.startSync(path);
   }
 
   /** Paths of all files below a directory, sorted. No fault affects it. */

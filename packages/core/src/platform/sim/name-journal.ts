@@ -32,20 +32,21 @@ export class NameJournal<Node> {
     this.#entries.push({ timeMs: nowMs, directories, changes });
   }
 
-  /** Makes the changes in this directory durable, and earlier ones in other directories that they build on. */
-  sync(directory: string): void {
+  /** @returns a function that makes the present changes in this directory durable, and those that they build on. */
+  startSync(directory: string): () => void {
     const directories = new Set([directory]);
-    const unsynced: Entry<Node>[] = [];
-    for (const entry of this.#entries.reverse()) {
+    const synced = new Set<Entry<Node>>();
+    for (const entry of [...this.#entries].reverse()) {
       if (entry.directories.some((each) => directories.has(each))) {
         for (const each of entry.directories) {
           directories.add(each);
         }
-      } else {
-        unsynced.unshift(entry);
+        synced.add(entry);
       }
     }
-    this.#entries = unsynced;
+    return () => {
+      this.#entries = this.#entries.filter((entry) => !synced.has(entry));
+    };
   }
 
   /** Empties the journal. @returns the changes that a power failure undoes, newest first. */

@@ -69,6 +69,10 @@ export class SimulatedFiles implements Files {
     this.#process.blockingSyncCount++;
   }
 
+  startDirectorySync(path: string): FileSync {
+    return this.#startSync(this.#disk.startDirectorySync(canonicalPath(path)), canonicalPath(path));
+  }
+
   read(path: string): Uint8Array {
     return this.#with(path, 'read', (file) => {
       const content = new Uint8Array(file.length());
@@ -111,12 +115,11 @@ export class SimulatedFiles implements Files {
     return new SimulatedOpenFile(this.#process, canonicalPath(path), {
       inode,
       isReadOnly: mode === 'read',
-      startSync: () => this.#startSync(inode, canonicalPath(path)),
+      startSync: () => this.#startSync(inode.startSync(), canonicalPath(path)),
     });
   }
 
-  #startSync(inode: Inode, path: string): FileSync {
-    const complete = inode.startSync();
+  #startSync(complete: () => void, path: string): FileSync {
     const sync: { state: FileSync['state']; error: Error | undefined } = { state: 'pending', error: undefined };
     this.pendingSyncCount++;
     this.#afterSyncTime(0, () => {

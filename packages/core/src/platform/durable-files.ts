@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Changes of whole files that survive a power failure. */
+import type { FileSync, Files } from './ports.ts';
+
+/** Replaces a file, and returns when that is on the disk. After a crash it has either its old or its new content. */
+export function replaceFile(files: Files, path: string, content: Uint8Array): void {
+  files.rename(writeReplacement(files, path, content), path);
+  files.syncDirectory(directoryOf(path));
+}
+
+/** The first half of `replaceFile`, for a caller that keeps the file open. @returns the path to rename. */
+export function writeReplacement(files: Files, path: string, content: Uint8Array): string {
+  files.write(`${path}.new`, content);
+  syncFile(files, `${path}.new`);
+  return `${path}.new`;
+}
+
+/** As `replaceFile`, without blocking. The caller goes on only when the yielded sync is done. */
+export function* replaceFileInBackground(files: Files, path: string, content: Uint8Array): Generator<FileSync, void> {
+  files.write(`${path}.new`, content);
+  yield startFileSync(files, `${path}.new`);
+  files.rename(`${path}.new`, path);
+  yield files.startDirectorySync(directoryOf(path));
+}
+
+/** Forces a file to disk that is not open. */
+export function syncFile(files: Files, path: string): void {
+  const file = files.open(path, 'read-write');
+  try {
+    file.sync();
+  } finally {
+    file.close();
+  }
+}
+
+/** As `OpenFile.startSync`, for a file that is not open. */
+export function startFileSync(files: Files, path: string, includesMetadata = false): FileSync {
+  const file = files.open(path, 'read-write');
+  try {
+    return file.startSync(includesMetadata);
+  } finally {
+    file.close();
+  }
+}
+
+/** Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with its content. */
+export function syncNamesAbove(files: Files, directory: string): void {
+  for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
+    try {
+      files.syncDirectory(directory.slice(0, end) || '/');
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code === 'EACCES') {
+        return; // it belongs to somebody else, so it was there before
+      }
+      throw error;
+    }
+    if (end === 0) {
+      return;
+    }
+  }
+}
+
+function directoryOf(path: string): string {
+  const end = path.lastIndexOf('/');
+  return end < 0 ? '.' : path.slice(0, end) || '/';
+}
