@@ -179,7 +179,7 @@ export class SimulatedDisk {
   loseFile(path: string): void {
     this.file('delete', path).unlink();
     this.#nodes.delete(path);
-    this.#journal.sync(parentPath(path));
+    this.#journal.startSync(parentPath(path))();
   }
 
   /** Gives a file this content at once and for good. The rest up to `length` is a hole. No fault affects it. */
@@ -190,16 +190,16 @@ export class SimulatedDisk {
     inode.allocate(data.length);
     inode.write(0, data, inode.modifiedMs);
     inode.sync();
-    this.#journal.sync(parentPath(path));
+    this.#journal.startSync(parentPath(path))();
   }
 
   /** @throws SystemError if this sync of a file is to fail. */
-  strikeSync(path: string, inode: Inode): void {
+  strikeSync(path: string, inode: Inode | undefined): void {
     try {
       this.faults.strike('sync', path);
     } catch (error) {
       if (this.faults.failedSyncDropsData && (error as { code?: string }).code === 'EIO') {
-        inode.dropUnsynced();
+        inode?.dropUnsynced();
       }
       throw error;
     }

@@ -115,11 +115,11 @@ export class SimulatedFiles implements Files {
     return new SimulatedOpenFile(this.#process, canonicalPath(path), {
       inode,
       isReadOnly: mode === 'read',
-      startSync: () => this.#startSync(inode.startSync(), canonicalPath(path)),
+      startSync: () => this.#startSync(inode.startSync(), canonicalPath(path), inode),
     });
   }
 
-  #startSync(complete: () => void, path: string): FileSync {
+  #startSync(complete: () => void, path: string, inode?: Inode): FileSync {
     const sync: { state: FileSync['state']; error: Error | undefined } = { state: 'pending', error: undefined };
     this.pendingSyncCount++;
     this.#afterSyncTime(0, () => {
