@@ -36,8 +36,6 @@ const MESSAGES: ReadonlyMap<string, SbeMessageRow & { readonly schema: SbeSchema
 const EXTENSIONS = Object.values(extensions).map(({ schema, templateId }) => `${schema.id}/${templateId}`);
 /** Template ids from 1000; see ADR 62. */
 const OWN_CLUSTER_MESSAGE = /^111\/\d{4}$/;
-/** In the newest release, but no longer in the schema. */
-const REMOVED = ['101/2'];
 /** The newest release does not have the last field yet. */
 const LONGER = ['111/42'];
 /** The reference has changed these since 1.32 without a new version or template, so nobody can read the old ones. */
@@ -107,7 +105,7 @@ function received(bytes: string, id: string): { message: Message; length: number
 
 describe('SBE messages of the newest release', () => {
   const golden = readGolden('sbe.golden.json');
-  const rows = Object.entries(golden).filter(([id]) => !REMOVED.includes(id));
+  const rows = Object.entries(golden);
 
   it('are all there, and we have no others but our own extensions', () => {
     const ours = [...MESSAGES.keys()].filter((id) => !EXTENSIONS.includes(id) && !OWN_CLUSTER_MESSAGE.test(id));

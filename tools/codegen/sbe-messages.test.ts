@@ -138,3 +138,44 @@ describe.each(MESSAGES.map((row) => [`${row.schema.name} ${row.name}`, row] as c
     });
   });
 });
+
+describe('64-bit values that a peer chooses', () => {
+  const EXTREMES = [
+    0n,
+    -1n,
+    2n ** 53n - 1n,
+    2n ** 53n,
+    2n ** 53n + 1n,
+    -(2n ** 53n) - 1n,
+    2n ** 63n - 1n,
+    -(2n ** 63n),
+  ];
+  /** Only our own programs send these, with ids that they count from small numbers. */
+  const FIRST_OWN_TEMPLATE_ID = 1000;
+  const fields = MESSAGES.filter(({ schema }) => schema.source.includes('aeron-')).flatMap((row) =>
+    row.fields.map(({ name, type, offset }) => {
+      const isMarked = type.kind === 'bigint' || (type.kind === 'number' && (type.withExact || type.isWide === true));
+      return { row, name, offset, isMarked, path: `${row.name}.${name}` };
+    }),
+  );
+
+  it('include every correlation id, tag and token', () => {
+    const chosen = fields.filter(
+      ({ row, name }) => row.templateId < FIRST_OWN_TEMPLATE_ID && /correlationId|TagId|Token/.test(name),
+    );
+    expect(chosen.length).toBeGreaterThan(60);
+    expect(chosen.filter(({ isMarked }) => !isMarked).map(({ path }) => path)).toEqual([]);
+  });
+
+  it('keep all bits from a received message to one that is sent', () => {
+    for (const { row, name, offset, path } of fields.filter(({ isMarked }) => isMarked)) {
+      const received = newMessage(row).wrapAndApplyHeader(AtomicBuffer.allocate(1024), 0);
+      const sent = newMessage(row).wrapAndApplyHeader(AtomicBuffer.allocate(1024), 0);
+      for (const value of EXTREMES) {
+        received.buffer.view.setBigInt64(received.offset + offset, value, true);
+        Object.assign(sent, { [name]: (received.toObject() as Values)[name] });
+        expect(`${path} ${sent.buffer.view.getBigInt64(sent.offset + offset, true)}`).toBe(`${path} ${value}`);
+      }
+    }
+  });
+});

@@ -113,6 +113,11 @@ export const i32 = number('i32');
 export const i64 = number('i64');
 /** A number in the API, exact to 2^53. A second getter, `<name>Exact`, returns a bigint with all 64 bits. */
 export const exact64 = number('i64', true);
+/**
+ * A value that a peer chooses freely. It is a number up to 2^53 and a bigint beyond, so it is never rounded, and `===`
+ * compares it.
+ */
+export const chosen64 = new Row<Number>({ kind: 'number', encoding: 'i64', withExact: false, isWide: true });
 /** All 64 bits, a bigint in the API. */
 export const opaque64 = new Row<Number>({ kind: 'bigint', encoding: 'i64', withNumber: false });
 /** An i32 that is 1 for true and 0 for false. */

@@ -53,7 +53,9 @@ function fieldValue({ type, length }: Field, definitions: readonly Definition[])
       return fc.array<unknown>(element, { minLength: type.count, maxLength: type.count });
     }
     case 'number':
-      return type.withExact ? fc.oneof(numberOf(type.encoding), BEYOND_NUMBERS) : numberOf(type.encoding);
+      return type.withExact || type.isWide
+        ? fc.oneof(numberOf(type.encoding), BEYOND_NUMBERS)
+        : numberOf(type.encoding);
     case 'enum': {
       const row = definitions.find(({ name }) => name === type.name);
       const values = row?.kind === 'sbe-enum' ? row.values.map(({ value }) => value) : [];

@@ -38,6 +38,7 @@ export * from './errors/distinct-error-log-reader.ts';
 export * from './errors/error-data.ts';
 export * from './errors/error-log-text.ts';
 export * from './errors/error-text.ts';
+export * from './errors/is-approved.ts';
 export * from './errors/server-errors.ts';
 export * from './errors/to-error.ts';
 export * from './index.ts';

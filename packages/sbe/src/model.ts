@@ -27,8 +27,11 @@ export type TextEncoding = 'ascii' | 'latin1' | 'utf8';
 
 /** How a fixed field is presented to the user of the generated class. */
 export type FieldType =
-  /** `number`; exact to 2^53. `withExact` adds a getter with all 64 bits, and bigints can be set, too. */
-  | { readonly kind: 'number'; readonly encoding: Encoding; readonly withExact: boolean }
+  /**
+   * `number`; exact to 2^53. `withExact` adds a getter with all 64 bits, and bigints can be set, too.
+   * `isWide`, for a little-endian i64: a value beyond 2^53 is a bigint, so that none is rounded.
+   */
+  | { readonly kind: 'number'; readonly encoding: Encoding; readonly withExact: boolean; readonly isWide?: boolean }
   /** `bigint` with all 64 bits. `withNumber` adds a getter that returns a number, and numbers can be set, too. */
   | { readonly kind: 'bigint'; readonly encoding: 'i64' | 'u64'; readonly withNumber: boolean }
   /** `boolean`: true for 1. */

@@ -40,6 +40,31 @@ it('clients are authenticated, and the next leader knows what each may do', () =
     await cluster.until(() => cluster.leader?.counter('SNAPSHOT_COUNT')?.get() === 1);
   }));
 
+it('a rejected promise of the authenticator, and a promise of the authorisation service, are refusals', () => {
+  const module = () => ({
+    authenticator: {
+      ...secured().authenticator,
+      onConnectRequest: async (_id: number, credentials: Uint8Array) => JSON.parse(text(credentials)),
+    },
+    authorisationService: { isAuthorised: (async () => false) as never },
+  });
+  return simulate({ service, nodes: 1, module }, async (cluster) => {
+    await expect(cluster.connect(as('garbage'))).rejects.toMatchObject({ code: 'AUTHENTICATION_REJECTED' });
+    await expect((await cluster.connect(as('{}'))).requestSnapshot()).rejects.toThrow('UNAUTHORISED_ACCESS');
+  });
+});
+
+it('challenge, session event and admin response have all 64 bits of the correlation id', () =>
+  simulate({ service, nodes: 1, module: secured }, async (cluster) => {
+    const client = await cluster.connect(as('admin'));
+    let nextId = 2n ** 63n - 1n;
+    client.aeron.nextCorrelationId = () => nextId-- as never;
+    await client.requestSnapshot();
+    const connecting = new AsyncConnect(client.aeron, client.config);
+    await cluster.until(() => connecting.poll() !== undefined);
+    expect(connecting.poll()?.correlationId).toBe(nextId + 1n);
+  }));
+
 it('at the limit of sessions, a client may replace only its own', () =>
   simulate(
     { service, nodes: 1, module: secured, properties: { 'aeron.cluster.max.sessions': '2' } },

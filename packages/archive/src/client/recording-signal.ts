@@ -15,7 +15,7 @@ export interface RecordingSignalEvent {
   /** Position of the recording; -1 if none is involved. */
   readonly position: number;
   /** Of the request that has led to this; of a replication, the replication id. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
 }
 
 const NAMES: ReadonlyMap<number, RecordingSignalName> = new Map(

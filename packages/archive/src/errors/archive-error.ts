@@ -110,7 +110,7 @@ export function archiveErrorCode(value: number): ArchiveErrorCode {
 /** What an {@link ArchiveError} may carry besides its code and message. */
 export interface ArchiveErrorOptions extends AeronErrorOptions {
   /** Of the failed request. -1 if unknown. */
-  readonly correlationId?: number;
+  readonly correlationId?: number | bigint;
 }
 
 /**
@@ -125,7 +125,7 @@ export class ArchiveError extends AeronError {
   /** The reason as it is sent. */
   readonly errorCodeValue: number;
   /** Of the failed request. -1 if unknown. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
 
   constructor(errorCode: ArchiveErrorCode, message: string, options: ArchiveErrorOptions = {}) {
     super('ARCHIVE', message, options);

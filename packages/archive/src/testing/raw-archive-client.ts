@@ -97,6 +97,13 @@ export class RawArchiveClient {
     return new RawArchiveClient(stage, aeron, { requests, responses });
   }
 
+  /** Connects with the old request, as aeron-go does. @returns the first response. */
+  sendPlainConnect(correlationId: number | bigint): Promise<ControlResponseFields> {
+    const response = { responseStreamId: this.#responses.streamId, responseChannel: RESPONSE_CHANNEL };
+    this.send('ConnectRequest', { correlationId, version: PROTOCOL_VERSION, ...response });
+    return this.responseTo(correlationId);
+  }
+
   /** @returns the first response to the connect request. */
   async sendConnect(options: RawClientOptions = {}): Promise<ControlResponseFields> {
     return this.responseTo(this.offerConnect(options));
@@ -155,16 +162,16 @@ export class RawArchiveClient {
     return Number(response.relevantId);
   }
 
-  async responseTo(correlationId: number): Promise<ControlResponseFields> {
+  async responseTo(correlationId: number | bigint): Promise<ControlResponseFields> {
     return this.messageFor('ControlResponse', correlationId);
   }
 
-  challengeTo(correlationId: number): Promise<FieldsOf<'Challenge'>> {
+  challengeTo(correlationId: number | bigint): Promise<FieldsOf<'Challenge'>> {
     return this.messageFor('Challenge', correlationId);
   }
 
   /** Waits for a message with this correlation id. It counts as read then. */
-  async messageFor<Name extends MessageName>(name: Name, correlationId: number): Promise<FieldsOf<Name>> {
+  async messageFor<Name extends MessageName>(name: Name, correlationId: number | bigint): Promise<FieldsOf<Name>> {
     const find = (): number =>
       this.received.findIndex(
         (message) =>

@@ -15,7 +15,7 @@ export interface SessionProxy {
    * Accepts the client.
    *
    * @param encodedPrincipal who the client is, for the authorisation service.
-   * @returns whether the client was told. If not, the authenticator is asked again.
+   * @returns false if the client has been refused.
    */
   authenticate(encodedPrincipal: Uint8Array): boolean;
   /** Refuses the client. */
@@ -25,6 +25,9 @@ export interface SessionProxy {
 /**
  * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called again and again until they decide, so a
  * decision may wait for something outside. They must never block.
+ *
+ * A method may be `async`: the client then waits for its promise. A throw or a rejected promise refuses the client,
+ * also after `authenticate` in the same call.
  *
  * @source aeron-client/Authenticator
  */

@@ -4,7 +4,7 @@
 /** Decides which requests a client may make. @source aeron-client/AuthorisationService */
 export interface AuthorisationService {
   /**
-   * Called for each request.
+   * Called for each request. Only `true` authorises it: a throw, a promise or any other result is a refusal.
    *
    * @param protocolId SBE schema id of the request: 101 for an archive.
    * @param actionId SBE template id of the request.

@@ -76,7 +76,7 @@ type Answer = BackupResponseFields | { readonly clusterSessionId: number; readon
 
 function* nextAnswer({ channel, subscription }: BackupQuery, correlationId: number): Task<Answer> {
   let answer: Answer | Error | undefined;
-  const take = (message: { readonly correlationId: number; toObject(): Answer }): void => {
+  const take = (message: { readonly correlationId: number | bigint; toObject(): Answer }): void => {
     answer = message.correlationId === correlationId ? message.toObject() : answer;
   };
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {

@@ -201,7 +201,7 @@ export class AeronCluster {
    *
    * @returns whether the request was sent.
    */
-  sendAdminRequestToTakeASnapshot(correlationId: number): boolean {
+  sendAdminRequestToTakeASnapshot(correlationId: number | bigint): boolean {
     const { leadershipTermId, clusterSessionId } = this;
     const message = new AdminRequestFlyweight().wrapAndApplyHeader(buffer, 0);
     const requestType = AdminRequestType.SNAPSHOT;

@@ -131,7 +131,7 @@ describe('a ClusterClient', () => {
     expect(await stage.settle(restored)).toBe(cause);
   });
 
-  it.each<[string, (correlationId: number) => unknown]>([
+  it.each<[string, (correlationId: number | bigint) => unknown]>([
     ['does not answer', () => undefined],
     ['begins an election', (id) => first().answer(id, 'CLOSED', { detail: 'election' })],
     ['names a dead leader', (id) => first().answer(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],

@@ -87,7 +87,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #waiters: Waiters;
   readonly #requests: PendingRequests;
   /** By correlation id. */
-  readonly #adminRequests = new Map<number, (response: ClusterAdminResponse) => void>();
+  readonly #adminRequests = new Map<number | bigint, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
   #connectError: Error | undefined;
   #lossReason: Error | undefined;

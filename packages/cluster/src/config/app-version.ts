@@ -20,7 +20,7 @@ export function acceptsAppVersion(
   { appVersion, appVersionValidator = haveSameMajor }: AppVersionRule,
   foundVersion: number,
 ): boolean {
-  return appVersionValidator(appVersion, foundVersion);
+  return appVersionValidator(appVersion, foundVersion) === true;
 }
 
 /** Adds the validator to the settings: the given one, or that of the module which they name. */

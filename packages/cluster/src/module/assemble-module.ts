@@ -7,6 +7,7 @@
 
 import { resolveArchiveClientOptions } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
+import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
@@ -143,7 +144,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     digests: new DigestExchange(config, onError),
     progresses: new MemberProgresses(),
     authenticator,
-    authorisationService,
+    authorisationService: failClosed(authorisationService, onError),
   };
   const servedDirectory = new ServedDirectory(platform);
   servedDirectory.open(config.clusterDirectoryName);

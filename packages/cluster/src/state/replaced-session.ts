@@ -27,7 +27,7 @@ export function replacedSession(
 ): SessionIdentity | undefined {
   const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
   const session = sessions.get(Number(id));
-  return session?.correlationId === Number(correlationId) ? session : undefined;
+  return String(session?.correlationId) === correlationId ? session : undefined;
 }
 
 /** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */

@@ -15,7 +15,7 @@ export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 export interface SessionIdentity {
   readonly clusterSessionId: number;
   /** From the request of the client. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
   /** End of the entry that opened it. */

@@ -77,7 +77,7 @@ export class ScriptedMember {
 
   /** Answers a connect request. */
   answer(
-    correlationId: number,
+    correlationId: number | bigint,
     code: keyof typeof EventCode,
     event: Partial<Fields<'SessionEvent'>> = {},
   ): Promise<void> {

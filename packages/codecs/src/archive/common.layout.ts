@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The archive's control protocol as tables: the schema, its enumerations, and the fields that most messages start with. */
-import { enumeration, i64, type Rows, schema } from '../../../../tools/codegen/sbe-rows.ts';
+import { chosen64, enumeration, i64, type Rows, schema } from '../../../../tools/codegen/sbe-rows.ts';
 
 export const archive = schema('Archive', {
   id: 101,
@@ -12,13 +12,15 @@ export const archive = schema('Archive', {
 /** What most messages of a session start with. */
 export const SESSION: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
-  correlationId: i64.at(8).about('Chosen by the client for a request. Everything that answers the request carries it.'),
+  correlationId: chosen64
+    .at(8)
+    .about('Chosen by the client for a request. Everything that answers the request carries it.'),
 };
 
 /** What requests about one recording start with. */
 export const RECORDING: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
-  correlationId: i64.at(8).about('Chosen by the client. The response carries it.'),
+  correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),
   recordingId: i64.at(16),
 };
 

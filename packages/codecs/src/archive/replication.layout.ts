@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of the requests by which an archive copies a recording from another archive. */
-import { ascii, i32, i64, message, opaque64, type Rows, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
+import {
+  ascii,
+  chosen64,
+  i32,
+  i64,
+  message,
+  opaque64,
+  type Rows,
+  varBytes,
+} from '../../../../tools/codegen/sbe-rows.ts';
 import { archive, SESSION } from './common.layout.ts';
 
 const SRC_CONTROL_CHANNEL = ascii.about('Channel URI on which the source archive takes requests.');
@@ -12,7 +21,7 @@ const SUBSCRIPTION_TAG_ID = opaque64.about('Tag for the replication subscription
 
 const RECORDINGS: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
-  correlationId: i64.at(8).about('Chosen by the client. The response carries it.'),
+  correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),
   srcRecordingId: i64.at(16).about('Recording in the source archive.'),
   dstRecordingId: i64.at(24).about('Recording to extend in this archive. -1: a new one.'),
 };

@@ -3,6 +3,7 @@
 import {
   ascii,
   boolean32,
+  chosen64,
   exact64,
   i32,
   i64,
@@ -23,12 +24,25 @@ const FILE_IO_MAX_LENGTH = i32
 const REPLAY_TOKEN = opaque64.since(10).absent(-1n).about('Token for a replay over a response channel. -1: none.');
 const NEW_START_POSITION = i64.about('First position that the recording keeps. It must be the start of a segment.');
 
+export const connectRequest = message(
+  archive,
+  2,
+  'ConnectRequest',
+  {
+    correlationId: chosen64.at(0).about('Chosen by the client. The response carries it.'),
+    responseStreamId: i32.at(8),
+    version: i32.at(12).since(2).absent(0).about('Semantic version of the control protocol of the client.'),
+    responseChannel: CHANNEL,
+  },
+  { doc: 'Opens a control session with empty credentials. Older clients send it; see AuthConnectRequest.' },
+);
+
 export const authConnectRequest = message(
   archive,
   58,
   'AuthConnectRequest',
   {
-    correlationId: i64.at(0).about('Chosen by the client. The response carries it.'),
+    correlationId: chosen64.at(0).about('Chosen by the client. The response carries it.'),
     responseStreamId: i32.at(8),
     version: i32.at(12).about('Semantic version of the control protocol of the client.'),
     responseChannel: CHANNEL,

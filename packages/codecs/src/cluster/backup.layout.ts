@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of what a backup or standby and the members of a cluster send each other. */
-import { ascii, group, i32, i64, message, type Rows, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
+import { ascii, chosen64, group, i32, i64, message, type Rows, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';
 
-const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
+const CORRELATION_ID = chosen64.about('Chosen by who asks. The response carries it.');
 const RESPONSE_CHANNEL = ascii.about('Channel URI for the response.');
 
 /** A snapshot in the recording log. */

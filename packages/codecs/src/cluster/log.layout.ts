@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of the entries in the cluster's log. Application messages have a SessionMessageHeader instead. */
-import { ascii, exact64, i32, i64, message, one, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
+import { ascii, chosen64, exact64, i32, i64, message, one, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
 import {
   changeType,
   closeReason,
@@ -32,7 +32,7 @@ export const sessionOpenEvent = message(
   'SessionOpenEvent',
   {
     leadershipTermId: LEADERSHIP_TERM_ID.at(0),
-    correlationId: i64.at(8).about('From the request of the client.'),
+    correlationId: chosen64.at(8).about('From the request of the client.'),
     clusterSessionId: i64.at(16),
     timestamp: TIMESTAMP.at(24),
     responseStreamId: i32.at(32),

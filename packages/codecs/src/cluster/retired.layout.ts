@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of messages by which members joined and left in old releases. Nobody sends them; readers ignore them. */
-import { ascii, group, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
+import { ascii, chosen64, group, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
 import { SNAPSHOT } from './backup.layout.ts';
 import { cluster } from './common.layout.ts';
 
@@ -8,7 +8,7 @@ export const addPassiveMember = message(
   cluster,
   70,
   'AddPassiveMember',
-  { correlationId: i64.at(0), memberEndpoints: ascii },
+  { correlationId: chosen64.at(0), memberEndpoints: ascii },
   { doc: 'Retired in version 12.' },
 );
 
@@ -16,7 +16,7 @@ export const clusterMembersChange = message(
   cluster,
   71,
   'ClusterMembersChange',
-  { correlationId: i64.at(0), leaderMemberId: i32.at(8), activeMembers: ascii, passiveMembers: ascii },
+  { correlationId: chosen64.at(0), leaderMemberId: i32.at(8), activeMembers: ascii, passiveMembers: ascii },
   { doc: 'Retired in version 12.' },
 );
 
@@ -24,7 +24,7 @@ export const snapshotRecordingQuery = message(
   cluster,
   72,
   'SnapshotRecordingQuery',
-  { correlationId: i64.at(0), requestMemberId: i32.at(8) },
+  { correlationId: chosen64.at(0), requestMemberId: i32.at(8) },
   { doc: 'Retired in version 12.' },
 );
 
@@ -32,7 +32,7 @@ export const snapshotRecordings = message(
   cluster,
   73,
   'SnapshotRecordings',
-  { correlationId: i64.at(0), snapshots: group(SNAPSHOT), memberEndpoints: ascii },
+  { correlationId: chosen64.at(0), snapshots: group(SNAPSHOT), memberEndpoints: ascii },
   { doc: 'Retired in version 12.' },
 );
 

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of what the consensus module and the services of a member send each other. */
-import { ascii, boolean32, exact64, group, i32, i64, message, type Rows } from '../../../../tools/codegen/sbe-rows.ts';
+import {
+  ascii,
+  boolean32,
+  chosen64,
+  exact64,
+  group,
+  i32,
+  i64,
+  message,
+  type Rows,
+} from '../../../../tools/codegen/sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const LOG_POSITION = i64.about('Position of the log.');
@@ -49,7 +59,7 @@ export const clusterMembersQuery = message(
   34,
   'ClusterMembersQuery',
   {
-    correlationId: i64.at(0).about('Chosen by who asks. The response carries it.'),
+    correlationId: chosen64.at(0).about('Chosen by who asks. The response carries it.'),
     extended: boolean32.at(8).since(5).absent(false).about('Whether a ClusterMembersExtendedResponse is wanted.'),
   },
   { doc: 'Asks for the members of the cluster.' },
@@ -86,7 +96,7 @@ export const clusterMembersResponse = message(
   41,
   'ClusterMembersResponse',
   {
-    correlationId: i64.at(0),
+    correlationId: chosen64.at(0),
     leaderMemberId: i32.at(8),
     activeMembers: ascii.about('Members with their endpoints.'),
     passiveFollowers: ascii.about('Empty since passive members were removed.'),
@@ -126,7 +136,7 @@ export const clusterMembersExtendedResponse = message(
   43,
   'ClusterMembersExtendedResponse',
   {
-    correlationId: i64.at(0),
+    correlationId: chosen64.at(0),
     currentTimeNs: exact64.at(8).about('Cluster time, ns.'),
     leaderMemberId: i32.at(16),
     memberId: i32.at(20).about('Member that answers.'),

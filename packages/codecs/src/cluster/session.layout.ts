@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of what clients and the cluster send each other, and of the header in front of every application message. */
-import { ascii, exact64, i32, i64, message, one, type Rows, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
+import {
+  ascii,
+  chosen64,
+  exact64,
+  i32,
+  i64,
+  message,
+  one,
+  type Rows,
+  varBytes,
+} from '../../../../tools/codegen/sbe-rows.ts';
 import {
   adminRequestType,
   adminResponseCode,
@@ -12,7 +22,7 @@ import {
 } from './common.layout.ts';
 
 const CLUSTER_SESSION_ID = i64.about('Session that the cluster gave to the client when it connected.');
-const CORRELATION_ID = i64.about('Chosen by the client. The response carries it.');
+const CORRELATION_ID = chosen64.about('Chosen by the client. The response carries it.');
 
 /** What messages of an open session start with. */
 const SESSION: Rows = { leadershipTermId: LEADERSHIP_TERM_ID.at(0), clusterSessionId: CLUSTER_SESSION_ID.at(8) };

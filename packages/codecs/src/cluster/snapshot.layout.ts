@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of the contents of snapshots. */
-import { ascii, exact64, i32, i64, message, one, opaque64, varBytes } from '../../../../tools/codegen/sbe-rows.ts';
+import {
+  ascii,
+  chosen64,
+  exact64,
+  i32,
+  i64,
+  message,
+  one,
+  opaque64,
+  varBytes,
+} from '../../../../tools/codegen/sbe-rows.ts';
 import {
   closeReason,
   cluster,
@@ -49,7 +59,7 @@ export const clusterSession = message(
   'ClusterSession',
   {
     clusterSessionId: i64.at(0),
-    correlationId: i64.at(8).about('From the request that opened the session.'),
+    correlationId: chosen64.at(8).about('From the request that opened the session.'),
     openedLogPosition: i64.at(16),
     timeOfLastActivity: TIMESTAMP.at(24),
     closeReason: one(closeReason)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout table of the metadata in the last 4096 bytes of a log buffer file. Code: generated/. */
-import { array, bytes, i32, i64, offsets, reserved, u8 } from '../../../../tools/codegen/layout.ts';
+import { array, bytes, i32, i64, offsets, opaque64, reserved, u8 } from '../../../../tools/codegen/layout.ts';
 
 const BOOLEAN = u8.about('1 or 0.');
 
@@ -32,7 +32,7 @@ export const logMetadata = offsets(
     osMaxSocketRcvbufLength: i32.at(312),
     maxResend: i32.at(316),
     defaultFrameHeader: bytes(128).at(320).about('The first 32 bytes are a data header, prepared by the driver.'),
-    entityTag: i64.at(448),
+    entityTag: opaque64.at(448),
     responseCorrelationId: i64.at(456),
     lingerTimeoutNs: i64.at(464),
     untetheredWindowLimitTimeoutNs: i64.at(472),

@@ -38,6 +38,12 @@ export function exactValue(value: bigint): number | bigint {
   return Number.isSafeInteger(number) ? number : value;
 }
 
+/** Reads a little-endian 64-bit integer in the form of `exactValue`. It creates a bigint only beyond 2^53. */
+export function getExactInt64(buffer: AtomicBuffer, offset: number): number | bigint {
+  const number = getInt64Data(buffer, offset, true);
+  return Number.isSafeInteger(number) ? number : buffer.view.getBigInt64(offset, true);
+}
+
 /** How text of a fixed length is encoded. */
 export type FixedTextEncoding = 'ascii' | 'latin1' | 'utf8';
 

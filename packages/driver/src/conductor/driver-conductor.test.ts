@@ -742,6 +742,13 @@ describe('terminating the driver', () => {
     expect([driver.events(), driver.terminationRequests]).toEqual([[], 0]);
   });
 
+  it('does not take the promise of an async validator for its consent', () => {
+    const driver = new ConductorHarness({ validateTermination: (async () => false) as never });
+    driver.send('TERMINATE_DRIVER', { clientId: CLIENT, correlationId: -1, token: Uint8Array.of() });
+    driver.settle();
+    expect(driver.terminationRequests).toBe(0);
+  });
+
   it('passes directory and token to the validator, and stops the driver if it agrees', () => {
     const asked: unknown[] = [];
     const driver = new ConductorHarness({

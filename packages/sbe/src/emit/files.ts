@@ -34,6 +34,7 @@ const SHARED = [
   'dataEnd',
   'describeMessage',
   'exactValue',
+  'getExactInt64',
   'getFixedText',
   'getInt64Data',
   'getUint64Data',

@@ -45,6 +45,11 @@ export function singleValue(type: SingleType, nullValue: string | undefined, sch
       nothing,
     };
   }
+  if (type.kind === 'number' && type.isWide === true) {
+    const wire = `getExactInt64(this.buffer, ${at})`;
+    const write = (value: string): string => writeInt64(true, at, value);
+    return { type: 'number | bigint', wire, decode: itself, encode: itself, write, nothing };
+  }
   const isChar = type.kind === 'char' || type.encoding === 'char';
   const encoding = type.kind === 'char' || type.encoding === 'char' ? 'u8' : type.encoding;
   const takesBigint = is64Bit(encoding) && (nullValue !== undefined || (type.kind === 'number' && type.withExact));

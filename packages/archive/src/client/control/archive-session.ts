@@ -51,9 +51,9 @@ export class ArchiveSession {
   readonly #stream: ControlStream;
   readonly #pending: PendingRequests;
   /** Correlation ids of followed replications, by replication id: their signals and late errors carry that id. */
-  readonly #replications = new Map<number, number>();
+  readonly #replications = new Map<number | bigint, number | bigint>();
   /** By correlation id. */
-  readonly #followers = new Map<number, RequestFollower>();
+  readonly #followers = new Map<number | bigint, RequestFollower>();
   #space: StorageSpace | undefined;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
@@ -218,11 +218,11 @@ export class ArchiveSession {
     }
   }
 
-  #followerOf(id: number): RequestFollower | undefined {
+  #followerOf(id: number | bigint): RequestFollower | undefined {
     return this.#followers.get(this.#replications.get(id) ?? id);
   }
 
-  #onDescriptor(correlationId: number, descriptor: unknown): void {
+  #onDescriptor(correlationId: number | bigint, descriptor: unknown): void {
     const pending = this.#pending.find(correlationId);
     if (pending?.remainingCount === undefined) {
       return;

@@ -26,7 +26,7 @@ export class PendingRequests {
   readonly #clock: Clock;
   readonly #maxAttempts: number;
   /** In the order in which they were made. */
-  readonly #entries = new Map<number, Entry>();
+  readonly #entries = new Map<number | bigint, Entry>();
 
   /** @param maxAttempts how often a request is offered before it fails. */
   constructor(clock: Clock, maxAttempts: number) {
@@ -44,12 +44,12 @@ export class PendingRequests {
   }
 
   /** The request that a message of the archive answers, if any. */
-  find(correlationId: number): PendingRequest | undefined {
+  find(correlationId: number | bigint): PendingRequest | undefined {
     return this.#entries.get(correlationId);
   }
 
   /** Gives a listing that makes progress its whole timeout again. */
-  extendDeadline(correlationId: number): void {
+  extendDeadline(correlationId: number | bigint): void {
     const entry = this.#entries.get(correlationId);
     if (entry !== undefined) {
       entry.deadlineNs = this.#clock.nanoTime() + entry.timeoutNs;
@@ -57,7 +57,7 @@ export class PendingRequests {
   }
 
   /** Forgets a request, so that its response is ignored. */
-  remove(correlationId: number): void {
+  remove(correlationId: number | bigint): void {
     this.#entries.delete(correlationId);
   }
 

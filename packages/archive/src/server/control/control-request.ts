@@ -6,11 +6,11 @@ import type { ControlSession } from './control-session.ts';
 
 export class ControlRequest {
   readonly session: ControlSession;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   /** Where the request came from. */
   readonly image: Image;
 
-  constructor(session: ControlSession, correlationId: number, image: Image = session.facts.image) {
+  constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.facts.image) {
     this.session = session;
     this.correlationId = correlationId;
     this.image = image;

@@ -27,7 +27,7 @@ const BUFFER_LENGTH = 16 * 1024;
 /** What happened to a recording. */
 export interface RecordingSignalFacts {
   /** Of the request that began the recording, replication or deletion. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly recordingId: number;
   /** -1: none. */
   readonly subscriptionId: number;
@@ -55,34 +55,34 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /** The request succeeded. @param relevantId its result; 0 if it has none. */
-  ok(correlationId: number, relevantId: number | bigint = 0): void {
+  ok(correlationId: number | bigint, relevantId: number | bigint = 0): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
   /** As `ok`, if that is possible now. @returns whether it was sent. */
-  tryOk(correlationId: number, relevantId: number | bigint): boolean {
+  tryOk(correlationId: number | bigint, relevantId: number | bigint): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
   /** The request failed. Errors without a reason of their own are GENERIC. */
-  error(correlationId: number, thrown: unknown): void {
+  error(correlationId: number | bigint, thrown: unknown): void {
     const { message } = toError(thrown);
     const code = thrown instanceof ArchiveError ? thrown.errorCodeValue : 0;
     this.send(buffer, this.#encodeResponse(correlationId, 'ERROR', code, message));
   }
 
   /** As `error`, if that is possible now. @returns whether it was sent. */
-  tryError(correlationId: number, relevantId: number, message: string): boolean {
+  tryError(correlationId: number | bigint, relevantId: number, message: string): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'ERROR', relevantId, message));
   }
 
   /** There is no such recording, or a listing has come to its end. @param recordingId the one that was looked for next. */
-  recordingUnknown(correlationId: number, recordingId: number): void {
+  recordingUnknown(correlationId: number | bigint, recordingId: number): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
   }
 
   /** A listing of recording subscriptions has come to its end. */
-  subscriptionUnknown(correlationId: number): void {
+  subscriptionUnknown(correlationId: number | bigint): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'SUBSCRIPTION_UNKNOWN', 0));
   }
 
@@ -96,7 +96,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /** Asks the client for more credentials. @returns whether that was sent. */
-  tryChallenge(correlationId: number, encodedChallenge: Uint8Array): boolean {
+  tryChallenge(correlationId: number | bigint, encodedChallenge: Uint8Array): boolean {
     challengeMessage.wrapAndApplyHeader(buffer, 0).set({
       controlSessionId: this.#controlSessionId,
       correlationId,
@@ -136,7 +136,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   #encodeResponse(
-    correlationId: number,
+    correlationId: number | bigint,
     code: keyof typeof ControlResponseCode,
     relevantId: number | bigint,
     errorMessage = '',

@@ -13,7 +13,9 @@
  *
  * @source aeron-archive/ControlSession
  */
+
 import type { Image, SessionProxy } from '@aeron/client';
+import { Authentication } from '@aeron/client/internal';
 import { AeronError, assert, formatDurationNs, StateMachine, type Transitions } from '@aeron/core/internal';
 import { ARCHIVE_ERROR_CODES } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
@@ -43,7 +45,7 @@ const NO_PRINCIPAL = new Uint8Array(0);
 export interface ControlSessionFacts {
   readonly controlSessionId: number;
   /** Of the connect request. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   /** Where the requests of the client come from. */
   readonly image: Image;
   readonly responseChannel: string;
@@ -55,6 +57,7 @@ export interface ControlSessionFacts {
 
 export class ControlSession implements Session, SessionProxy {
   readonly facts: ControlSessionFacts;
+  readonly authentication: Authentication;
   /** Who the client is, as the authenticator said. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
   /** Whether the client is being sent a list. It may ask for one at a time. */
@@ -65,7 +68,7 @@ export class ControlSession implements Session, SessionProxy {
   readonly #state: StateMachine<State>;
   #responses: ControlResponses | undefined;
   /** Of the connect request, or of the last response to a challenge. */
-  #correlationId: number;
+  #correlationId: number | bigint;
   /** When the client must have connected, or must have taken a response. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
@@ -76,6 +79,7 @@ export class ControlSession implements Session, SessionProxy {
   constructor(services: ArchiveServices, facts: ControlSessionFacts, onClosed: (session: ControlSession) => void) {
     const { events, platform, config } = services;
     this.facts = facts;
+    this.authentication = new Authentication(services, this);
     this.#services = services;
     this.#onClosed = onClosed;
     this.#correlationId = facts.correlationId;
@@ -126,11 +130,10 @@ export class ControlSession implements Session, SessionProxy {
     }
   }
 
-  onChallengeResponse(correlationId: number, encodedCredentials: Uint8Array): void {
+  onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array): void {
     if (this.#state.current === 'CHALLENGED') {
       this.#correlationId = correlationId;
-      const nowMs = this.#services.platform.clock.epochMs();
-      this.#services.authenticator.onChallengeResponse(this.sessionId, encodedCredentials, nowMs);
+      this.authentication.onChallengeResponse(encodedCredentials);
     }
   }
 
@@ -188,7 +191,7 @@ export class ControlSession implements Session, SessionProxy {
   authenticate(encodedPrincipal: Uint8Array): boolean {
     const isSent = this.responses.tryOk(this.#correlationId, this.sessionId);
     if (isSent) {
-      this.encodedPrincipal = encodedPrincipal.slice();
+      this.encodedPrincipal = encodedPrincipal;
       this.#deadlineNs = NEVER;
       this.#state.transition('AUTHENTICATED');
     }
@@ -228,10 +231,9 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #answerConnectRequest(nowNs: number): number {
-    const { authenticator, platform } = this.#services;
     const state = this.#state.current;
     if (state === 'CHALLENGED') {
-      authenticator.onChallengedSession(this, platform.clock.epochMs());
+      this.authentication.poll();
       return 0;
     }
     if (nowNs < this.#nextSendNs) {
@@ -246,7 +248,7 @@ export class ControlSession implements Session, SessionProxy {
     } else if (this.facts.problem !== undefined) {
       this.responses.tryError(this.#correlationId, this.sessionId, this.facts.problem);
     } else {
-      authenticator.onConnectedSession(this, platform.clock.epochMs());
+      this.authentication.poll();
     }
     return 1;
   }

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { type Authenticator, DENY_ALL, type SessionProxy, SimpleAuthenticator } from '@aeron/client';
+import {
+  ALLOW_ALL_AUTHENTICATOR,
+  type Authenticator,
+  DENY_ALL,
+  type SessionProxy,
+  SimpleAuthenticator,
+} from '@aeron/client';
 import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core';
 import { archiveErrorCode } from '../../errors/archive-error.ts';
@@ -10,6 +16,10 @@ import { recordStream } from '../../testing/recorded-streams.ts';
 const CONNECT_TIMEOUT_MS = 6_000;
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (data: Uint8Array): string => new TextDecoder().decode(data);
+
+function fail(): never {
+  throw new Error('no user directory');
+}
 
 /** Asks everybody one question. */
 class Questioner implements Authenticator {
@@ -73,6 +83,36 @@ describe('authentication', () => {
     expect(code).toBe(expected);
   });
 
+  it('passes the old connect request through the authenticator', async () => {
+    const client = await RawArchiveClient.open(await ArchiveStage.open({ authenticator }));
+    expect(await client.sendPlainConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
+  });
+
+  it.each<[string, (stage: () => ArchiveStage) => Partial<Authenticator>]>([
+    ['throws', () => ({ onConnectRequest: fail })],
+    ['rejects its promise late', (stage) => ({ onConnectRequest: () => stage().advance(500).then(fail) })],
+    ['throws after it accepted', () => ({ onConnectedSession: (s) => s.authenticate(bytes('a')) && fail() })],
+    [
+      'rejects its promise after it accepted',
+      () => ({ onConnectedSession: async (s) => s.authenticate(bytes('a')) && fail() }),
+    ],
+    ['accepts after it refused', () => ({ onConnectedSession: (s) => [s.reject(), s.authenticate(bytes('a'))] })],
+    ['gives no principal', () => ({ onConnectedSession: (s) => s.authenticate('admin' as never) })],
+    ['lacks a method', () => ({ onConnectRequest: undefined as never })],
+  ])('refuses the client if the authenticator %s', async (_name, methods) => {
+    const stage: ArchiveStage = await ArchiveStage.open({
+      authenticator: { ...ALLOW_ALL_AUTHENTICATOR, ...methods(() => stage) },
+    });
+    const client = await RawArchiveClient.open(stage);
+    expect(await client.sendConnect()).toMatchObject({ errorMessage: 'authentication rejected' });
+  });
+
+  it('accepts a client when the promise of the authenticator resolves', async () => {
+    const onConnectedSession = async (session: SessionProxy) => session.authenticate(await Promise.resolve(bytes('a')));
+    const stage = await ArchiveStage.open({ authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession } });
+    expect(await (await RawArchiveClient.open(stage)).sendConnect()).toMatchObject({ code: ControlResponseCode.OK });
+  });
+
   it('serves nobody before the client was accepted', async () => {
     const stage = await ArchiveStage.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(stage);
@@ -107,6 +147,12 @@ describe('authorisation', () => {
     const refused = await client.request('ListRecordingsRequest', { fromRecordingId: 0, recordCount: 10 });
     expect(archiveErrorCode(Number(refused.relevantId))).toBe('UNAUTHORISED_ACTION');
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
+  it.each([fail, async () => fail(), async () => false, () => 'no'])('takes %s as a refusal', async (isAuthorised) => {
+    const stage = await ArchiveStage.open({ authorisationService: { isAuthorised: isAuthorised as never } });
+    const client = await RawArchiveClient.connect(stage);
+    expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
   });
 
   it('lets a client connect that may do nothing', async () => {
@@ -172,6 +218,21 @@ describe('a client that misbehaves', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 });
+
+it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
+  'answers with the correlation id %s',
+  async (correlationId) => {
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.open(stage);
+    client.controlSessionId = (await client.sendPlainConnect(correlationId)).controlSessionId;
+    const { recordingId } = await recordStream(stage, client, { messageCount: 1 });
+    client.send('ListRecordingRequest', { correlationId, recordingId });
+    expect(await client.messageFor('RecordingDescriptor', correlationId)).toMatchObject({ recordingId });
+    client.send('PurgeRecordingRequest', { correlationId, recordingId });
+    expect(await client.responseTo(correlationId)).toMatchObject({ code: ControlResponseCode.OK });
+    expect(await client.messageFor('RecordingSignalEvent', correlationId)).toMatchObject({ recordingId });
+  },
+);
 
 it('serves a hundred clients', async () => {
   const CLIENTS = 100;

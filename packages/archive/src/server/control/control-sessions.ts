@@ -12,6 +12,7 @@ import {
   type AuthConnectRequestFlyweight,
   type ChallengeResponseFlyweight,
   type CloseSessionRequestFlyweight,
+  type ConnectRequestFlyweight,
 } from '@aeron/codecs/archive';
 import { ChannelUri, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
@@ -46,7 +47,7 @@ const IMPLIED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
 /** Fields that requests have in common. */
 interface SessionMessage extends SbeFlyweight {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   /** Of replay requests. */
   readonly recordingId?: number;
   readonly replayToken?: bigint;
@@ -123,6 +124,7 @@ export class ControlSessions {
     });
     return {
       ...Object.fromEntries(requests),
+      ConnectRequest: (message, image) => this.#onConnect(message, image),
       AuthConnectRequest: (message, image) => this.#onConnect(message, image),
       ChallengeResponse: (message, image) => this.#onChallengeResponse(message, image),
       CloseSessionRequest: (message, image) => this.#onClose(message, image),
@@ -188,7 +190,7 @@ export class ControlSessions {
     }
   }
 
-  #onConnect(message: AuthConnectRequestFlyweight, image: Image): ControlledAction {
+  #onConnect(message: AuthConnectRequestFlyweight | ConnectRequestFlyweight, image: Image): ControlledAction {
     const { services } = this.#archive;
     logRequest(services.events, message);
     const sessionCount = [...this.#sessions.values()].filter(({ facts }) => facts.image === image).length;
@@ -196,7 +198,8 @@ export class ControlSessions {
       this.#warn(`client has too many sessions: count=${sessionCount}`, image);
       return ControlledAction.CONTINUE;
     }
-    const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = message;
+    const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
+    const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
     const controlSessionId = services.nextSessionId();
     const session = new ControlSession(
       services,
@@ -213,8 +216,7 @@ export class ControlSessions {
     );
     this.#sessions.set(controlSessionId, session);
     services.sessions.add(session);
-    const nowMs = services.platform.clock.epochMs();
-    services.authenticator.onConnectRequest(controlSessionId, encodedCredentials.slice(), nowMs);
+    session.authentication.onConnectRequest(encodedCredentials);
     return ControlledAction.CONTINUE;
   }
 

@@ -7,6 +7,7 @@
  */
 
 import type { Aeron, Image } from '@aeron/client';
+import { failClosed } from '@aeron/client/internal';
 import { archiveEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import {
   type AgentQueues,
@@ -170,7 +171,7 @@ function newServices(
     recorder: outbox(queues.proxy('to-recorder')),
     replayer: outbox(queues.proxy('to-replayer')),
     authenticator,
-    authorisationService,
+    authorisationService: failClosed(authorisationService, onError),
     sessions,
     recordingEvents,
     events,

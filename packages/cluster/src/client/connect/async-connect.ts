@@ -40,7 +40,7 @@ const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null
 export interface OpenedSession {
   readonly clusterSessionId: number;
   /** Of the request that has opened it. */
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   /** The text of the leader's answer. */
   readonly detail: string;
   readonly leadershipTermId: number;

@@ -6,7 +6,7 @@ import type { AtomicBuffer } from '@aeron/core';
 
 /** The cluster tells what happened to the session. */
 export interface ClusterSessionEvent {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly clusterSessionId: number;
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
@@ -24,7 +24,7 @@ export interface NewLeader {
 
 /** The cluster answers an administrative request. */
 export interface ClusterAdminResponse {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly code: keyof typeof AdminResponseCode;
   /** Why the request was refused. */
   readonly message: string;

@@ -20,7 +20,7 @@ import { StandbyNotifications } from './standby-notifications.ts';
 const MAX_PENDING = 16;
 
 interface RequestFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
   readonly encodedCredentials: Uint8Array;
@@ -64,13 +64,7 @@ export class BackupRequests {
     ChallengeResponse: (message) => {
       const { clusterSessionId, correlationId, encodedCredentials } = message.toObject();
       const client = this.#pending.find((each) => each.client.sessionId === clusterSessionId)?.client;
-      if (client?.isAwaitingResponse === true) {
-        client.isAwaitingResponse = false;
-        client.correlationId = correlationId;
-        this.#guard(client, () =>
-          this.#context.authenticator.onChallengeResponse(clusterSessionId, encodedCredentials, this.#nowMs),
-        );
-      }
+      client?.onChallengeResponse(correlationId, encodedCredentials);
     },
   };
 
@@ -108,16 +102,17 @@ export class BackupRequests {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
-    const { authenticator, config } = this.#context;
+    const { config } = this.#context;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
     const client = new ConnectingClient(
+      this.#context,
       { ...fields, clusterSessionId: this.#nextSessionId--, ingressSessionId: 0, clientInfo: name },
       new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );
     this.#pending.push({ name, client, serve });
     if (majorVersion(version) === majorVersion(CLUSTER_PROTOCOL_VERSION)) {
-      this.#guard(client, () => authenticator.onConnectRequest(client.sessionId, encodedCredentials, this.#nowMs));
+      client.authentication.onConnectRequest(encodedCredentials);
     } else {
       const detail = `invalid client version ${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
       client.refusal = { code: EventCode.ERROR, detail };
@@ -126,7 +121,7 @@ export class BackupRequests {
 
   /** @returns whether the request is done. */
   #advance({ name, client, serve }: PendingRequest): boolean {
-    const { authenticator, authorisationService, view } = this.#context;
+    const { authorisationService, view } = this.#context;
     const { correlationId, principal, refusal, sessionId: clusterSessionId } = client;
     if (refusal !== undefined) {
       return client.stream.send(
@@ -136,7 +131,7 @@ export class BackupRequests {
     }
     if (principal === undefined) {
       if (!client.isAwaitingResponse) {
-        authenticator[client.isChallenged ? 'onChallengedSession' : 'onConnectedSession'](client, this.#nowMs);
+        client.authentication.poll();
       }
       return false;
     }

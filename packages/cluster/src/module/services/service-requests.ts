@@ -42,7 +42,7 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
   };
 }
 
-function answerQuery(targets: ServiceRequestTargets, correlationId: number, isExtended: boolean): void {
+function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
   const { config, platform, progresses, serviceLink } = targets;
   const { members, clusterMemberId: memberId } = config;
   const view = targets.view();

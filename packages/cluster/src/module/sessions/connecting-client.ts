@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A client that asks for a session: it is answered, authenticated, and then gets one; or it is told why not. */
+
 import type { SessionProxy } from '@aeron/client';
+import { Authentication, type AuthenticationContext } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
 import type { SessionState } from '../events/member-events.ts';
 import type { ResponseStream } from './response-stream.ts';
@@ -16,7 +18,7 @@ export interface Refusal {
 
 export interface ConnectRequest {
   readonly clusterSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
   /** By which the client's messages are told from those of others. */
@@ -28,10 +30,11 @@ export interface ConnectRequest {
 
 export class ConnectingClient implements SessionProxy {
   readonly request: ConnectRequest;
+  readonly authentication: Authentication;
   readonly stream: ResponseStream;
   readonly deadlineMs: number;
   /** Changes with each challenge. */
-  correlationId: number;
+  correlationId: number | bigint;
   refusal: Refusal | undefined;
   /** Who the client is, once it is authenticated. */
   principal: Uint8Array | undefined;
@@ -41,8 +44,9 @@ export class ConnectingClient implements SessionProxy {
   /** For the event log. */
   loggedState: SessionState = 'CONNECTING';
 
-  constructor(request: ConnectRequest, stream: ResponseStream, deadlineMs: number) {
+  constructor(context: AuthenticationContext, request: ConnectRequest, stream: ResponseStream, deadlineMs: number) {
     this.request = request;
+    this.authentication = new Authentication(context, this);
     this.stream = stream;
     this.deadlineMs = deadlineMs;
     this.correlationId = request.correlationId;
@@ -50,6 +54,14 @@ export class ConnectingClient implements SessionProxy {
 
   get sessionId(): number {
     return this.request.clusterSessionId;
+  }
+
+  onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array): void {
+    if (this.isAwaitingResponse) {
+      this.isAwaitingResponse = false;
+      this.correlationId = correlationId;
+      this.authentication.onChallengeResponse(encodedCredentials);
+    }
   }
 
   challenge(encodedChallenge: Uint8Array): boolean {
@@ -66,7 +78,7 @@ export class ConnectingClient implements SessionProxy {
       this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${facts}` };
       return false;
     }
-    this.principal = Uint8Array.from(encodedPrincipal);
+    this.principal = encodedPrincipal;
     return true;
   }
 

@@ -7,7 +7,7 @@
 
 import { EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { replacedSession } from '../../state/replaced-session.ts';
@@ -35,31 +35,26 @@ export class ConnectingClients {
     encodedCredentials: Uint8Array,
     nowMs: number,
   ): void {
-    const { authenticator, config, state, view } = this.#context;
+    const { config, state, view } = this.#context;
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId);
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);
-    const client = new ConnectingClient({ ...request, clusterSessionId }, stream, deadlineMs);
+    const client = new ConnectingClient(this.#context, { ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
     if (refusal === undefined) {
-      this.#ask(client, (epochMs) => authenticator.onConnectRequest(clusterSessionId, encodedCredentials, epochMs));
+      client.authentication.onConnectRequest(encodedCredentials);
     }
   }
 
   onChallengeResponse(
-    response: { readonly clusterSessionId: number; readonly correlationId: number },
+    response: { readonly clusterSessionId: number; readonly correlationId: number | bigint },
     encodedCredentials: Uint8Array,
   ): void {
     const client = this.#clients.find(({ sessionId }) => sessionId === response.clusterSessionId);
-    if (client?.isAwaitingResponse === true) {
-      client.isAwaitingResponse = false;
-      client.correlationId = response.correlationId;
-      const { authenticator } = this.#context;
-      this.#ask(client, (epochMs) => authenticator.onChallengeResponse(client.sessionId, encodedCredentials, epochMs));
-    }
+    client?.onChallengeResponse(response.correlationId, encodedCredentials);
   }
 
   /** @returns how many clients got their answer. */
@@ -81,7 +76,7 @@ export class ConnectingClients {
 
   /** @returns whether the client is done with. */
   #advance(client: ConnectingClient, nowNs: number): boolean {
-    const { authenticator, counters } = this.#context;
+    const { counters } = this.#context;
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;
     stream.poll(nowNs);
@@ -98,11 +93,7 @@ export class ConnectingClients {
     }
     if (client.refusal === undefined && client.principal === undefined && !client.isAwaitingResponse) {
       this.#enter(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
-      this.#ask(client, (epochMs) =>
-        client.isChallenged
-          ? authenticator.onChallengedSession(client, epochMs)
-          : authenticator.onConnectedSession(client, epochMs),
-      );
+      client.authentication.poll();
     }
     if (client.refusal !== undefined) {
       this.#enter(client, 'REJECTED', client.refusal.detail);
@@ -115,16 +106,6 @@ export class ConnectingClients {
     if (state !== client.loggedState) {
       logSessionState(this.#context, client.sessionId, [client.loggedState, state], reason);
       client.loggedState = state;
-    }
-  }
-
-  /** Asks the authenticator. An error of it concerns only this client, which is refused. */
-  #ask(client: ConnectingClient, question: (epochMs: number) => void): void {
-    try {
-      question(this.#context.platform.clock.epochMs());
-    } catch (error) {
-      this.#context.onError(toError(error));
-      client.reject();
     }
   }
 

@@ -10,6 +10,7 @@ import { CatalogHeaderFlyweight } from './catalog-header.ts';
 import { ChallengeFlyweight } from './challenge.ts';
 import { ChallengeResponseFlyweight } from './challenge-response.ts';
 import { CloseSessionRequestFlyweight } from './close-session-request.ts';
+import { ConnectRequestFlyweight } from './connect-request.ts';
 import { ControlResponseFlyweight } from './control-response.ts';
 import { DeleteDetachedSegmentsRequestFlyweight } from './delete-detached-segments-request.ts';
 import { DetachSegmentsRequestFlyweight } from './detach-segments-request.ts';
@@ -68,6 +69,7 @@ export const ARCHIVE_SCHEMA = {
   },
   messages: {
     ControlResponse: { templateId: 1, sinceVersion: 0, Flyweight: ControlResponseFlyweight },
+    ConnectRequest: { templateId: 2, sinceVersion: 0, Flyweight: ConnectRequestFlyweight },
     CloseSessionRequest: { templateId: 3, sinceVersion: 0, Flyweight: CloseSessionRequestFlyweight },
     StartRecordingRequest: { templateId: 4, sinceVersion: 0, Flyweight: StartRecordingRequestFlyweight },
     StopRecordingRequest: { templateId: 5, sinceVersion: 0, Flyweight: StopRecordingRequestFlyweight },

@@ -4,9 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -22,7 +24,7 @@ const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of AuthConnectRequest as a plain object. */
 export interface AuthConnectRequestFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly version: number;
   readonly responseChannel: string;
@@ -67,12 +69,12 @@ export class AuthConnectRequestFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   get responseStreamId(): number {

@@ -4,8 +4,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -22,7 +24,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of BoundedReplayRequest as a plain object. */
 export interface BoundedReplayRequestFields {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly recordingId: number;
   readonly position: number;
   readonly length: number;
@@ -79,12 +81,12 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   get recordingId(): number {

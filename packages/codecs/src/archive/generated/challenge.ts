@@ -4,8 +4,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -22,7 +24,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of Challenge as a plain object. */
 export interface ChallengeFields {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly version: number;
   readonly encodedChallenge: Uint8Array;
 }
@@ -73,12 +75,12 @@ export class ChallengeFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client for a request. Everything that answers the request carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** Semantic version of the control protocol of the archive. */

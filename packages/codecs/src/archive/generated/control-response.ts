@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -24,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of ControlResponse as a plain object. */
 export interface ControlResponseFields {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly relevantId: number | bigint;
   readonly code: number;
   readonly version: number;
@@ -77,12 +78,12 @@ export class ControlResponseFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client for a request. Everything that answers the request carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** Result of the request. What it is depends on the request and on `code`. */

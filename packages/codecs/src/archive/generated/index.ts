@@ -10,6 +10,7 @@ export * from './catalog-header.ts';
 export * from './challenge.ts';
 export * from './challenge-response.ts';
 export * from './close-session-request.ts';
+export * from './connect-request.ts';
 export * from './control-response.ts';
 export * from './control-response-code.ts';
 export * from './delete-detached-segments-request.ts';

@@ -4,9 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -23,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(20);
 /** The fields of ReplicateRequest2 as a plain object. */
 export interface ReplicateRequest2Fields {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly srcRecordingId: number;
   readonly dstRecordingId: number;
   readonly stopPosition: number;
@@ -85,12 +87,12 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** Recording in the source archive. */

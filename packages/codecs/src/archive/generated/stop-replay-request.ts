@@ -4,6 +4,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putInt64Data,
   type SbeFlyweight,
@@ -18,7 +19,7 @@ const SCHEMA_VERSION = 14;
 /** The fields of StopReplayRequest as a plain object. */
 export interface StopReplayRequestFields {
   readonly controlSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly replaySessionId: number | bigint;
 }
 
@@ -67,12 +68,12 @@ export class StopReplayRequestFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client for a request. Everything that answers the request carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** From the response that started the replay. */

@@ -4,8 +4,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -23,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface AdminRequestFields {
   readonly leadershipTermId: number;
   readonly clusterSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly requestType: number;
   readonly payload: Uint8Array;
 }
@@ -83,12 +85,12 @@ export class AdminRequestFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** One of AdminRequestType. */

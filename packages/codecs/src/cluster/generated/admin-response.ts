@@ -4,9 +4,11 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -23,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(8);
 /** The fields of AdminResponse as a plain object. */
 export interface AdminResponseFields {
   readonly clusterSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly requestType: number;
   readonly responseCode: number;
   readonly message: string;
@@ -76,12 +78,12 @@ export class AdminResponseFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** One of AdminRequestType. */

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -211,7 +212,7 @@ export class BackupResponseSnapshots {
 
 /** The fields of BackupResponse as a plain object. */
 export interface BackupResponseFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly logRecordingId: number;
   readonly logLeadershipTermId: number;
   readonly logTermBaseLogPosition: number;
@@ -261,12 +262,12 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by who asks. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   /** Recording of the log in the member's archive. */

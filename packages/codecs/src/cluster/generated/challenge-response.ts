@@ -4,8 +4,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putByteData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -21,7 +23,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ChallengeResponse as a plain object. */
 export interface ChallengeResponseFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly clusterSessionId: number;
   readonly encodedCredentials: Uint8Array;
 }
@@ -63,12 +65,12 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   /** Session that the cluster gave to the client when it connected. */

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -621,7 +622,7 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
 /** The fields of ClusterMembersExtendedResponse as a plain object. */
 export interface ClusterMembersExtendedResponseFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly currentTimeNs: number | bigint;
   readonly leaderMemberId: number;
   readonly memberId: number;
@@ -665,12 +666,12 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
     return this;
   }
 
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   /** Cluster time, ns. */

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -24,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of ClusterSession as a plain object. */
 export interface ClusterSessionFields {
   readonly clusterSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly openedLogPosition: number;
   readonly timeOfLastActivity: number | bigint;
   readonly closeReason: number;
@@ -77,12 +78,12 @@ export class ClusterSessionFlyweight implements SbeFlyweight {
   }
 
   /** From the request that opened the session. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   get openedLogPosition(): number {

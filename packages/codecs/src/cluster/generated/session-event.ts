@@ -4,6 +4,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -23,7 +24,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of SessionEvent as a plain object. */
 export interface SessionEventFields {
   readonly clusterSessionId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
   readonly code: number;
@@ -78,12 +79,12 @@ export class SessionEventFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by the client. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   /** Leadership term. Each election starts a new one. */

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
@@ -25,7 +26,7 @@ const EMPTY_TAIL = new Uint8Array(8);
 /** The fields of SessionOpenEvent as a plain object. */
 export interface SessionOpenEventFields {
   readonly leadershipTermId: number;
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly clusterSessionId: number;
   readonly timestamp: number | bigint;
   readonly responseStreamId: number;
@@ -79,12 +80,12 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
   }
 
   /** From the request of the client. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 8);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
   }
 
   get clusterSessionId(): number {

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putInt64Data,
@@ -211,7 +212,7 @@ export class SnapshotRecordingsSnapshots {
 
 /** The fields of SnapshotRecordings as a plain object. */
 export interface SnapshotRecordingsFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly snapshots: readonly SnapshotRecordingsSnapshotsFields[];
   readonly memberEndpoints: string;
 }
@@ -252,12 +253,12 @@ export class SnapshotRecordingsFlyweight implements SbeFlyweight {
     return this;
   }
 
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   readonly #snapshots = new SnapshotRecordingsSnapshots();

@@ -5,6 +5,7 @@ import {
   dataEnd,
   describeMessage,
   exactValue,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
   putByteData,
@@ -238,7 +239,7 @@ export class StandbySnapshotSnapshots {
 
 /** The fields of StandbySnapshot as a plain object. */
 export interface StandbySnapshotFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly version: number;
   readonly responseStreamId: number;
   readonly snapshots: readonly StandbySnapshotSnapshotsFields[];
@@ -283,12 +284,12 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
   }
 
   /** Chosen by who asks. The response carries it. */
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   /** Semantic version. */

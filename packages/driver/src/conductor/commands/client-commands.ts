@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Client commands about the client itself and the driver as a whole. */
+
 import type {
   CorrelatedCommandFlyweight,
   GetNextAvailableSessionIdFlyweight,
   TerminateDriverFlyweight,
 } from '@aeron/codecs/internal';
+import { isApproved } from '@aeron/core/internal';
 import type { ConductorServices } from '../conductor-services.ts';
 
 /** Ignored for an unknown client. @source aeron-driver/DriverConductor (onClientKeepalive) */
@@ -30,7 +32,8 @@ export function nextAvailableSessionId(
 
 /** Never answered, also if the token is wrong. @source aeron-driver/DriverConductor (onTerminateDriver) */
 export function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorServices): void {
-  if (resources.validateTermination(config.aeronDirectoryName, token.slice())) {
+  const ask = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
+  if (isApproved('validateTermination', ask, resources.onError)) {
     resources.onTerminationRequested();
   }
 }
