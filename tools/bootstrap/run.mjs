@@ -14,7 +14,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 checkNode();
 const [task, ...args] = process.argv.slice(2);
-const tasks = { demo, build, test, check, sim, bench, interop, docs };
+const tasks = { demo, build, test, check, sim, chaos, bench, interop, docs };
 if (!Object.hasOwn(tasks, task ?? '')) {
   console.error(`task=${task} is unknown. Use one of ${Object.keys(tasks).join(', ')}`);
   process.exit(2);
@@ -48,6 +48,13 @@ function test() {
 
 function sim() {
   return node(bin('tsx'), [join(root, 'tests', 'sim', 'main.ts'), ...args]);
+}
+
+function chaos() {
+  ensureBuilt(root, { types: false });
+  // This configuration has no paths to the sources, so the clients use the built packages too.
+  const config = join(root, 'tsconfig.base.json');
+  return node(bin('tsx'), ['--tsconfig', config, join(root, 'tests', 'chaos', 'main.ts'), ...args]);
 }
 
 function bench() {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs all steps of CI, or those named on the command line. Each step is a command that also works alone. */
+/** Runs all steps of CI or of the nightly run, or those named on the command line. Each step is a command that also works alone. */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runSteps } from './run-steps.mjs';
@@ -10,7 +10,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  * The last argument is the limit in minutes. It is about three times what the step takes on a fast machine with two cores. Packages are built
  * with declarations first, so that the other steps find them built.
  */
-const STEPS = [
+const CI_STEPS = [
   step('build', 'npm run build', 10),
   step('test', 'npm test', 30),
   step('check', 'npm run check', 5),
@@ -27,11 +27,19 @@ const STEPS = [
   step('bench', 'npm run bench -- --quick', 10),
 ];
 
+/** The long runs: `npm run nightly`. */
+const NIGHTLY_STEPS = [
+  step('build', 'npm run build', 10),
+  step('chaos', 'npm run chaos -- --minutes 30', 40),
+  step('chaos-five', 'npm run chaos -- --minutes 10 --members 5', 20),
+];
+
 function step(name, command, limitMinutes) {
   return { name, command: command.split(' '), limitMs: limitMinutes * 60_000 };
 }
 
-const names = process.argv.slice(2);
+const STEPS = process.argv.includes('--nightly') ? NIGHTLY_STEPS : CI_STEPS;
+const names = process.argv.slice(2).filter((name) => name !== '--nightly');
 const unknown = names.filter((name) => !STEPS.some((known) => known.name === name));
 if (unknown.length > 0) {
   console.error(`unknown steps: ${unknown.join(', ')}; there are: ${STEPS.map(({ name }) => name).join(', ')}`);

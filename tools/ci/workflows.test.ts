@@ -47,6 +47,8 @@ function problemWith(command: string): string | undefined {
         return second in scripts ? undefined : `no such script: ${second}`;
       }
       return first in scripts || ['config', 'pkg'].includes(first) ? undefined : `unknown npm command: ${first}`;
+    case 'sudo':
+      return problemWith(command.replace(/^\s*sudo -E env \S+/, ''));
     case 'npx':
       return existsSync(join(root, 'node_modules', '.bin', first)) ? undefined : `no such program: ${first}`;
     case 'bash':
@@ -62,7 +64,11 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
 
   it('has triggers, permissions and runners', () => {
     expect(workflow.name).toBeTruthy();
-    expect(Object.keys(workflow.on).filter((event) => !['push', 'pull_request'].includes(event))).toEqual([]);
+    expect(
+      Object.keys(workflow.on).filter(
+        (event) => !['push', 'pull_request', 'schedule', 'workflow_dispatch'].includes(event),
+      ),
+    ).toEqual([]);
     expect(workflow.permissions).toMatchObject({ contents: 'read' });
     for (const [name, job] of jobs) {
       expect(name).toMatch(/^[a-z_][a-z0-9_-]*$/);

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The faults of a chaos run. Afterwards the run heals the network and starts all stopped members. */
+import { execFile } from 'node:child_process';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import type { SeededRandom } from '@aeron/core/testing';
+import { type Machine, shell, timed } from './machine.ts';
+
+export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin');
+const DAMAGE_RANGE_LENGTH = 32 * 1024 * 1024;
+
+export interface Scene {
+  readonly machines: readonly Machine[];
+  readonly leader: Machine;
+  /** The leader in half of the rounds. */
+  readonly victim: Machine;
+  /** All machines but the victim. */
+  readonly others: readonly Machine[];
+  readonly random: SeededRandom;
+  /** Waits for a random time of some seconds. */
+  readonly linger: () => Promise<void>;
+}
+
+type Fault = (scene: Scene) => unknown;
+
+/** These last until the end of the round, so they overlap with another fault. */
+export const NETWORK_FAULTS: Readonly<Record<string, Fault>> = {
+  isolate: ({ victim, others }) => others.map((other) => disconnect(victim, other)),
+  bridge: ({ victim, others, random }) => disconnect(victim, random.pick(others)),
+  deaf: ({ victim }) => victim.drop(''),
+  loss: ({ machines, random }) =>
+    machines.map((machine) => machine.drop(`numgen random mod 100 < ${random.pick([5, 30])}`)),
+  blackHole: ({ victim, others }) => others.map((other) => other.drop(`ip saddr ${victim.address} ip length > 600`)),
+};
+
+export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
+  none: () => undefined,
+  kill: ({ victim }) => victim.stop(),
+  stop: ({ victim }) => victim.stop('SIGTERM'),
+  killAll: ({ machines }) => Promise.all(machines.map((machine) => machine.stop())),
+  powerCut: ({ victim, leader }) => Promise.all([victim.cutPower(), leader.stop()]),
+  blackout: ({ machines }) => Promise.all(machines.map((machine) => machine.cutPower())),
+  pause: async ({ victim, linger }) => {
+    victim.signal('SIGSTOP');
+    await linger();
+    victim.signal('SIGCONT');
+  },
+  stalledDisk: async ({ victim, linger }) => {
+    shell(`fsfreeze --freeze ${victim.disk}`);
+    await linger();
+    shell(`fsfreeze --unfreeze ${victim.disk}`);
+  },
+  fullDisk: async ({ victim, linger }) => {
+    const { bavail, bsize } = statfsSync(victim.disk);
+    shell(`fallocate -l ${bavail * bsize} ${victim.disk}/filler || true`); // it fails when the disk is full
+    await linger();
+    rmSync(`${victim.disk}/filler`);
+  },
+  wipe: async ({ victim }) => {
+    await victim.stop();
+    rmSync(victim.dataDirectory, { recursive: true });
+  },
+  flipBit: (scene) => damage(scene, flipBit),
+  cutFile: (scene) => damage(scene, (path, offset) => truncateSync(path, scene.random.pick([0, offset]))),
+  deleteFile: (scene) => damage(scene, (path) => rmSync(path)),
+  olderCopy: async (scene) => {
+    const copy = `${scene.victim.disk}.older`;
+    await damage(scene, async (path) => {
+      shell(`cp --sparse=always ${path} ${copy}`);
+      scene.victim.start();
+      await scene.linger();
+      await scene.victim.stop();
+      if (existsSync(path)) {
+        shell(`cp --sparse=always ${copy} ${path}`);
+      }
+    });
+  },
+  snapshot: ({ leader }) => {
+    const command = [join(CLUSTER_PROGRAMS, 'cluster-tool.js'), `${leader.dataDirectory}/cluster`, 'snapshot'];
+    // A network fault may prevent it.
+    return new Promise((resolve) => execFile(process.execPath, command, { timeout: 20_000 }, resolve));
+  },
+};
+
+function disconnect(one: Machine, other: Machine): void {
+  one.drop(`ip saddr ${other.address}`);
+  other.drop(`ip saddr ${one.address}`);
+}
+
+/** Stops the victim, and chooses one of its files and an offset in the used part of it. */
+async function damage({ victim, random }: Scene, change: (path: string, offset: number) => unknown): Promise<void> {
+  await victim.stop(random.pick(['SIGKILL', 'SIGTERM'] as const));
+  const paths = readdirSync(victim.dataDirectory, { recursive: true, encoding: 'utf8' })
+    .map((name) => join(victim.dataDirectory, name))
+    .filter((each) => statSync(each).isFile());
+  const path = random.pick(paths.sort());
+  const bytes = Buffer.alloc(Math.min(statSync(path).size, DAMAGE_RANGE_LENGTH));
+  const descriptor = openSync(path, 'r');
+  readSync(descriptor, bytes);
+  closeSync(descriptor);
+  const offset = random.nextBetween(
+    0,
+    Math.max(
+      0,
+      bytes.findLastIndex((byte) => byte !== 0),
+    ),
+  );
+  console.log(timed(`  path=${path.slice(victim.dataDirectory.length + 1)} offset=${offset}`));
+  await change(path, offset);
+}
+
+function flipBit(path: string, offset: number): void {
+  const byte = Buffer.alloc(1);
+  const descriptor = openSync(path, 'r+');
+  readSync(descriptor, byte, 0, 1, offset);
+  writeSync(descriptor, Uint8Array.of(byte.readUint8() ^ (1 << (offset % 7))), 0, 1, offset);
+  closeSync(descriptor);
+}

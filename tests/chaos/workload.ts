@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Machine } from './machine.ts';
+
+/** A service with its clients, and the check of what they have seen. */
+export interface Workload {
+  /** The arguments of Node that run a member. It answers health requests at HEALTH_PORT. */
+  program(machine: Machine): readonly string[];
+  /** Starts the clients. */
+  start(): Promise<void>;
+  /** The number of answered calls so far. */
+  readonly answerCount: number;
+  /** Stops the clients. The cluster is healthy by then. @throws Error if a guarantee was broken. */
+  verify(): Promise<void>;
+}
