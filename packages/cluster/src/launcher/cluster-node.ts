@@ -26,6 +26,7 @@ import { DriverTraffic } from './driver-traffic.ts';
 import { NodeAgent } from './node-agent.ts';
 import { type NodeSources, withDefaults, withNodeDefaults, withoutSpinning } from './node-defaults.ts';
 import { NodeIdleStrategy } from './node-idle.ts';
+import { endingOnlyByFailure, startRestartable } from './restartable.ts';
 import { startServiceThread } from './service-thread.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
 
@@ -60,11 +61,6 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   return { closed, close: () => closing ?? node.handOver().then(close) };
 }
 
-/** When the cluster shuts down, the services end first. The module still has work to do then. */
-function endingOnlyByFailure(part: Part): Part {
-  return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
-}
-
 class NodeParts {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
@@ -94,13 +90,22 @@ class NodeParts {
     this.#agent = new NodeAgent(this.#platform.clock);
   }
 
-  /** They close in reverse. The module is the first, or it would take the end of a service for a failure. */
+  /** They close in reverse. */
   starts(): readonly (() => Promise<Part>)[] {
-    const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
     return [
       ...(this.#has('module') ? [() => this.#startThread()] : []),
       ...(this.#has('driver') ? [() => this.#startDriver()] : []),
       ...(this.#has('archive') ? [() => this.#startArchive()] : []),
+      // Services in another process end with their module, and need a supervisor.
+      () => startRestartable(() => this.#memberStarts()),
+    ];
+  }
+
+  /** The module closes first, or it would take the end of a service for a failure. */
+  #memberStarts(): readonly (() => Promise<Part>)[] {
+    this.#agent.removeModule();
+    const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
+    return [
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
       ...(this.#has('module') ? [() => this.#startModule()] : []),
     ];

@@ -53,6 +53,12 @@ export class NodeAgent implements Agent {
     this.needsEventLoop = false;
   }
 
+  /** Call it before a module starts again. */
+  removeModule(): void {
+    this.#module = undefined;
+    this.needsEventLoop = true;
+  }
+
   /** How long a dormant node may sleep from now on. */
   get dormantParkNs(): number {
     return this.isDormant ? this.#turnDueNs - this.#clock.nanoTime() : 0;

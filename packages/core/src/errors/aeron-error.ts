@@ -30,6 +30,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'A cluster rejected a request, or a part of it has failed. The message says why.',
   },
+  CLUSTER_RESTART: {
+    category: 'ERROR',
+    doc: 'The `cause` of the error with which a member ends to rebuild its state. Launch its consensus module and new services again.',
+  },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',

@@ -6,9 +6,14 @@ import { type AgentInvoker, AtomicCounter, invokeServer, toError } from '@aeron/
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
+import { endingOnlyByFailure, startRestartable } from '../../launcher/restartable.ts';
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
-import { type ConsensusModuleWiring, planConsensusModule } from '../../module/consensus-module-options.ts';
+import {
+  type ConsensusModuleOptions,
+  type ConsensusModuleWiring,
+  planConsensusModule,
+} from '../../module/consensus-module-options.ts';
 import { assembleContainer } from '../../service/assemble-container.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
@@ -19,11 +24,19 @@ import type { Timeline } from './timeline.ts';
 
 export type PartName = 'driver' | 'archive' | 'module' | 'service';
 
+/** The user's code for one start of module and services. */
+export interface MemberCode {
+  readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver }[];
+  readonly module: ConsensusModuleWiring | undefined;
+}
+
+type InvokedPart = Part & { readonly invoker: AgentInvoker };
+type CommonOptions = Pick<ConsensusModuleOptions, 'errorHandler' | 'notice' | 'platform' | 'properties'>;
+
 export interface NodeProcessPlan {
   readonly hostName: string;
   readonly properties: Readonly<Record<string, string>>;
-  readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver }[];
-  readonly module: ConsensusModuleWiring | undefined;
+  readonly createCode: () => MemberCode;
   readonly onError: (error: Error) => void;
   /** The process ends by itself. */
   readonly onEnd: (failure: Error | undefined) => void;
@@ -46,7 +59,7 @@ export class NodeProcess {
     this.#timeline = timeline;
     this.#plan = plan;
     this.#platform = timeline.world.platform(plan.hostName);
-    this.#launch().catch((error) => this.#end(toError(error)));
+    this.#launch(plan.createCode()).catch((error) => this.#end(toError(error)));
   }
 
   get isAlive(): boolean {
@@ -87,40 +100,52 @@ export class NodeProcess {
     await this.#timeline.when(() => !this.isAlive);
   }
 
-  async #launch(): Promise<void> {
-    const { hostName, services, onError } = this.#plan;
+  async #launch(firstCode: MemberCode): Promise<void> {
+    const { hostName, createCode, onError } = this.#plan;
     const { properties } = withNodeDefaults({ properties: this.#plan.properties, environment: {} });
     const errorHandler = (error: Error): void => (this.isAlive ? onError(error) : undefined);
     const platform = this.#platform;
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform, properties, errorHandler, notice };
-    const modulePlan = await planConsensusModule({ ...common, ...this.#plan.module });
-    const { member, aeronDirectoryName, appVersionValidator } = modulePlan.config;
-    this.#add('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' }));
+    const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
+    this.#add(this.#invoked('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' })));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     this.#schedule('driver', aeron.conductorAgentInvoker);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
-    this.#add('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' }));
-    this.#add('module', invokeServer(await assembleModule(modulePlan)));
-    for (const [serviceId, { service, observer }] of services.entries()) {
-      const plan = await planContainer({
-        ...common,
-        service,
-        serviceId,
-        ...(appVersionValidator && { appVersionValidator }),
-      });
-      this.#add('service', invokeServer(await assembleContainer({ ...plan, observer })));
-    }
+    this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
+    let startCount = 0;
+    this.#add(await startRestartable(() => this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode())));
   }
 
-  #add(name: PartName, part: Part & { readonly invoker: AgentInvoker }): void {
+  #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Part>)[] {
+    const modulePlan = planConsensusModule({ ...common, ...module });
+    return [
+      async () => this.#invoked('module', invokeServer(await assembleModule(await modulePlan))),
+      ...services.map(({ service, observer }, serviceId) => async () => {
+        const { appVersionValidator } = (await modulePlan).config;
+        const plan = await planContainer({
+          ...common,
+          service,
+          serviceId,
+          ...(appVersionValidator && { appVersionValidator }),
+        });
+        const container = invokeServer(await assembleContainer({ ...plan, observer }));
+        return endingOnlyByFailure(this.#invoked('service', container));
+      }),
+    ];
+  }
+
+  #invoked(name: PartName, part: InvokedPart): Part {
     this.#platform.process.assertAlive();
-    this.#parts.push(part);
     this.#schedule(name, part.invoker);
+    return part;
+  }
+
+  #add(part: Part): void {
+    this.#parts.push(part);
     part.closed.then(
-      // When the cluster shuts down, the services end first. The module still has to tell the followers.
-      () => name === 'service' || this.#end(undefined),
+      () => this.#end(undefined),
       (error) => this.#end(toError(error)),
     );
   }

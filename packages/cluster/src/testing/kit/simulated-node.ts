@@ -8,7 +8,7 @@ import { enumNames } from '../../enum-names.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { DATA_DIRECTORY, NodeDisk } from './node-disk.ts';
-import { NodeProcess } from './node-process.ts';
+import { type MemberCode, NodeProcess } from './node-process.ts';
 import type { ServiceHistory } from './service-history.ts';
 import type { ServiceFactory, SimulationOptions } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
@@ -112,17 +112,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       return;
     }
     this.#note('starts');
-    const services = this.#setup.services.map(({ create, history }) => ({
-      service: create(),
-      observer: history.observer(this.id),
-    }));
-    this.#services = services.map(({ service }) => service);
     this.#failure = undefined;
     this.#process = new NodeProcess(this.#setup.timeline, {
       hostName: this.host.name,
       properties: { ...this.properties },
-      services,
-      module: this.#setup.module?.(this.id),
+      createCode: () => this.#createCode(),
       onError: (error) => {
         this.errors.push(error);
         this.#note(`reports: ${error.message}`);
@@ -246,6 +240,15 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     } else {
       this.losePower();
     }
+  }
+
+  #createCode(): MemberCode {
+    const services = this.#setup.services.map(({ create, history }) => ({
+      service: create(),
+      observer: history.observer(this.id),
+    }));
+    this.#services = services.map(({ service }) => service);
+    return { services, module: this.#setup.module?.(this.id) };
   }
 
   #onEnd(failure: Error | undefined): void {
