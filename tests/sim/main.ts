@@ -1,35 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `npm run sim`: simulates whole systems seed by seed, or fuzzes. Prints its progress, how much it ran, and how to repeat a failure. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type FuzzBudget, fuzz } from './fuzz/fuzz.ts';
-import { runSeeds, type SeedRange } from './run-seeds.ts';
+import { runSeeds, type SeedRange, type SeedTotals } from './run-seeds.ts';
 import { SCENARIOS } from './scenarios.ts';
+import { SeedWorker, serveSeeds } from './seed-worker.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const PROGRESS_INTERVAL_MS = 5000;
-const FAILURES_SHOWN = 3;
+/** Beside the bundle that runs. */
+const FAILURE_DIRECTORY = join(dirname(process.argv[1] as string), 'failures');
 const DEFAULT_MINUTES = '1';
 
-const USAGE = `usage: npm run sim -- [--scenario NAME] [--minutes N | --seeds N] [--first S]
+const USAGE = `usage: npm run sim -- [--scenario NAME] [--minutes N | --seeds N] [--first S] [--workers N] [--built]
        npm run sim -- --scenario NAME --seed S
        npm run sim -- --fuzz-minutes N | --fuzz N [--first S]
 
   --scenario NAME    ${Object.keys(SCENARIOS).join(', ')} or all (default)
   --minutes N        run new seeds for this time, divided among the scenarios (default: ${DEFAULT_MINUTES})
   --seeds N          run this number of seeds for each scenario
-  --first S          first seed (default: 1)
-  --seed S           run only this seed
+  --first S          first seed, or 'random' (default: 1)
+  --workers N        number of processes that run seeds (default: 1)
+  --built            cluster-nodes runs on the built packages instead of the sources
+  --seed S           run only this seed, and print all of its failure
   --fuzz-minutes N   instead, send mutated and random frames and commands for this time
   --fuzz N           instead, send this number of mutated and random frames and commands`;
 
 interface Options {
   readonly scenarios: readonly string[];
+  /** 0: this process runs the seeds, which suits a debugger. */
+  readonly workerCount: number;
   readonly seeds: SeedRange;
   readonly fuzz: FuzzBudget | undefined;
 }
 
-process.exitCode = await main(process.argv.slice(2));
+if (process.argv[2] === '--serve') {
+  serveSeeds();
+} else {
+  process.exitCode = await main(process.argv.slice(2));
+}
 
 async function main(args: string[]): Promise<number> {
   const options = parse(args);
@@ -42,7 +55,7 @@ async function main(args: string[]): Promise<number> {
   }
   let failures = 0;
   for (const scenario of options.scenarios) {
-    failures += await runScenario(scenario, options.seeds);
+    failures += await runScenario(scenario, options);
   }
   return failures === 0 ? 0 : 1;
 }
@@ -57,6 +70,8 @@ function parse(args: string[]): Options | undefined {
         minutes: { type: 'string' },
         seeds: { type: 'string' },
         first: { type: 'string' },
+        workers: { type: 'string', default: '1' },
+        built: { type: 'boolean' },
         seed: { type: 'string' },
         'fuzz-minutes': { type: 'string' },
         fuzz: { type: 'string' },
@@ -66,13 +81,14 @@ function parse(args: string[]): Options | undefined {
     if (!scenarios.every((name) => Object.hasOwn(SCENARIOS, name))) {
       return undefined;
     }
-    const first = wholeNumber(values.seed ?? values.first ?? '1');
+    const first = values.first === 'random' ? Date.now() : wholeNumber(values.seed ?? values.first ?? '1');
     const fuzzMinutes = values['fuzz-minutes'];
     const isFuzz = fuzzMinutes !== undefined || values.fuzz !== undefined;
     const count = values.seed === undefined ? wholeNumber(values.seeds ?? '1') : 1;
     const minutes = values.seed === undefined && values.seeds === undefined ? (values.minutes ?? DEFAULT_MINUTES) : '0';
     return {
       scenarios,
+      workerCount: values.seed === undefined ? wholeNumber(values.workers) : 0,
       seeds: { first, count, budgetMs: (duration(minutes) * MINUTE_MS) / scenarios.length },
       fuzz: isFuzz
         ? { count: wholeNumber(values.fuzz ?? '1'), budgetMs: duration(fuzzMinutes ?? '0') * MINUTE_MS }
@@ -122,18 +138,25 @@ async function runFuzz(first: number, budget: FuzzBudget): Promise<number> {
 }
 
 /** @returns how many seeds failed. */
-async function runScenario(scenario: string, range: SeedRange): Promise<number> {
+async function runScenario(scenario: string, { seeds: range, workerCount }: Options): Promise<number> {
   const startMs = Date.now();
   const shows = progressTimer();
-  const totals = await runSeeds(scenario, range, ({ seedCount, failures }) => {
-    const last = failures.at(-1);
-    if (last?.seed === range.first + seedCount - 1 && failures.length <= FAILURES_SHOWN) {
-      console.error(last.message);
+  let shownCount = 0;
+  const onSeed = ({ seedCount, failures }: SeedTotals): void => {
+    for (const { seed, message } of failures.slice(shownCount)) {
+      console.error(workerCount === 0 ? message : storeFailure(`${scenario}-${seed}.txt`, message));
     }
+    shownCount = failures.length;
     if (shows()) {
       console.log(`${scenario}: ${seedCount} seeds, ${failures.length} failed`);
     }
-  });
+  };
+  const workers = Array.from({ length: workerCount }, () => new SeedWorker());
+  const runners = workers.map((worker) => worker.run.bind(worker));
+  const totals = await runSeeds(scenario, range, onSeed, workerCount === 0 ? undefined : runners);
+  for (const worker of workers) {
+    worker.close();
+  }
   const { seedCount, failures, messages, checkedLength, virtualMs, actions } = totals;
   console.log(`${scenario}: ${[...actions].map(([name, times]) => `${name} ${times}`).join(', ')}`);
   console.log(
@@ -145,6 +168,14 @@ async function runScenario(scenario: string, range: SeedRange): Promise<number> 
     console.log(`${scenario}: failed seeds: ${failures.map(({ seed }) => seed).join(' ')}`);
   }
   return failures.length;
+}
+
+/** @returns the first line of the report, and where the rest is. */
+function storeFailure(name: string, report: string): string {
+  const path = join(FAILURE_DIRECTORY, name);
+  mkdirSync(FAILURE_DIRECTORY, { recursive: true });
+  writeFileSync(path, `${report}\n`);
+  return `${report.split('\n', 1)[0]}\n  see ${path}`;
 }
 
 function secondsSince(startMs: number): string {

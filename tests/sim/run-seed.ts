@@ -3,7 +3,7 @@
 import { SCENARIOS, type SimulatedRun } from './scenarios.ts';
 import type { RunSummary } from './simulation.ts';
 
-export class SeedFailure extends Error {
+class SeedFailure extends Error {
   override readonly name = 'SeedFailure';
   readonly seed: number;
 
@@ -17,6 +17,20 @@ export class SeedFailure extends Error {
       { cause },
     );
     this.seed = seed;
+  }
+}
+
+/** Plain data, so that it can come from another process. */
+export type SeedOutcome = { readonly summary: RunSummary } | { readonly failure: string };
+
+export async function trySeed(scenario: string, seed: number): Promise<SeedOutcome> {
+  try {
+    return { summary: await runSeed(scenario, seed) };
+  } catch (error) {
+    if (error instanceof SeedFailure) {
+      return { failure: error.message };
+    }
+    throw error;
   }
 }
 

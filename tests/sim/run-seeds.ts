@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs consecutive seeds of a scenario, a fixed number or for as long as a time budget lasts, and adds up what happened. */
-import { runSeed, SeedFailure } from './run-seed.ts';
+import { type SeedOutcome, trySeed } from './run-seed.ts';
 
 export interface SeedRange {
   /** First seed. The others follow it. */
@@ -14,8 +14,8 @@ export interface SeedRange {
 /** The sum of all seeds so far. */
 export interface SeedTotals {
   seedCount: number;
-  /** Failures in the order of their seeds. */
-  readonly failures: SeedFailure[];
+  /** Failures in the order in which they were found. */
+  readonly failures: { readonly seed: number; readonly message: string }[];
   messages: number;
   /** Bytes of payload that subscribers received and compared. */
   checkedLength: number;
@@ -24,11 +24,16 @@ export interface SeedTotals {
   readonly actions: Map<string, number>;
 }
 
-/** @param onSeed called after each seed, with the totals so far. @throws what is no failure of a seed. */
+/**
+ * @param onSeed called after each seed, with the totals so far.
+ * @param runners work side by side, each on one seed at a time.
+ * @throws what is no failure of a seed.
+ */
 export async function runSeeds(
   scenario: string,
   { first, count, budgetMs }: SeedRange,
   onSeed: (totals: SeedTotals) => void = () => undefined,
+  runners: readonly (typeof trySeed)[] = [trySeed],
 ): Promise<SeedTotals> {
   const startMs = Date.now();
   const totals: SeedTotals = {
@@ -39,27 +44,29 @@ export async function runSeeds(
     virtualMs: 0,
     actions: new Map(),
   };
-  while (totals.seedCount < count || Date.now() - startMs < budgetMs) {
-    await addSeed(totals, scenario, first + totals.seedCount);
-    totals.seedCount++;
-    onSeed(totals);
-  }
+  let nextSeed = first;
+  const work = async (run: typeof trySeed): Promise<void> => {
+    while (nextSeed < first + count || Date.now() - startMs < budgetMs) {
+      const seed = nextSeed++;
+      add(totals, seed, await run(scenario, seed));
+      onSeed(totals);
+    }
+  };
+  await Promise.all(runners.map(work));
   return totals;
 }
 
-async function addSeed(totals: SeedTotals, scenario: string, seed: number): Promise<void> {
-  try {
-    const summary = await runSeed(scenario, seed);
-    totals.messages += summary.messages;
-    totals.checkedLength += summary.checkedLength;
-    totals.virtualMs += summary.virtualMs;
-    for (const [name, times] of summary.actions) {
-      totals.actions.set(name, (totals.actions.get(name) ?? 0) + times);
-    }
-  } catch (error) {
-    if (!(error instanceof SeedFailure)) {
-      throw error;
-    }
-    totals.failures.push(error);
+function add(totals: SeedTotals, seed: number, outcome: SeedOutcome): void {
+  totals.seedCount++;
+  if ('failure' in outcome) {
+    totals.failures.push({ seed, message: outcome.failure });
+    return;
+  }
+  const { summary } = outcome;
+  totals.messages += summary.messages;
+  totals.checkedLength += summary.checkedLength;
+  totals.virtualMs += summary.virtualMs;
+  for (const [name, times] of summary.actions) {
+    totals.actions.set(name, (totals.actions.get(name) ?? 0) + times);
   }
 }

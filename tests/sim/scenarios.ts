@@ -2,6 +2,7 @@
 /** The scenarios of the simulation, by name. */
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
+import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
@@ -17,6 +18,7 @@ export interface SimulatedRun {
 }
 
 export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>> = {
+  'cluster-nodes': (seed) => new SwarmRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),
   archive: (seed) => new ArchiveSimulation(seed),

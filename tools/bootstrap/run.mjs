@@ -6,6 +6,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureBuilt } from './build.mjs';
+import { bundleSim } from './bundle-sim.mjs';
 import { ensureInstalled } from './install.mjs';
 import { slowTests, thoroughTests } from './thorough-tests.mjs';
 
@@ -20,7 +21,7 @@ if (!Object.hasOwn(tasks, task ?? '')) {
   process.exit(2);
 }
 ensureInstalled(root);
-process.exitCode = tasks[task]();
+process.exitCode = await tasks[task]();
 
 /** `npm start -- cluster` runs the cluster; otherwise a file travels. */
 function demo() {
@@ -46,8 +47,15 @@ function test() {
   return jest(args.length > 0 ? args : ['--testPathIgnorePatterns', '/node_modules/', ...slowTests(root)]);
 }
 
-function sim() {
-  return node(bin('tsx'), [join(root, 'tests', 'sim', 'main.ts'), ...args]);
+async function sim() {
+  const isBuilt = args.includes('--built');
+  if (isBuilt) {
+    ensureBuilt(root, { types: false });
+  }
+  // Simulated files are large and mostly untouched. With a fixed threshold glibc maps them instead of clearing them.
+  process.env['MALLOC_MMAP_THRESHOLD_'] ??= String(2 ** 20);
+  const flag = args.includes('--seed') ? '--enable-source-maps' : '--max-semi-space-size=64';
+  return node(flag, [await bundleSim(root, { isBuilt }), ...args]);
 }
 
 function chaos() {

@@ -24,7 +24,7 @@ class TallyService implements ClusteredService {
     offset: number,
     length: number,
   ): void {
-    const [first = 0, second] = Buffer.from(buffer.bytes.subarray(offset, offset + length))
+    const [first = 0, second] = Buffer.from(buffer.bytes.subarray(offset, offset + Math.min(length, 32)))
       .toString()
       .split(' ', 2)
       .map(Number);
@@ -65,6 +65,11 @@ class TallyService implements ClusteredService {
   onTakeSnapshot(): string[] | BackgroundSnapshot {
     const text = JSON.stringify(this.state);
     return this.state.offered % 2 === 0 ? [text] : { inBackground: [...Array<string>(500).fill('{}'), text] };
+  }
+
+  /** The highest index of a client's message that it has applied. */
+  get lastIndex(): number {
+    return Math.max(-1, ...Object.values(this.state.lastIndexes));
   }
 
   /** Whether all its timers and messages have come back. */

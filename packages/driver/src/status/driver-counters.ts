@@ -79,5 +79,5 @@ export function newOwnedCounter(
 
 /** As in the reference, other characters are replaced with `?`. */
 function asciiBytes(label: string): Uint8Array {
-  return Uint8Array.from(label, (character) => (character <= '\x7f' ? character.charCodeAt(0) : 0x3f));
+  return Buffer.from(label.replace(/\P{ASCII}/gu, '?'), 'latin1');
 }

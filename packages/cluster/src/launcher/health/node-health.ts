@@ -75,7 +75,7 @@ export class NodeHealthReader {
   }
 }
 
-function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
+export function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
   const read = (name: ClusterCounterName): number => {
     const id = findClusterCounter(counters, name, clusterId);
     return id === NULL_COUNTER_ID ? -1 : counters.getCounterValue(id);

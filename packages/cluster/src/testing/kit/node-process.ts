@@ -2,9 +2,11 @@
 /** One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a simulated process. */
 import { Archive } from '@aeron/archive';
 import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
+import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { type AgentInvoker, AtomicCounter, invokeServer, toError } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
+import { DriverTraffic } from '../../launcher/driver-traffic.ts';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { endingOnlyByFailure, startRestartable } from '../../launcher/restartable.ts';
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
@@ -20,6 +22,7 @@ import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/observe/service-observer.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
+import { Duty } from './duty.ts';
 import type { Timeline } from './timeline.ts';
 
 export type PartName = 'driver' | 'archive' | 'module' | 'service';
@@ -51,6 +54,10 @@ export class NodeProcess {
   readonly #platform: SimulatedPlatform;
   readonly #parts: Part[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
+  /** Duty cycles with work, by part. Those of the driver count only if its clients can notice them. */
+  readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
+  #notificationCount = 0;
+  #traffic: DriverTraffic | undefined;
   #isEnding = false;
   /** When the blocking sync began that holds the main thread. */
   #heldSinceMs: number | undefined;
@@ -111,7 +118,8 @@ export class NodeProcess {
     this.#add(this.#invoked('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' })));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
-    this.#schedule('driver', aeron.conductorAgentInvoker);
+    this.#traffic = new DriverTraffic(mapCncFile(platform, cncFilePath(aeronDirectoryName)));
+    this.#schedule('driver', aeron.conductorAgentInvoker, () => this.#notificationCount);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
     this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));
     let startCount = 0;
@@ -138,7 +146,8 @@ export class NodeProcess {
 
   #invoked(name: PartName, part: InvokedPart): Part {
     this.#platform.process.assertAlive();
-    this.#schedule(name, part.invoker);
+    const unschedule = this.#schedule(name, part.invoker, this.#newsFor(name));
+    part.closed.then(unschedule, unschedule);
     return part;
   }
 
@@ -150,12 +159,41 @@ export class NodeProcess {
     );
   }
 
-  #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined): void {
+  #newsFor(name: PartName): () => number {
+    const busy = this.#busyCounts;
+    const { files, process } = this.#platform;
+    const ofClients = (): number => busy.archive + busy.module + busy.service + this.#notificationCount;
+    if (name === 'driver') {
+      return () => ofClients() + process.host.receivedCount;
+    }
+    return name === 'service' ? ofClients : () => ofClients() + busy.driver - files.pendingSyncCount;
+  }
+
+  /** @returns a function that ends the duty. */
+  #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined, news: () => number): () => void {
     const { duties } = this.#timeline;
-    const duty = (): number =>
-      this.paused.has(name) || (name !== 'service' && this.#isHeld()) ? 0 : (invoker?.invoke() ?? 0);
+    const work = (): number => {
+      if (this.paused.has(name) || (name !== 'service' && this.#isHeld())) {
+        return 0;
+      }
+      const workCount = invoker?.invoke() ?? 0;
+      if (workCount > 0) {
+        this.#countWork(name);
+      }
+      return workCount;
+    };
+    const duty = new Duty({ work, news });
     duties.add(duty);
-    this.#platform.process.own(() => duties.delete(duty));
+    return this.#platform.process.own(() => duties.delete(duty));
+  }
+
+  #countWork(name: PartName): void {
+    if (name !== 'driver' || this.#traffic?.hasMovedData()) {
+      this.#busyCounts[name]++;
+    }
+    if (name === 'driver' && this.#traffic?.hasNotifiedClients()) {
+      this.#notificationCount++;
+    }
   }
 
   /** The main thread pays for its blocking syncs on a slow disk after the duty cycle that has made them. */

@@ -32,7 +32,7 @@ export interface FaultOptions {
   readonly faults?: readonly FaultName[];
 }
 
-const FAULTS: Readonly<Record<FaultName, (cluster: SimulatedCluster, victim: SimulatedNode) => unknown>> = {
+export const FAULTS: Readonly<Record<FaultName, (cluster: SimulatedCluster, victim: SimulatedNode) => unknown>> = {
   kill: (_, victim) => victim.kill(),
   stop: (_, victim) => victim.stop(),
   move: (_, victim) => victim.move(),

@@ -11,19 +11,31 @@ interface Account {
   readonly lines: readonly string[];
 }
 
-interface EntryRecord extends Account {
+interface EntryAccount extends Account {
   readonly logPosition: number;
   readonly entry: string;
 }
 
+/** The records form a list. It branches only where the loss of entries was permitted. */
+interface EntryRecord extends EntryAccount {
+  /** Number of entries up to and including this one. */
+  readonly count: number;
+  readonly previous: EntryRecord | undefined;
+  readonly next: EntryRecord[];
+}
+
 export class ServiceHistory {
+  permitsLoss = false;
   readonly #serviceId: number;
   readonly #checksDeterminism: boolean;
   readonly #fail: (error: Error) => void;
-  readonly #entries: EntryRecord[] = [];
-  readonly #snapshots = new Map<number, Account>();
-  /** By member id: how many entries its state covers. */
-  readonly #appliedCounts = new Map<number, number>();
+  /** The newest record. At first it stands for the empty log. */
+  #last: EntryRecord = { author: '', lines: [], logPosition: 0, entry: '', count: 0, previous: undefined, next: [] };
+  readonly #termEntries = new Set<string>();
+  /** By log position. */
+  readonly #snapshots = new Map<number, Account & { readonly after: EntryRecord }>();
+  /** By member id: the last entry that its state covers. */
+  readonly #applied = new Map<number, EntryRecord>();
 
   constructor(serviceId: number, checksDeterminism: boolean, fail: (error: Error) => void) {
     this.#serviceId = serviceId;
@@ -32,11 +44,11 @@ export class ServiceHistory {
   }
 
   get entryCount(): number {
-    return this.#entries.length;
+    return this.#last.count;
   }
 
   appliedCount(memberId: number): number {
-    return this.#appliedCounts.get(memberId) ?? 0;
+    return this.#applied.get(memberId)?.count ?? 0;
   }
 
   /** For one start of the service on a member. */
@@ -46,11 +58,12 @@ export class ServiceHistory {
     let entry = '';
     let lines: string[] = [];
     let snapshotLines: string[] = [];
-    this.#appliedCounts.delete(memberId);
+    let after = this.#last;
+    this.#applied.delete(memberId);
     return {
       onStart: (position) => {
         author += position > 0 ? ` (started from the snapshot at ${position})` : '';
-        this.#appliedCounts.set(memberId, this.#entries.filter((each) => each.logPosition <= position).length);
+        this.#applied.set(memberId, this.#snapshots.get(position)?.after ?? this.#recordAt(position));
       },
       onEntry: (observed) => {
         logPosition = observed.logPosition;
@@ -61,30 +74,60 @@ export class ServiceHistory {
       onEntryEnd: () => this.#onEntry(memberId, { author, logPosition, entry, lines }),
       onSnapshotBegin: () => {
         snapshotLines = [];
+        after = this.#appliedBy(memberId);
       },
       onSnapshotMessage: (payload) => snapshotLines.push(describeBytes(payload)),
-      onSnapshotEnd: (position) => this.#onSnapshot(position, { author, lines: snapshotLines }),
+      onSnapshotEnd: (position) => this.#onSnapshot(position, after, { author, lines: snapshotLines }),
     };
   }
 
-  #onEntry(memberId: number, record: EntryRecord): void {
-    const index = this.appliedCount(memberId);
-    this.#appliedCounts.set(memberId, index + 1);
-    const known = this.#entries[index];
+  #recordAt(logPosition: number): EntryRecord {
+    let record = this.#last;
+    while (record.logPosition > logPosition && record.previous !== undefined) {
+      record = record.previous;
+    }
+    return record;
+  }
+
+  #appliedBy(memberId: number): EntryRecord {
+    return this.#applied.get(memberId) ?? this.#recordAt(0);
+  }
+
+  #add(previous: EntryRecord, record: EntryAccount): void {
+    const [replaced] = previous.next;
+    const isTerm = record.entry.startsWith('onNewLeadershipTerm');
+    const isRepeated = isTerm && this.#termEntries.has(record.entry);
+    if (isRepeated || (replaced !== undefined && !(this.permitsLoss && isTerm))) {
+      const finding =
+        this.permitsLoss || isRepeated ? 'members have diverged' : 'the cluster has lost a part of its log';
+      const other = { author: replaced?.author ?? 'others', lines: replaced ? [replaced.entry] : [] };
+      this.#compare(`service ${this.#serviceId} gets different entries, so ${finding}`, other, {
+        ...record,
+        lines: [record.entry],
+      });
+    }
+    if (isTerm) {
+      this.#termEntries.add(record.entry);
+    }
+    this.#last = { ...record, count: previous.count + 1, previous, next: [] };
+    previous.next.push(this.#last);
+  }
+
+  #onEntry(memberId: number, record: EntryAccount): void {
+    const previous = this.#appliedBy(memberId);
+    const known = previous.next.find(({ entry }) => entry === record.entry);
     if (known === undefined) {
-      this.#entries.push(record);
-    } else if (known.entry !== record.entry) {
-      const title = `service ${this.#serviceId} gets different entries, so the cluster has lost a part of its log`;
-      this.#compare(title, { ...known, lines: [known.entry] }, { ...record, lines: [record.entry] });
+      this.#add(previous, record);
     } else if (this.#checksDeterminism) {
       this.#compare(`service ${this.#serviceId} is not deterministic in ${excerpt(known.entry, 0)}`, known, record);
     }
+    this.#applied.set(memberId, known ?? this.#last);
   }
 
-  #onSnapshot(logPosition: number, account: Account): void {
+  #onSnapshot(logPosition: number, after: EntryRecord, account: Account): void {
     const known = this.#snapshots.get(logPosition);
-    if (known === undefined) {
-      this.#snapshots.set(logPosition, account);
+    if (known === undefined || (this.permitsLoss && known.after !== after)) {
+      this.#snapshots.set(logPosition, { ...account, after });
     } else if (this.#checksDeterminism) {
       this.#compare(
         `service ${this.#serviceId} is not deterministic: its snapshots differ: logPosition=${logPosition}`,

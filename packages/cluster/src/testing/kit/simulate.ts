@@ -63,7 +63,7 @@ export async function simulate(
 ): Promise<SimulationReport> {
   validate(options);
   const { seed = 1, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options;
-  const timeline = new Timeline(seed, options.log);
+  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log);
   const cluster = new SimulatedCluster(timeline, options);
   const report = (): SimulationReport => ({
     seed,
@@ -85,7 +85,7 @@ export async function simulate(
   }
 }
 
-function validate({ service, module, nodes = 1, seed = 1 }: SimulationOptions): void {
+function validate({ service, module, nodes = 1, seed = 1, stepMs = 1 }: SimulationOptions): void {
   const factories = [service].flat();
   if ((factories.length === 0 && module === undefined) || factories.some((create) => typeof create !== 'function')) {
     throw new ConfigurationError(
@@ -94,6 +94,9 @@ function validate({ service, module, nodes = 1, seed = 1 }: SimulationOptions): 
   }
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
     throw new ConfigurationError(`nodes must be from 1 to ${MAX_NODES}: nodes=${nodes}`);
+  }
+  if (!Number.isInteger(stepMs) || stepMs < 1) {
+    throw new ConfigurationError(`stepMs must be a whole number above 0: stepMs=${stepMs}`);
   }
   if (!Number.isSafeInteger(seed)) {
     throw new ConfigurationError(`seed must be an integer: seed=${seed}`);

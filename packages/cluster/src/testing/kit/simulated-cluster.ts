@@ -8,7 +8,8 @@ import { formatClusterMembers, formatIngressEndpoints } from '../../config/clust
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import { type FaultOptions, runFaults } from './random-faults.ts';
+import { Duty } from './duty.ts';
+import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { ServiceHistory } from './service-history.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import { SIMULATION_PROPERTIES, type SimulationOptions } from './simulation-options.ts';
@@ -99,7 +100,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       const isLevel = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
         role !== undefined &&
         leadershipTermId === termId &&
-        goals.every(({ history, count }) => history.appliedCount(id) >= count);
+        goals.every(({ history, count }) => history.appliedCount(id) >= Math.min(count, history.entryCount));
       return termId !== undefined && this.nodes.every((node) => !node.isRunning || isLevel(node));
     });
   }
@@ -112,8 +113,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       properties: this.#setup.properties,
       errorHandler: (error: Error) => notice(error.message),
     };
+    const news = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
     this.#clientDriver ??= MediaDriver.launch({ ...common, notice, threadingMode: 'INVOKER' }).then(({ invoker }) =>
-      this.#timeline.duties.add(() => invoker.invoke()),
+      this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })),
     );
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
@@ -206,6 +208,18 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members. */
   runFaults(options: FaultOptions = {}): Promise<void> {
     return runFaults(this, options);
+  }
+
+  /** Begins one of the faults of `runFaults`. `recover` ends it. */
+  async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
+    await FAULTS[fault](this, victim);
+  }
+
+  /** Whether a new term may replace entries that were applied, as after a power failure at sync level 0. Members must still agree. */
+  permitLoss(isPermitted = true): void {
+    for (const { history } of this.#setup.services) {
+      history.permitsLoss = isPermitted;
+    }
   }
 
   /** Adds a line to the trace. */

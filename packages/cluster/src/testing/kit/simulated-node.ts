@@ -5,6 +5,7 @@ import { AeronError, type AtomicCounter } from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { enumNames } from '../../enum-names.ts';
+import { healthOf } from '../../launcher/health/node-health.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { DATA_DIRECTORY, NodeDisk } from './node-disk.ts';
@@ -68,6 +69,12 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       return undefined;
     }
     return this.counter('CLUSTER_NODE_ROLE')?.get() === ROLES.LEADER ? 'LEADER' : 'FOLLOWER';
+  }
+
+  /** What the node would answer to a readiness probe. */
+  get isReady(): boolean {
+    const counters = this.role && this.aeron?.countersReader;
+    return counters !== undefined && healthOf(counters, Number(this.properties['aeron.cluster.id'] ?? 0)).isReady;
   }
 
   /** Name of the election state, such as CANVASS or CLOSED; undefined while the consensus module does not run. */

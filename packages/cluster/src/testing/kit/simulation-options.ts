@@ -29,6 +29,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */
   readonly timeLimitMs?: number;
+  /** Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load cheaper. */
+  readonly stepMs?: number;
   /** Receives each line of the trace when it is written. */
   readonly log?: (line: string) => void;
 }

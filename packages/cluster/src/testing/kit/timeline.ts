@@ -2,6 +2,7 @@
 /** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
 import { NS_PER_MS } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import type { Duty } from './duty.ts';
 
 /** While nobody has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;
@@ -10,23 +11,24 @@ const MISSED_TURN_RATE = 0.1;
 /** Taken before a test can install fake timers. */
 const nextTurn = setImmediate;
 
-/** One duty cycle. @returns how much was done. */
-export type Duty = () => number;
-
 export class Timeline {
   readonly world: SimulatedWorld;
   readonly trace: string[] = [];
   readonly duties = new Set<Duty>();
+  /** How often a script was resumed. */
+  resumeCount = 0;
   readonly #waiters = new Set<() => void>();
   readonly #random: SeededRandom;
   readonly #log: ((line: string) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
+  readonly #busyStepMs: number;
   #stepMs = 1;
 
-  constructor(seed: number, log: ((line: string) => void) | undefined) {
+  constructor(seed: number, busyStepMs: number, log: ((line: string) => void) | undefined) {
     this.world = new SimulatedWorld(seed);
     this.#random = this.world.random.fork();
     this.#log = log;
+    this.#busyStepMs = busyStepMs;
   }
 
   get nowMs(): number {
@@ -52,6 +54,7 @@ export class Timeline {
           if (!condition()) {
             return;
           }
+          this.resumeCount++;
           resolve();
         } catch (error) {
           reject(error);
@@ -88,13 +91,28 @@ export class Timeline {
     }
   }
 
+  #isAnyDue(): boolean {
+    const { nowMs } = this;
+    for (const duty of this.duties) {
+      if (duty.isDue(nowMs)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   #step(): void {
+    const { nowMs } = this;
     let workCount = 0;
     for (const duty of this.duties) {
-      workCount += this.#random.chance(MISSED_TURN_RATE) ? 0 : duty();
+      if (duty.isDue(nowMs) && !this.#random.chance(MISSED_TURN_RATE)) {
+        workCount += duty.run(nowMs, this.#busyStepMs);
+      }
     }
-    this.#stepMs = workCount > 0 ? 1 : Math.min(2 * this.#stepMs, MAX_STEP_MS);
-    this.world.step(this.#stepMs * NS_PER_MS);
+    this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);
+    do {
+      this.world.step(this.#busyStepMs * NS_PER_MS);
+    } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyDue());
     for (const check of this.#waiters) {
       check();
     }

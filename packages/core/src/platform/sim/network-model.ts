@@ -60,10 +60,11 @@ export interface NetworkCounts {
   overflowed: number;
 }
 
+const MULTICAST = /^(22[4-9]\.|23\d\.|ff)/i;
+
 /** Whether a numeric address is a multicast group. */
 export function isMulticast(address: string): boolean {
-  const first = Number(address.split('.', 1)[0]);
-  return (first >= 224 && first <= 239) || address.toLowerCase().startsWith('ff');
+  return MULTICAST.test(address);
 }
 
 /** Whether a numeric address is a loopback address. */

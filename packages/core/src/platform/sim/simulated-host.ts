@@ -22,6 +22,8 @@ export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
   interfaces: readonly NetworkInterface[];
+  /** Number of datagrams that its sockets have accepted. */
+  receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
   readonly #nowNs: () => number;

@@ -139,6 +139,7 @@ export class SimulatedSocket implements DatagramSocket {
     if (this.#waitingLength + content.length > this.receiveBufferLength) {
       return false;
     }
+    this.host.receivedCount++;
     this.#waiting.push({ content, sourceAddress, sourcePort });
     this.#waitingLength += content.length;
     if (this.#waiting.length === 1) {

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An agent on the timeline. It sleeps longer and longer while it has no work, because idle cycles would be most of a run's cost. */
+
+/** As long as a dormant driver or archive parks. */
+const MAX_SLEEP_MS = 20;
+const SLEEP_FACTOR = 4;
+
+export interface DutyParts {
+  /** One duty cycle. @returns how much was done. */
+  readonly work: () => number;
+  /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
+  readonly news: () => number;
+}
+
+export class Duty {
+  readonly #parts: DutyParts;
+  #seenNews = 0;
+  #sleepMs = 0;
+  #dueMs = 0;
+
+  constructor(parts: DutyParts) {
+    this.#parts = parts;
+  }
+
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#dueMs || this.#parts.news() !== this.#seenNews;
+  }
+
+  /** @returns how much was done. */
+  run(nowMs: number, stepMs: number): number {
+    const workCount = this.#parts.work();
+    const news = this.#parts.news();
+    const lastSleepMs = news === this.#seenNews ? Math.max(stepMs, this.#sleepMs) : stepMs;
+    this.#seenNews = news;
+    this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
+    // Long sleeps end together, so that an idle cluster takes few steps.
+    const longestMs = MAX_SLEEP_MS * Math.min(stepMs, 2);
+    this.#dueMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / longestMs) + 1) * longestMs);
+    return workCount;
+  }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The kinds of fault, as a table. */
+import type { FaultName, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import type { SeededRandom } from '@aeron/core/testing';
+import type { Vandal } from './vandal.ts';
+
+interface Target {
+  readonly cluster: SimulatedCluster;
+  readonly random: SeededRandom;
+  readonly vandal: Vandal;
+  readonly node: SimulatedNode;
+}
+
+export interface Fault {
+  begin(target: Target): unknown;
+  /** The other members must serve while this fault lasts, if it is the only one. */
+  readonly isMasked?: true;
+  /** The process may end with an error. It must work after a restart. */
+  readonly mayEndNode?: true;
+  /** Only a minority may suffer this until it is repaired. */
+  readonly isDamage?: true;
+  /** At sync level 0 the end of the log may be lost. */
+  readonly cutsPower?: true;
+}
+
+const CRASHES = ['kill', 'power'] as const;
+const PARTS = ['driver', 'archive', 'module', 'service'] as const;
+/** Calls for the log far outnumber those for the other files. */
+const PATHS = ['/data', '/data', '/data/cluster', 'catalog'];
+
+const ofKit = (name: FaultName): Fault => ({ begin: ({ cluster, node }) => cluster.inject(name, node) });
+
+export const FAULTS = {
+  kill: { ...ofKit('kill'), isMasked: true },
+  stop: { ...ofKit('stop'), isMasked: true },
+  move: ofKit('move'),
+  power: {
+    begin: ({ node, random }) => node.losePower(random.pick(['random', 'lost'] as const)),
+    cutsPower: true,
+    isMasked: true,
+  },
+  blackout: { ...ofKit('blackout'), cutsPower: true },
+  'crash-at-disk-call': {
+    cutsPower: true,
+    begin: ({ node, random }) => node.crashAtDiskCall(1 + skewed(random, 60), random.pick(CRASHES), random.pick(PATHS)),
+  },
+  'crash-in-election': {
+    cutsPower: true,
+    begin: ({ cluster, node, random }) => {
+      node.kill();
+      for (const each of cluster.nodes.filter(() => random.chance(0.6))) {
+        each.crashOnElectionState(random.nextBetween(2, 9), random.pick(CRASHES));
+      }
+    },
+  },
+  isolate: { begin: ({ cluster, node }) => cluster.partition(node), isMasked: true },
+  partition: ofKit('partition'),
+  'one-way': ofKit('one-way'),
+  loss: ofKit('loss'),
+  'log-path': { begin: ({ cluster, node }) => cluster.breakLogPath(node), isMasked: true },
+  mtu: { begin: ({ cluster, node }) => cluster.limitMtu(node, 1200), isMasked: true },
+  pause: { ...ofKit('pause'), isMasked: true, mayEndNode: true },
+  'pause-part': { begin: ({ node, random }) => node.pause(random.pick(PARTS)), mayEndNode: true },
+  'slow-syncs': { begin: ({ node, random }) => node.disk.slowSyncs(random.pick([50, 200, 700])), mayEndNode: true },
+  'stalled-syncs': {
+    begin: ({ node }) => node.disk.slowSyncs(Number.POSITIVE_INFINITY),
+    isMasked: true,
+    mayEndNode: true,
+  },
+  'full-disk': { begin: ({ node, random }) => node.fillDisk(skewed(random, 1e6)), isMasked: true, mayEndNode: true },
+  'failed-syncs': {
+    begin: ({ node, random }) => node.disk.failSyncs(random.pick([1, 1, 3]), random.pick(PATHS)),
+    isMasked: true,
+    mayEndNode: true,
+  },
+  wipe: { begin: ({ node }) => node.wipeDisk(), isDamage: true },
+  'flip-while-running': { begin: ({ vandal, node }) => vandal.flip(node), isDamage: true, mayEndNode: true },
+  flip: whileDown('flip'),
+  cut: whileDown('cut'),
+  delete: whileDown('delete'),
+  'older-copy': whileDown('restore'),
+} satisfies Record<string, Fault>;
+
+export type FaultKind = keyof typeof FAULTS;
+
+export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
+
+/** A whole number below the bound. Each order of magnitude is as likely as any other. */
+export function skewed(random: SeededRandom, bound: number): number {
+  return Math.floor((bound + 1) ** random.nextFloat()) - 1;
+}
+
+function whileDown(damage: 'flip' | 'cut' | 'delete' | 'restore'): Fault {
+  return {
+    isDamage: true,
+    cutsPower: true,
+    async begin({ cluster, random, vandal, node }) {
+      await cluster.inject(random.pick(['kill', 'stop', 'power'] as const), node);
+      vandal[damage](node);
+    },
+  };
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The clients of a run, and what they were answered. */
+import type { ClusterClient } from '@aeron/cluster';
+import type { SimulatedCluster } from '@aeron/cluster/testing';
+import type { SeededRandom } from '@aeron/core/testing';
+import type { Plan } from './plan.ts';
+
+const CALM_PAUSE_MS = 300;
+const MAX_BURST_STEPS = 60;
+
+/** The full load is on where it matters: around faults, and while a member catches up. Otherwise messages trickle. */
+export class Load {
+  sentCount = 0;
+  sentLength = 0;
+  backPressureCount = 0;
+  /** The highest index of a message that was answered. */
+  answeredIndex = -1;
+  /** By the number that the service gave to a message: the index of that message. */
+  readonly answers = new Map<number, number>();
+  /** Two messages that got the same number. */
+  conflict: string | undefined;
+  readonly #cluster: SimulatedCluster;
+  readonly #plan: Plan;
+  readonly #random: SeededRandom;
+  readonly #clients: ClusterClient[] = [];
+  #burstEndMs = 0;
+  #isOver = false;
+
+  constructor(cluster: SimulatedCluster, plan: Plan) {
+    this.#cluster = cluster;
+    this.#plan = plan;
+    this.#random = cluster.random.fork();
+  }
+
+  get isConnected(): boolean {
+    return this.#clients.every(({ isConnected }) => isConnected);
+  }
+
+  async connect(): Promise<void> {
+    while (this.#clients.length < this.#plan.clientCount) {
+      const client = await this.#cluster.connect();
+      client.on('message', (message) => this.#onAnswer(message.text()));
+      this.#clients.push(client);
+    }
+  }
+
+  /** Switches the full load on for a short time. @returns that time in ms. */
+  burst(): number {
+    const durationMs = this.#random.nextInt(MAX_BURST_STEPS) * this.#plan.stepMs;
+    this.#burstEndMs = this.#cluster.nowMs + durationMs;
+    return durationMs;
+  }
+
+  stop(): void {
+    this.#isOver = true;
+  }
+
+  async run(): Promise<void> {
+    const cluster = this.#cluster;
+    const isBurst = (): boolean => cluster.nowMs < this.#burstEndMs;
+    const isCatchingUp = (): boolean => cluster.nodes.some(({ electionState }) => electionState === 'FOLLOWER_CATCHUP');
+    while (!this.#isOver) {
+      const { nowMs } = cluster;
+      // A follower can't gain on a load that fills the window, so the load that lasts has short messages.
+      const lengths = isCatchingUp() && !isBurst() ? [16] : this.#plan.messageLengths;
+      for (const client of this.#clients) {
+        this.#send(client, isBurst() ? this.#plan.messagesPerStep : 1, lengths);
+      }
+      await cluster.until(() => cluster.nowMs > nowMs + (isBurst() || isCatchingUp() ? 0 : CALM_PAUSE_MS));
+    }
+  }
+
+  #send(client: ClusterClient, count: number, lengths: readonly number[]): void {
+    for (let i = 0; i < count && client.isConnected; i++) {
+      const message = `${this.sentCount} `.padEnd(this.#random.pick(lengths), 'x');
+      if (client.offer(message) < 0) {
+        this.backPressureCount++;
+        return;
+      }
+      this.sentCount++;
+      this.sentLength += message.length;
+    }
+  }
+
+  #onAnswer(text: string): void {
+    const [index = -1, number = -1] = text.split(' ').map(Number);
+    const known = this.answers.get(number) ?? index;
+    if (known !== index) {
+      this.conflict ??= `number=${number} indexes=${known},${index}`;
+    }
+    this.answers.set(number, index);
+    this.answeredIndex = Math.max(this.answeredIndex, index);
+  }
+}

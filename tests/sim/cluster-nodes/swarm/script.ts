@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The course of one run: rounds of faults under load, then the checks of liveness. The kit compares all applied entries meanwhile. */
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import type { createTally } from '../tally-service.ts';
+import { FAULTS, type Fault, type FaultKind, skewed } from './faults.ts';
+import { Load } from './load.ts';
+import { type Plan, SYNC_LEVEL } from './plan.ts';
+import { Supervisor } from './supervisor.ts';
+import { Vandal } from './vandal.ts';
+
+type TallyCluster = SimulatedCluster<ReturnType<typeof createTally>>;
+
+/** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
+const LIVENESS_LIMIT_MS = 45_000;
+const POLL_MS = 100;
+/** Some end before anybody notices them, some cause elections, and some outlast all timeouts. */
+const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
+
+export class Script {
+  readonly load: Load;
+  /** How often each thing has happened. */
+  readonly actions = new Map<string, number>();
+  readonly #cluster: TallyCluster;
+  readonly #plan: Plan;
+  readonly #supervisor: Supervisor;
+  readonly #vandal: Vandal;
+  /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
+  readonly #damaged = new Map<SimulatedNode, unknown>();
+  #permitsLoss = false;
+
+  constructor(cluster: TallyCluster, plan: Plan) {
+    this.#cluster = cluster;
+    this.#plan = plan;
+    this.load = new Load(cluster, plan);
+    this.#supervisor = new Supervisor(cluster);
+    this.#vandal = new Vandal(cluster.random.fork());
+  }
+
+  async run(): Promise<void> {
+    this.#cluster.delay(this.#plan.delayMs);
+    this.#endFaults(1);
+    await this.load.connect();
+    await Promise.all([this.load.run(), this.#supervisor.run(), this.#runRounds()]);
+  }
+
+  async #runRounds(): Promise<void> {
+    const { random, nodes } = this.#cluster;
+    let isHealthy = true;
+    for (let round = 1; round <= this.#plan.roundCount; round++) {
+      await this.#runRound(isHealthy);
+      isHealthy = round === this.#plan.roundCount || random.chance(0.5);
+      this.#endFaults(isHealthy ? 1 : 0.6);
+      await (isHealthy ? this.#recover() : this.#cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS))));
+    }
+    // What the faults have left on a disk shows only at the next start.
+    const restarted = random.chance(0.2) ? nodes : [random.pick(nodes)];
+    await this.#cluster.advance(this.load.burst());
+    for (const node of restarted) {
+      await this.#begin(this.#plan.faults.includes('failed-syncs') ? 'power' : 'kill', node);
+    }
+    this.#endFaults(1);
+    await this.#recover();
+    await this.#compareStates();
+    this.#supervisor.stop();
+  }
+
+  async #runRound(isHealthy: boolean): Promise<void> {
+    const cluster = this.#cluster;
+    const { random, nodes } = cluster;
+    for (const node of this.#plan.faults.includes('older-copy') ? nodes : []) {
+      this.#vandal.remember(node);
+    }
+    await cluster.advance(this.load.burst());
+    const faultCount = random.nextBetween(1, 3);
+    for (let i = 0; i < faultCount; i++) {
+      if (random.chance(this.#plan.snapshotRate) && cluster.requestSnapshot()) {
+        this.#count('snapshot');
+        await cluster.advance(random.nextInt(random.pick([100 * this.#plan.stepMs, 1500])));
+      }
+      await cluster.advance(random.nextInt(this.load.burst()));
+      const kind = random.pick(this.#plan.faults);
+      const fault: Fault = FAULTS[kind];
+      await this.#begin(kind, (random.chance(0.3) ? cluster.leader : undefined) ?? random.pick(nodes));
+      if (
+        i === 0 &&
+        isHealthy &&
+        fault.isMasked &&
+        nodes.length > 1 &&
+        this.#damaged.size === 0 &&
+        random.chance(0.4)
+      ) {
+        await this.#expectService(`service despite ${kind}`);
+        this.#count('masked fault');
+      }
+      await cluster.advance(skewed(random, 3000));
+    }
+    await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));
+  }
+
+  async #begin(kind: FaultKind, node: SimulatedNode): Promise<void> {
+    const cluster = this.#cluster;
+    const fault: Fault = FAULTS[kind];
+    if (fault.isDamage) {
+      if (this.#damaged.has(node) || 2 * (this.#damaged.size + 1) >= cluster.nodes.length) {
+        return this.#begin('power', node);
+      }
+      this.#damaged.set(node, node.service);
+    }
+    if (fault.mayEndNode) {
+      this.#supervisor.excuse(node);
+    }
+    if (fault.cutsPower && this.#plan.properties[SYNC_LEVEL] === '0') {
+      this.#permitsLoss = true;
+      cluster.permitLoss();
+    }
+    if (fault.isDamage || cluster.random.chance(0.7)) {
+      this.#supervisor.held.add(node);
+    }
+    this.#count(kind);
+    await fault.begin({ cluster, node, random: cluster.random, vandal: this.#vandal });
+  }
+
+  /** Ends the faults of the network and of each node with this probability. Timed crashes stay, so they hit the recovery. */
+  #endFaults(probability: number): void {
+    const { random, nodes } = this.#cluster;
+    if (random.chance(probability)) {
+      this.#cluster.heal();
+    }
+    for (const node of nodes.filter(() => random.chance(probability))) {
+      node.disk.heal();
+      node.host.disk.faults.syncMs = this.#plan.syncMs;
+      node.freeDisk();
+      node.resume();
+      this.#supervisor.onFaultsEnd(node);
+    }
+  }
+
+  async #recover(): Promise<void> {
+    const cluster = this.#cluster;
+    const { nodes } = cluster;
+    const endMs = cluster.nowMs + 5000;
+    await cluster.until(() => cluster.nowMs > endMs || nodes.every(({ role }) => role !== undefined));
+    for (const node of nodes) {
+      node.cancelCrashes();
+    }
+    cluster.note('all faults have ended');
+    await this.#expectService('service after the faults');
+    const index = this.load.answeredIndex;
+    await this.#expect('all members to be ready', () =>
+      nodes.every(
+        (node) =>
+          node.services.every(({ lastIndex }) => lastIndex >= index) &&
+          node.isReady &&
+          node.leadershipTermId === cluster.leader?.leadershipTermId,
+      ),
+    );
+    for (const [node, service] of this.#damaged) {
+      if (node.service !== service) {
+        this.#damaged.delete(node);
+      }
+    }
+  }
+
+  async #compareStates(): Promise<void> {
+    const { load } = this;
+    const { nodes } = this.#cluster;
+    await this.#expect('all clients to have a session', () => load.isConnected);
+    load.stop();
+    await this.#expect(
+      'equal states, and all timers and messages of the services',
+      () =>
+        nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)) &&
+        new Set(nodes.map(({ services }) => JSON.stringify(services.map(({ state }) => state)))).size === 1,
+    );
+    if (load.conflict !== undefined && !this.#permitsLoss) {
+      throw new Error(`an answered message was lost: ${load.conflict}`);
+    }
+  }
+
+  #expectService(what: string): Promise<void> {
+    const index = this.load.sentCount;
+    return this.#expect(what, () => this.load.answeredIndex >= index);
+  }
+
+  async #expect(what: string, condition: () => boolean): Promise<void> {
+    const cluster = this.#cluster;
+    for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; !condition(); await cluster.advance(POLL_MS)) {
+      if (cluster.nowMs > endMs) {
+        const states = cluster.nodes.map((node) => node.role ?? node.electionState ?? 'DOWN');
+        throw new Error(`timed out waiting for ${what}: members=${states.join()}`);
+      }
+    }
+  }
+
+  #count(action: string): void {
+    this.actions.set(action, (this.actions.get(action) ?? 0) + 1);
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Starts nodes again that have crashed or ended, as systemd would. It fails the run if a node had no reason to end. */
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+
+const CHECK_INTERVAL_MS = 250;
+const RESTART_DELAY_MS = 2000;
+/** Errors that no fault explains: programming errors, alarms about divergence, and the checks of the service. */
+const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged|a message of .* doubled|a timer expires twice/;
+
+export class Supervisor {
+  /** Nodes that stay down. */
+  readonly held = new Set<SimulatedNode>();
+  readonly #cluster: SimulatedCluster;
+  /** Nodes with a fault that may end them. After the fault, only the process that has met it is excused. */
+  readonly #excuses = new Map<SimulatedNode, 'any process' | 'this process'>();
+  readonly #startedMs = new Map<SimulatedNode, number>();
+  #isOver = false;
+
+  constructor(cluster: SimulatedCluster) {
+    this.#cluster = cluster;
+  }
+
+  excuse(node: SimulatedNode): void {
+    this.#excuses.set(node, 'any process');
+  }
+
+  onFaultsEnd(node: SimulatedNode): void {
+    this.held.delete(node);
+    if (this.#excuses.has(node)) {
+      this.#excuses.set(node, 'this process');
+    }
+    this.#start(node);
+  }
+
+  stop(): void {
+    this.#isOver = true;
+  }
+
+  async run(): Promise<void> {
+    const cluster = this.#cluster;
+    while (!this.#isOver) {
+      await cluster.advance(CHECK_INTERVAL_MS);
+      for (const node of cluster.nodes) {
+        this.#check(node);
+        if (!this.held.has(node) && cluster.nowMs > (this.#startedMs.get(node) ?? 0) + RESTART_DELAY_MS) {
+          this.#start(node);
+        }
+      }
+    }
+  }
+
+  #start(node: SimulatedNode): void {
+    if (!node.isRunning) {
+      this.#check(node);
+      if (this.#excuses.get(node) === 'this process') {
+        this.#excuses.delete(node);
+      }
+      this.#startedMs.set(node, this.#cluster.nowMs);
+      node.start();
+    }
+  }
+
+  #check(node: SimulatedNode): void {
+    const forbidden = [...node.errors.splice(0), node.failure].find(isForbidden);
+    if (forbidden !== undefined) {
+      throw new Error(`member ${node.id} reports: ${forbidden.stack}`, { cause: forbidden });
+    }
+    if (node.failure !== undefined && !this.#excuses.has(node)) {
+      throw new Error(`member ${node.id} has failed: ${node.failure.message}`, { cause: node.failure });
+    }
+  }
+}
+
+function isForbidden(error: unknown): boolean {
+  return error instanceof Error && (FORBIDDEN.test(String(error)) || isForbidden(error.cause));
+}

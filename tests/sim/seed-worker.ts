@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs seeds in another process. A seed that ends or blocks that process has failed, and the next one gets a new process. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { type SeedOutcome, trySeed } from './run-seed.ts';
+
+const SEED_LIMIT_MS = 300_000;
+
+export class SeedWorker {
+  #child: ChildProcess | undefined;
+
+  run(scenario: string, seed: number): Promise<SeedOutcome> {
+    this.#child ??= fork(process.argv[1] as string, ['--serve'], { serialization: 'advanced' });
+    const child = this.#child;
+    const timer = setTimeout(() => child.kill(), SEED_LIMIT_MS);
+    return new Promise<SeedOutcome>((resolve) => {
+      child.on('message', resolve).on('exit', (status, signal) => {
+        this.#child = undefined;
+        resolve({
+          failure: `scenario=${scenario} seed=${seed} has ended or blocked its process: status=${status ?? signal}`,
+        });
+      });
+      child.send([scenario, seed]);
+    }).finally(() => {
+      clearTimeout(timer);
+      child.removeAllListeners('message').removeAllListeners('exit');
+    });
+  }
+
+  close(): void {
+    this.#child?.disconnect();
+  }
+}
+
+/** The other end, in the forked process. */
+export function serveSeeds(): void {
+  process.on('message', async ([scenario, seed]: [string, number]) => process.send?.(await trySeed(scenario, seed)));
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Bundles the simulations. A bundle starts and runs faster than modules that are compiled one by one.
+import { join } from 'node:path';
+
+/** Leaves the packages that the simulation of whole nodes imports to Node, which finds the built ones. */
+const builtPackages = {
+  name: 'built-packages',
+  setup(build) {
+    build.onResolve({ filter: /^@aeron\// }, ({ importer }) =>
+      importer.includes('cluster-nodes') ? { external: true } : undefined,
+    );
+  },
+};
+
+/** @returns the path of the bundle. */
+export async function bundleSim(root, { isBuilt }) {
+  const { build } = await import('esbuild'); // not yet installed when this file is loaded
+  const outfile = join(root, '.build', 'sim', 'main.mjs');
+  await build({
+    absWorkingDir: root,
+    entryPoints: ['tests/sim/main.ts'],
+    tsconfig: 'tsconfig.json',
+    outfile,
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    sourcemap: true,
+    plugins: isBuilt ? [builtPackages] : [],
+  });
+  return outfile;
+}
