@@ -61,21 +61,25 @@ const LOADS = [
 
 export function choosePlan(seed: number): Plan {
   const random = new SeededRandom(-seed);
+  const nodes = random.pick([1, 3, 3, 3, 3, 3, 3, 5]);
+  const settings = random.chance(0.6) ? chooseSettings(random) : {};
+  const faults = random.shuffle([...FAULT_KINDS]).slice(0, random.pick([2, 3, 4, 6, FAULT_KINDS.length]));
   return {
-    nodes: random.pick([1, 3, 3, 3, 3, 3, 3, 5]),
+    nodes,
     serviceCount: random.pick([1, 1, 1, 1, 2]),
     clientCount: random.pick([1, 1, 2]),
-    stepMs: random.pick([1, 2, 4, 4, 8, 8]),
+    stepMs: random.pick(nodes === 5 ? [4, 8] : [1, 2, 4, 4, 8, 8, 8, 8]),
     delayMs: random.pick([0.05, 0.05, 1, 3, 10, 25]),
     syncMs: random.pick([1, 1, 5, 20]),
     ...random.pick(LOADS),
     snapshotRate: random.pick([0, 0.3, 0.8]),
     roundCount: random.nextBetween(2, 4),
-    faults: random.shuffle([...FAULT_KINDS]).slice(0, random.pick([2, 3, 4, 6, FAULT_KINDS.length])),
+    // The sync level matters only if the power fails.
+    faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
     properties: {
       ...SHIPPED_TIMING,
       ...(random.chance(0.03) && SHIPPED_LENGTHS),
-      ...(random.chance(0.6) && chooseSettings(random)),
+      ...settings,
     },
   };
 }
