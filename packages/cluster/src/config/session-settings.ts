@@ -65,8 +65,8 @@ export const sessionSettings = settingsTable(
         'io.aeron.cluster.WheelTimerServiceSupplier': 'wheel',
         'io.aeron.cluster.PriorityHeapTimerServiceSupplier': 'heap',
       },
-      default: 'wheel',
-      doc: 'How timers are kept. The wheel is faster; the heap expires them in the order of their deadlines.',
+      default: 'heap',
+      doc: 'How timers are kept. Both expire them in the order of their deadlines. The wheel is faster if most are cancelled.',
     }),
     wheelTickResolutionNs: duration({
       property: 'aeron.cluster.wheel.tick.resolution',

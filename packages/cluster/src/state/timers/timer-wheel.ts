@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Timers in a wheel of ticks: the cost does not depend on their number, and they expire up to one tick late.
+ * Timers in a wheel of ticks: scheduling and cancelling cost the same for any number. Due timers are sorted in a heap.
  *
  * @source aeron-cluster/WheelTimerService
  */
 import { assert } from '@aeron/core/internal';
-import { TIMER_POLL_LIMIT, type Timer, type TimerHandler, type TimerService } from './timer-service.ts';
+import { TimerHeap } from './timer-heap.ts';
+import type { Timer, TimerHandler, TimerService } from './timer-service.ts';
 
 export class TimerWheel implements TimerService {
   readonly #tickResolution: number;
   /** Timers by id, for each tick modulo the number of ticks. */
   readonly #spokes: readonly Map<bigint, Timer>[];
   readonly #spokeById = new Map<bigint, Map<bigint, Timer>>();
-  /** Everything before it has expired. */
+  readonly #due = new TimerHeap();
+  /** Everything before it is due. */
   #tick = 0;
 
   /** @param tickResolution in units of the cluster time. */
@@ -24,11 +26,11 @@ export class TimerWheel implements TimerService {
   }
 
   get size(): number {
-    return this.#spokeById.size;
+    return this.#spokeById.size + this.#due.size;
   }
 
   get(correlationId: bigint): Timer | undefined {
-    return this.#spokeById.get(correlationId)?.get(correlationId);
+    return this.#spokeById.get(correlationId)?.get(correlationId) ?? this.#due.get(correlationId);
   }
 
   schedule(timer: Timer): void {
@@ -40,32 +42,28 @@ export class TimerWheel implements TimerService {
 
   cancel(correlationId: bigint): boolean {
     this.#spokeById.get(correlationId)?.delete(correlationId);
-    return this.#spokeById.delete(correlationId);
+    return this.#spokeById.delete(correlationId) || this.#due.cancel(correlationId);
   }
 
   poll(now: number, onExpired: TimerHandler): number {
     const lastTick = this.#tickOf(now);
     // After a long pause one turn of the wheel meets every timer.
     const firstTick = Math.max(this.#tick, lastTick - this.#spokes.length + 1);
-    let count = 0;
     for (let tick = firstTick; tick <= lastTick; tick++) {
       for (const timer of this.#spoke(tick).values()) {
-        if (timer.deadline > now) {
-          continue;
+        if (timer.deadline <= now) {
+          this.cancel(timer.correlationId);
+          this.#due.schedule(timer);
         }
-        if (count === TIMER_POLL_LIMIT || !onExpired(timer)) {
-          return count;
-        }
-        this.cancel(timer.correlationId);
-        count++;
       }
     }
     // Timers of the current tick may still be scheduled or due.
     this.#tick = Math.max(this.#tick, lastTick);
-    return count;
+    return this.#due.poll(now, onExpired);
   }
 
   *timers(): Iterable<Timer> {
+    yield* this.#due.timers();
     for (const spoke of this.#spokes) {
       yield* spoke.values();
     }

@@ -13,7 +13,7 @@ const SERVICES: Readonly<Record<string, { create: () => TimerService; resolution
 };
 
 describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, resolution }) => {
-  it('expire like a plain list of timers, whatever is scheduled, moved and cancelled', () => {
+  it('expire like a sorted list of timers, whatever is scheduled, moved and cancelled', () => {
     const problems: string[] = [];
     for (let seed = 1; seed <= 20; seed++) {
       const random = new SeededRandom(seed);
@@ -21,7 +21,8 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
       const expected = new Map<bigint, bigint>();
       let now = random.pick([0, 1_700_000_000_000]);
       const expire = ({ correlationId, deadline }: Timer): boolean => {
-        if (deadline > now || deadline !== expected.get(correlationId)) {
+        const isOvertaking = [...expected.values()].some((other) => other < deadline);
+        if (isOvertaking || deadline > now || deadline !== expected.get(correlationId)) {
           problems.push(`seed=${seed} now=${now} correlationId=${correlationId} expired at deadline=${deadline}`);
         }
         return expected.delete(correlationId);
