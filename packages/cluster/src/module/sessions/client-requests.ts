@@ -15,10 +15,9 @@ import {
 } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
-import { reportInvalid } from '../report-invalid.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { SessionContext } from './session-context.ts';
@@ -76,7 +75,11 @@ export class ClientRequests {
         ? extension.onIngressMessage(buffer, offset, length, header)
         : ControlledAction.CONTINUE;
     }
-    reportInvalid(this.#context.onError, () => this.#router.route(buffer, offset, length, header));
+    try {
+      this.#router.route(buffer, offset, length, header);
+    } catch (error) {
+      this.#context.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
+    }
     return ControlledAction.CONTINUE;
   }
 

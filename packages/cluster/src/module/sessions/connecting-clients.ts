@@ -7,7 +7,7 @@
 
 import { EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { replacedSession } from '../../state/replaced-session.ts';
@@ -17,6 +17,9 @@ import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
 
 const NO_SESSION = -1;
+/** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
+const REFUSED_CLIENTS_MAX = 64;
+const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 
 export class ConnectingClients {
@@ -36,6 +39,9 @@ export class ConnectingClients {
     nowMs: number,
   ): void {
     const { config, state, view } = this.#context;
+    if (this.#clients.length >= config.maxConcurrentSessions + REFUSED_CLIENTS_MAX) {
+      return;
+    }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId);
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
@@ -99,7 +105,14 @@ export class ConnectingClients {
       this.#enter(client, 'REJECTED', client.refusal.detail);
       return this.#refuse(client, client.refusal);
     }
-    return client.principal !== undefined && this.#open(client, client.principal, nowMs);
+    try {
+      return client.principal !== undefined && this.#open(client, client.principal, nowMs);
+    } catch (error) {
+      // For example a principal that is too long. It would fail again in each duty cycle.
+      this.#context.onError(toError(error));
+      client.refusal = NOT_LOGGABLE;
+      return false;
+    }
   }
 
   #enter(client: ConnectingClient, state: SessionState, reason = ''): void {
