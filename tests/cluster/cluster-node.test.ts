@@ -14,7 +14,7 @@ jest.setTimeout(300_000);
 const ask = (client: ClusterClient, text: string, answer = text) =>
   client.request(text, (message) => message.text().startsWith(answer), { timeoutMs: 60_000 });
 
-it('goes on committing while its service blocks, and ends with the error of its service', async () => {
+it('goes on committing while its service blocks, and serves on after errors of its service', async () => {
   await using nodes = await ClusterNodes.start(OPTIONS);
   const client = await nodes.connect();
   const gate = join(nodes.folder, 'gate');
@@ -27,10 +27,11 @@ it('goes on committing while its service blocks, and ends with the error of its 
   await answer;
 
   await client.offerAsync('throw=out of stock');
+  await ask(client, 'reject=too late', 'survived');
   const stderr = expect.stringMatching(
-    /service 0 has failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+/s,
+    /service 0 has failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+.*in a promise: too late.*event loop: too late/s,
   );
-  expect(await nodes.expectEnd(0)).toMatchObject({ code: 1, stderr });
+  expect(await nodes.stop(0)).toMatchObject({ code: ENDED_BY_SIGTERM, stderr });
 });
 
 it('runs several services, gives the archive its own thread on request, and ends in order', async () => {

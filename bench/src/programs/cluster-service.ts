@@ -5,5 +5,6 @@ import type { ClusteredService } from '@aeron/cluster';
 export function createService(): ClusteredService {
   return {
     onSessionMessage: (session, _timestamp, buffer, offset, length) => session?.send(buffer, offset, length),
+    onTakeSnapshot: () => [],
   };
 }

@@ -4,12 +4,14 @@ import { isAeronError } from '@aeron/core/internal';
 /** Chains of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
 
-/** The message of an error. The stack of its first cause follows if that is unexpected or ends the node, as the errors of services do. */
+/** The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a service. */
 export function consoleText(error: Error): string {
   let origin = error;
   for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
     origin = origin.cause;
   }
-  const showsStack = origin !== error && (!('code' in origin) || isAeronError(error, 'TERMINATED'));
+  const showsStack =
+    origin !== error &&
+    (!('code' in origin) || isAeronError(error, 'TERMINATED') || isAeronError(error, 'CLUSTER_SERVICE'));
   return showsStack ? `${error.message}\ncaused by ${origin.stack}` : error.message;
 }

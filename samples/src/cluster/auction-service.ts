@@ -69,7 +69,7 @@ class AuctionService implements ClusteredService {
   }
 }
 
-/** Never throws. An error would end all members, and again after each restart, because the message stays in the log. */
+/** Never throws. An error would leave the client without an answer. */
 function parseBid(text: string): Bid | undefined {
   try {
     const { bidder, price } = JSON.parse(text);

@@ -11,5 +11,6 @@ import type { ClusteredService } from '@aeron/cluster';
 export function createService(): ClusteredService {
   return {
     onSessionMessage: (session, _timestamp, buffer, offset, length) => session?.send(buffer, offset, length),
+    onTakeSnapshot: () => [],
   };
 }

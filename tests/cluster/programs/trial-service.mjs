@@ -40,6 +40,13 @@ export function createService() {
       if (command === 'throw') {
         throw new Error(argument);
       }
+      if (command === 'reject') {
+        void Promise.reject(new Error(argument));
+        setTimeout(() => {
+          setImmediate(() => session.send('survived'));
+          throw new Error(argument);
+        });
+      }
       if (command === 'block' && cluster.role === 'LEADER' && !existsSync(argument)) {
         block(argument);
       }

@@ -1,59 +1,113 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The check that members run in production. The simulation's own comparison is off where it would fail first. */
-import type { ClusteredService } from '@aeron/cluster';
-import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { createTally } from './tally-service.ts';
 
 jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
 
-const properties = { 'aeron.cluster.service.divergence.check': 'true' };
-const reports = ({ errors }: SimulatedNode): string[] =>
-  errors.map(({ message }) => message).filter((text) => text.includes('has diverged'));
+interface Sum extends ClusteredService {
+  total: number;
+  step: (cluster: Cluster) => number;
+  cluster?: Cluster;
+}
 
-it.each([
-  [20, 'on the entry at'],
-  [500, 'on one of the entries after'],
-])('members name the first of %i entries on which one acts differently, also if it is late', async (count, place) => {
-  let wrongPosition = 0;
-  let starts = 0;
-  const service = (): ClusteredService => {
-    const isOdd = starts++ === 2;
-    let seen = 0;
-    return {
-      onSessionMessage(session, _time, _buffer, _offset, _length, header) {
-        wrongPosition = ++seen === 10 ? header.position : wrongPosition;
-        session?.send(isOdd && seen >= 10 ? 'odd' : 'even');
-      },
-    };
-  };
-  const options = {
-    service,
-    checksDeterminism: false,
-    properties: { ...properties, 'aeron.cluster.appointed.leader.id': '0' },
-  };
-  await simulate(options, async (cluster) => {
-    const client = await cluster.connect();
-    cluster.nodes[2]?.pause('service');
-    for (let i = 0; i < count; i++) {
-      await client.offerAsync('hello');
+const createSum = (): Sum => ({
+  total: 0,
+  step: () => 1,
+  async onStart(cluster, snapshot) {
+    this.cluster = cluster;
+    for await (const message of snapshot ?? []) {
+      this.total = Number(message.text());
     }
-    await cluster.until(() => cluster.entryCount > count && cluster.requestSnapshot());
-    await cluster.advance(1000);
-    await cluster.recover();
-    await cluster.advance(2500);
-    const between = (ids: string): unknown =>
-      expect.stringMatching(`members ${ids}: .*${place}.* logPosition=${wrongPosition}:`);
-    expect(cluster.nodes.map((node) => reports(node).sort())).toEqual([
-      [between('0 and 2')],
-      [between('1 and 2')],
-      [between('2 and 0'), between('2 and 1')],
-    ]);
-  });
+  },
+  onSessionMessage(session) {
+    this.total += this.step(this.cluster as Cluster);
+    session?.send(String(this.total));
+  },
+  onTakeSnapshot() {
+    return String(this.total);
+  },
 });
 
-it('a deterministic service raises no alarm through faults and restarts from snapshots', () =>
-  simulate({ service: [createTally, createTally], properties }, async (cluster) => {
+const options = { service: createSum, checksDeterminism: false, allowsServiceErrors: true };
+const sumOf = (node: SimulatedNode<Sum>): Sum => node.service as Sum;
+const add = async (client: ClusterClient): Promise<string> => (await client.request('add', () => true)).text();
+const reports = ({ errors }: SimulatedNode): string =>
+  errors
+    .map(({ message }) => message)
+    .filter((text) => text.includes('has diverged'))
+    .join();
+const agreement = (cluster: SimulatedCluster<Sum>, total: number): Promise<void> =>
+  cluster.until(() => cluster.nodes.every((node) => node.isReady && sumOf(node).total === total));
+
+async function nodeWith(cluster: SimulatedCluster<Sum>, role: string): Promise<SimulatedNode<Sum>> {
+  await cluster.settle();
+  return cluster.nodes.find((node) => node.role === role) as SimulatedNode<Sum>;
+}
+
+it.each([
+  ['LEADER', 'failed callbacks', () => JSON.parse('{')],
+  ['FOLLOWER', 'the messages to clients', () => 9],
+])('a %s that differs in %s rebuilds its state, without any snapshot', (role, difference, step) =>
+  simulate(options, async (cluster) => {
+    const client = await cluster.connect();
+    const odd = await nodeWith(cluster, role);
+    const before = cluster.nodes.map(sumOf);
+    sumOf(odd).step = step;
+    await client.offerAsync('add');
+    await cluster.until(() => !odd.isReady, 1000);
+    await agreement(cluster, 1);
+    expect(reports(odd)).toContain(difference);
+    expect(cluster.nodes.filter((node) => sumOf(node) !== before[node.id]).map(({ id }) => id)).toEqual([odd.id]);
+    expect(await add(client)).toBe('2');
+  }),
+);
+
+it('a bad snapshot is not stored, even while the deciding member is down', () =>
+  simulate(options, async (cluster) => {
+    await add(await cluster.connect());
+    const absent = await nodeWith(cluster, 'FOLLOWER');
+    absent.kill();
+    const odd = await nodeWith(cluster, 'FOLLOWER');
+    sumOf(odd).total = 9000;
+    await cluster.until(() => cluster.requestSnapshot());
+    await cluster.advance(2000);
+    expect(reports(odd)).toContain('the snapshots differ');
+    expect(odd.counter('SNAPSHOT_COUNT')?.get()).toBe(0);
+    absent.start();
+    await agreement(cluster, 1);
+  }));
+
+it('all members go on if no majority agrees', () =>
+  simulate(options, async (cluster) => {
+    const client = await cluster.connect();
+    await cluster.settle();
+    for (const node of cluster.nodes) {
+      sumOf(node).step = () => node.id + 5;
+    }
+    await add(client);
+    await cluster.snapshot();
+    expect(cluster.nodes.map((node) => reports(node) !== '' && sumOf(node).total)).toEqual([5, 6, 7]);
+  }));
+
+it('correct services raise no alarm through faults, also if they answer only as leader, or name their member', () => {
+  const answering = (answerOf: (cluster: Cluster) => string[]) => (): Sum => ({
+    ...createSum(),
+    onSessionMessage(session) {
+      for (const answer of answerOf(this.cluster as Cluster)) {
+        session?.send(answer);
+      }
+    },
+  });
+  const service = [
+    createTally,
+    answering(({ role }) => (role === 'LEADER' ? ['done'] : [])),
+    answering(({ memberId }) => [`${memberId}`]),
+  ];
+  return simulate<ClusteredService>({ service, checksDeterminism: false }, async (cluster) => {
     await cluster.runFaults({ durationMs: 5000, faults: ['kill'], message: (_, index) => `${index}` });
     await cluster.advance(1500);
-    expect(cluster.nodes.flatMap(reports)).toEqual([]);
-  }));
+    expect(cluster.nodes.map(reports)).toEqual(['', '', '']);
+  });
+});

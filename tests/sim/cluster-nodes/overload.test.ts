@@ -6,6 +6,7 @@ import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/clus
 
 const service = (): ClusteredService => ({
   onSessionMessage: (session, _timestamp, buffer, offset, length) => session?.send(buffer, offset, length),
+  onTakeSnapshot: () => [],
 });
 const OPTIONS = { service, seed: 1 };
 

@@ -79,20 +79,23 @@ it('a member says that its log keeps the old term length', async () => {
   expect(trace.filter((line) => line.includes('the log keeps term-length=262144'))).toHaveLength(1);
 });
 
-it('a service that offers only on the leader is reported and repaired at the next snapshot', () => {
+it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot', () => {
   const careless = () => {
     const base = service();
     base.onSessionOpen = () => void (base.cluster?.role === 'LEADER' && base.cluster.offer('only here'));
     return base;
   };
-  return simulate({ service: careless, checksDeterminism: false }, async (cluster) => {
-    await count(await cluster.connect());
-    await cluster.snapshot();
-    expect(cluster.nodes.filter((node) => hasReported(node, 'serviceId=0 missingCount=1'))).toHaveLength(2);
-    await cluster.leader?.stop();
-    const next = await cluster.awaitLeader();
-    expect(next.counter('SKIPPED_SERVICE_MESSAGES')?.get()).toBe(1);
-    await cluster.connect();
-    await cluster.until(() => next.service.count === 3, 1000);
-  });
+  return simulate(
+    { service: careless, checksDeterminism: false, properties: { 'aeron.cluster.service.divergence.check': 'false' } },
+    async (cluster) => {
+      await count(await cluster.connect());
+      await cluster.snapshot();
+      expect(cluster.nodes.filter((node) => hasReported(node, 'serviceId=0 missingCount=1'))).toHaveLength(2);
+      await cluster.leader?.stop();
+      const next = await cluster.awaitLeader();
+      expect(next.counter('SKIPPED_SERVICE_MESSAGES')?.get()).toBe(1);
+      await cluster.connect();
+      await cluster.until(() => next.service.count === 3, 1000);
+    },
+  );
 });

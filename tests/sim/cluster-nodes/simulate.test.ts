@@ -26,6 +26,7 @@ it('finds state that differs without any effect on answers', async () => {
   let shared = 0;
   const service = (): ClusteredService => ({
     onSessionMessage: () => undefined,
+    onStart: () => undefined,
     onTakeSnapshot: () => [Uint8Array.of(++shared)],
   });
   await expect(simulate({ service }, (cluster) => cluster.snapshot())).rejects.toThrow(

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots. */
+
 import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
 import type { AtomicBuffer } from '@aeron/core';
+import { AgentTerminationError } from '@aeron/core';
 
 const TIMER_DELAY_MS = 300;
 
@@ -32,12 +34,14 @@ class TallyService implements ClusteredService {
     const { serviceId } = this.#cluster;
     if (session === undefined) {
       if (first === serviceId && second !== ++state.returned) {
-        throw new Error(`a message of the service is lost or doubled: number=${second} expected=${state.returned}`);
+        throw new AgentTerminationError(
+          `a message of the service is lost or doubled: number=${second} expected=${state.returned}`,
+        );
       }
       return;
     }
     if (first <= (state.lastIndexes[session.id] ?? -1)) {
-      throw new Error(`a message of a client is doubled or out of order: index=${first}`);
+      throw new AgentTerminationError(`a message of a client is doubled or out of order: index=${first}`);
     }
     state.lastIndexes[session.id] = first;
     state.messages++;
@@ -56,7 +60,7 @@ class TallyService implements ClusteredService {
 
   onTimerEvent(correlationId: number | bigint): void {
     if (this.#cluster.serviceId === 0 && !this.state.timers.includes(Number(correlationId))) {
-      throw new Error(`a timer expires twice: correlationId=${correlationId}`);
+      throw new AgentTerminationError(`a timer expires twice: correlationId=${correlationId}`);
     }
     this.state.timers = this.state.timers.filter((id) => id !== correlationId);
   }

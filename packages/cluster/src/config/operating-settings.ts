@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: hand-over, retention and disk replacement. The reference has none of them. */
-import { boolean, duration, integer, settingsTable } from '@aeron/core/internal';
+import { boolean, duration, integer, settingsTable, size } from '@aeron/core/internal';
 
 export const operatingSettings = settingsTable(
   {
@@ -14,6 +14,16 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.step.down.on.signal',
       default: true,
       doc: 'Whether a leader that `aeron-cluster node` runs hands over before it ends on SIGTERM or SIGINT.',
+    }),
+    snapshotLogLength: size({
+      property: 'aeron.cluster.snapshot.log.length',
+      default: '0',
+      doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never.',
+    }),
+    snapshotIntervalNs: duration({
+      property: 'aeron.cluster.snapshot.interval',
+      default: '0',
+      doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',

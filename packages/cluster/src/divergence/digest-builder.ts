@@ -1,115 +1,143 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hashes what passes through a service. It begins anew at each snapshot, so a member that starts from one gets the same hashes as the others. */
-import {
-  type ObservedEntry,
-  OUTPUT_KINDS,
-  type OutputKind,
-  type ServiceObserver,
-} from '../service/observe/service-observer.ts';
-import type { Checkpoint, ServiceDigest } from './service-digest.ts';
+/**
+ * Hashes what passes through a service. The hashes begin anew at each snapshot, so a member that starts from one gets
+ * the same as the others. All members make digests at the same positions without talking to each other: behind the last
+ * entry of each period of cluster time, at each snapshot, and where the log pauses.
+ */
+import type { LogState } from '../service/cluster.ts';
+import type { OutputKind } from '../service/observe/service-observer.ts';
+import { UNITS_PER_MS } from '../state/cluster-clock.ts';
+import { mix, mix64, mixBytes } from './rolling-hash.ts';
+import type { ServiceDigest } from './service-digest.ts';
 
-/** 4 KiB, which fits into one message of the shortest term. */
-const MAX_CHECKPOINTS = 256;
-const MULTIPLIER = 0x9e3779b1;
-const TWO_POW_32 = 2 ** 32;
+const PERIOD_MS = 500;
+/** Cluster time stands still after the leader's clock was set back. */
+const PERIOD_LENGTH = 16 * 1024 ** 2;
+const PAUSE_NS = 200_000_000;
 
-export class DigestBuilder implements ServiceObserver {
-  readonly #serviceId: number;
+type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
+
+export class DigestBuilder {
+  knowsRole = false;
+  knowsMemberId = false;
+  knowsLeaderId = false;
+  readonly #origin: Origin;
+  readonly #state: LogState;
   readonly #onDigest: (digest: ServiceDigest) => void;
-  #checkpoints: Checkpoint[] = [];
   #startPosition = 0;
   #logPosition = 0;
-  #stride = 1;
-  #entryCount = 0;
+  #postedPosition = 0;
+  #periodEndTime = 0;
+  #periodEndPosition = 0;
+  #polledPosition = 0;
+  #pausedSinceNs = 0;
   #entryHash = 0;
-  #outputHash = 0;
+  #actionHash = 0;
+  #answerHash = 0;
+  #roleHash = 0;
   #snapshotHash = 0;
+  /** Set while a snapshot is being written. Later digests wait, so that all come in the order of their positions. */
+  #beforeSnapshot: ServiceDigest | undefined;
 
-  constructor(serviceId: number, onDigest: (digest: ServiceDigest) => void) {
-    this.#serviceId = serviceId;
+  constructor({ serviceId, appVersion }: Origin, state: LogState, onDigest: (digest: ServiceDigest) => void) {
+    this.#origin = { serviceId, appVersion };
+    this.#state = state;
     this.#onDigest = onDigest;
   }
 
+  /** The empty digest tells the module that this service takes part, and from where. */
   onStart(logPosition: number): void {
-    this.#checkpoints = [];
-    this.#startPosition = logPosition;
-    this.#stride = 1;
-    this.#entryCount = 0;
-    this.#entryHash = 0;
-    this.#outputHash = 0;
+    this.#beginAt(logPosition);
+    this.#onDigest(this.#digest());
   }
 
-  onEntry({ logPosition, timestamp, id, payload }: ObservedEntry): void {
-    this.#logPosition = logPosition;
-    this.#entryHash = mixBytes(mix64(mix64(mix64(this.#entryHash, logPosition), timestamp), id), payload);
-  }
-
-  onOutput(kind: OutputKind, id: number | bigint, payload: Uint8Array): void {
-    const placed = mix(mix64(this.#outputHash, this.#logPosition), OUTPUT_KINDS.indexOf(kind));
-    this.#outputHash = mixBytes(mix64(placed, id), payload);
-  }
-
-  onEntryEnd(): void {
-    if (++this.#entryCount % this.#stride === 0) {
-      this.#addCheckpoint();
+  onEntry(id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
+    const { logPosition, time, role } = this.#state;
+    if (time >= this.#periodEndTime || logPosition >= this.#periodEndPosition) {
+      this.#post();
+      this.#periodEndTime = nextMultiple(time, PERIOD_MS * UNITS_PER_MS[this.#state.timeUnit ?? 'MILLIS']);
+      this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
     }
-    if (this.#checkpoints.length === MAX_CHECKPOINTS) {
-      this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 1);
-      this.#stride *= 2;
+    this.#logPosition = logPosition;
+    this.#entryHash = mixBytes(mix64(mix64(mix(this.#entryHash, logPosition | 0), time), id), bytes, offset, length);
+    if (role === 'LEADER') {
+      this.#roleHash = mix(this.#roleHash, logPosition | 0);
+    }
+  }
+
+  onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
+    // The first letter is enough to tell apart the kinds that share a hash.
+    const hash = mixBytes(mix64(mix(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
+    // Sums, because the order within an entry may follow that of a Map, which loading a snapshot can change.
+    if (kind === 'send' || kind === 'closeSession') {
+      this.#answerHash = (this.#answerHash + hash) | 0;
+    } else {
+      this.#actionHash = kind === 'offer' ? mix(this.#actionHash, hash) : (this.#actionHash + hash) | 0;
     }
   }
 
   onSnapshotBegin(): void {
+    this.#logPosition = this.#state.logPosition;
+    this.#beforeSnapshot = this.#digest();
     this.#snapshotHash = 0;
+    this.#beginAt(this.#logPosition);
   }
 
-  onSnapshotMessage(payload: Uint8Array): void {
-    this.#snapshotHash = mixBytes(this.#snapshotHash, payload);
+  onSnapshotMessage(bytes: Uint8Array): void {
+    this.#snapshotHash = (this.#snapshotHash + mixBytes(0, bytes, 0, bytes.length)) | 0;
   }
 
-  onSnapshotEnd(logPosition: number): void {
-    if (this.#entryCount % this.#stride !== 0) {
-      this.#addCheckpoint();
+  onSnapshotEnd(hasSnapshot: boolean): void {
+    if (this.#beforeSnapshot !== undefined) {
+      this.#onDigest({ ...this.#beforeSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
+      this.#beforeSnapshot = undefined;
     }
-    this.#onDigest({
-      serviceId: this.#serviceId,
-      startPosition: this.#startPosition,
-      logPosition,
-      stride: this.#stride,
-      snapshotHash: this.#snapshotHash,
-      checkpoints: this.#checkpoints,
-    });
-    this.onStart(logPosition);
   }
 
-  #addCheckpoint(): void {
-    this.#checkpoints.push({
+  /** Notices a pause of the log. */
+  poll(nowNs: number): void {
+    if (this.#polledPosition !== this.#logPosition) {
+      this.#polledPosition = this.#logPosition;
+      this.#pausedSinceNs = nowNs;
+    } else if (nowNs - this.#pausedSinceNs >= PAUSE_NS) {
+      this.#post();
+    }
+  }
+
+  #beginAt(logPosition: number): void {
+    this.#startPosition = logPosition;
+    this.#logPosition = logPosition;
+    this.#postedPosition = logPosition;
+    this.#entryHash = 0;
+    this.#actionHash = 0;
+    this.#answerHash = 0;
+    this.#roleHash = 0;
+  }
+
+  #post(): void {
+    if (this.#logPosition > this.#postedPosition && this.#beforeSnapshot === undefined) {
+      this.#postedPosition = this.#logPosition;
+      this.#onDigest(this.#digest());
+    }
+  }
+
+  #digest(): ServiceDigest {
+    return {
+      ...this.#origin,
+      startPosition: this.#startPosition,
       logPosition: this.#logPosition,
       entryHash: this.#entryHash,
-      outputHash: this.#outputHash,
-    });
+      actionHash: this.#actionHash,
+      answerHash: this.#answerHash,
+      roleHash: this.#roleHash,
+      snapshotHash: 0,
+      hasSnapshot: false,
+      knowsRole: this.knowsRole || (this.knowsMemberId && this.knowsLeaderId),
+      knowsMemberId: this.knowsMemberId,
+    };
   }
 }
 
-/** A bijection of `hash`, so two hashes that differ never meet again on equal input. Members of all versions must use the same function. */
-function mix(hash: number, word: number): number {
-  const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
-  return product ^ (product >>> 15);
-}
-
-function mix64(hash: number, value: number | bigint): number {
-  return typeof value === 'number'
-    ? mix(mix(hash, value), Math.floor(value / TWO_POW_32))
-    : mix(mix(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
-}
-
-function mixBytes(hash: number, bytes: Uint8Array): number {
-  let result = mix(hash, bytes.length);
-  for (let i = 0; i < bytes.length; i += 4) {
-    result = mix(
-      result,
-      (bytes[i] ?? 0) | ((bytes[i + 1] ?? 0) << 8) | ((bytes[i + 2] ?? 0) << 16) | ((bytes[i + 3] ?? 0) << 24),
-    );
-  }
-  return result;
+function nextMultiple(value: number, step: number): number {
+  return (Math.floor(value / step) + 1) * step;
 }

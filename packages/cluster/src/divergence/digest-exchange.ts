@@ -1,89 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares the digests of this member's services with those of the other members. A member sends its digest when it has one. A receiver that has its own answers
- * with it. So the later of two members starts their comparison, and nobody stores digests of others.
+ * Collects the digests of the other members for those of this one. A member sends its newest digest. A receiver that
+ * has reached this position answers with its own. So the later of two members starts their comparison.
  */
-import { AeronError, type ErrorHandler } from '@aeron/core/internal';
-import { firstDifference, type ServiceDigest } from './service-digest.ts';
+import { quorumSize } from '../consensus/quorum.ts';
+import { Comparison, type MemberDigest } from './comparison.ts';
+import type { ServiceDigest } from './service-digest.ts';
 
-/** For members that are some snapshots behind. */
-const KEPT_SNAPSHOTS = 4;
-/** Members of the reference, and those without the check, never answer. */
-const ATTEMPTS = 10;
+/** Two minutes under load. A member that is further behind is compared when it has caught up. */
+const KEPT_DIGESTS = 256;
+const KEPT_SNAPSHOTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
 
-export interface DigestMessage extends ServiceDigest {
-  readonly type: 'ServiceDigest';
-  readonly memberId: number;
-  readonly isAnswer: boolean;
-}
+type Place = Pick<MemberDigest, 'memberId' | 'serviceId' | 'logPosition'>;
+
+export type DigestMessage =
+  | (MemberDigest & { readonly type: 'ServiceDigest'; readonly isAnswer: boolean })
+  | (Place & { readonly type: 'NoServiceDigest' });
 
 interface Links {
   send(memberId: number, message: DigestMessage): void;
 }
 
-interface Comparison {
-  readonly own: DigestMessage;
-  /** Members whose digest has not arrived. */
-  readonly awaited: Set<number>;
-  attemptsLeft: number;
-  dueNs: number;
+interface Members {
+  readonly clusterMemberId: number;
+  readonly members: readonly { readonly id: number }[];
+}
+
+/** The comparisons of one service, from old to new. */
+interface History {
+  readonly recent: Comparison[];
+  readonly snapshots: Comparison[];
+  lastDisputed: Comparison | undefined;
+  logPosition: number;
 }
 
 export class DigestExchange {
+  readonly quorum: number;
+  /** Told to the other members. */
+  isRebuilding = false;
   readonly #memberId: number;
   readonly #peerIds: readonly number[];
-  readonly #capacity: number;
-  readonly #onError: ErrorHandler;
-  #comparisons: readonly Comparison[] = [];
+  /** By service id. A service of the reference, or one without the check, has none. */
+  readonly #histories = new Map<number, History>();
 
-  constructor(
-    config: {
-      readonly clusterMemberId: number;
-      readonly members: readonly { readonly id: number }[];
-      readonly serviceCount: number;
-    },
-    onError: ErrorHandler,
-  ) {
-    this.#memberId = config.clusterMemberId;
-    this.#peerIds = config.members.map(({ id }) => id).filter((id) => id !== config.clusterMemberId);
-    this.#capacity = KEPT_SNAPSHOTS * config.serviceCount;
-    this.#onError = onError;
+  constructor({ clusterMemberId, members }: Members) {
+    this.quorum = quorumSize(members.length);
+    this.#memberId = clusterMemberId;
+    this.#peerIds = members.map(({ id }) => id).filter((id) => id !== clusterMemberId);
+  }
+
+  /** All services that take part have reached this position. */
+  get logPosition(): number {
+    return Math.min(...[...this.#histories.values()].map(({ logPosition }) => logPosition));
+  }
+
+  /** The comparisons that matter now. A digest covers all earlier ones since the last snapshot. */
+  get current(): Comparison[] {
+    const current: Comparison[] = [];
+    for (const { lastDisputed, snapshots, recent } of this.#histories.values()) {
+      for (const comparison of [lastDisputed, snapshots.at(-1), recent.at(-1)]) {
+        if (comparison !== undefined) {
+          current.push(comparison);
+        }
+      }
+    }
+    return current;
+  }
+
+  /** The comparisons of all services at a position. */
+  at(logPosition: number): Comparison[] {
+    return [...this.#histories.keys()].flatMap((serviceId) => this.#find(serviceId, logPosition) ?? []);
+  }
+
+  /** The last position before a digest at which no member has differed. */
+  agreedBefore({ serviceId, startPosition, logPosition }: ServiceDigest): number {
+    const agreed = this.#histories
+      .get(serviceId)
+      ?.recent.findLast(
+        ({ own, others, isDisputed }) =>
+          own.logPosition < logPosition &&
+          others.length > 0 &&
+          !isDisputed &&
+          others.every((each) => each.answerHash === own.answerHash),
+      );
+    return Math.max(startPosition, agreed?.own.logPosition ?? 0);
   }
 
   onOwnDigest(digest: ServiceDigest): void {
-    const own: DigestMessage = { ...digest, type: 'ServiceDigest', memberId: this.#memberId, isAnswer: false };
-    const added = { own, awaited: new Set(this.#peerIds), attemptsLeft: ATTEMPTS, dueNs: Number.NEGATIVE_INFINITY };
-    this.#comparisons = [added, ...this.#comparisons].slice(0, this.#capacity);
-  }
-
-  onPeerDigest(other: Omit<DigestMessage, 'type'>, links: Links): void {
-    const { memberId, serviceId, logPosition } = other;
-    const comparison = this.#comparisons.find(
-      ({ own }) => own.serviceId === serviceId && own.logPosition === logPosition,
-    );
-    if (comparison === undefined) {
-      return;
-    }
-    if (!other.isAnswer) {
-      links.send(memberId, { ...comparison.own, isAnswer: true });
-    }
-    const difference = comparison.awaited.delete(memberId) ? firstDifference(comparison.own, other) : undefined;
-    if (difference !== undefined) {
-      const who = `service ${serviceId} has diverged between members ${this.#memberId} and ${memberId}`;
-      this.#onError(new AeronError('CLUSTER', `${who}: ${difference}: snapshotPosition=${logPosition}`));
+    const { serviceId, startPosition, logPosition } = digest;
+    const history = this.#histories.get(serviceId) ?? {
+      recent: [],
+      snapshots: [],
+      lastDisputed: undefined,
+      logPosition,
+    };
+    this.#histories.set(serviceId, history);
+    history.logPosition = logPosition;
+    if (logPosition > startPosition) {
+      const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
+      const comparison = new Comparison(own, this.#peerIds, this.quorum);
+      const last = history.recent.at(-1);
+      // Also behind a snapshot that has failed, the new hashes do not cover the old ones.
+      if (last?.own.logPosition === startPosition) {
+        keep(history.snapshots, last, KEPT_SNAPSHOTS);
+      }
+      keep(history.recent, comparison, KEPT_DIGESTS);
     }
   }
 
-  /** Sends at most one digest per call, so that votes and heartbeats still fit into the channel. */
-  poll(nowNs: number, links: Links): void {
-    const due = this.#comparisons.find(({ attemptsLeft, dueNs }) => attemptsLeft > 0 && nowNs >= dueNs);
-    if (due !== undefined) {
-      due.attemptsLeft--;
-      due.dueNs = nowNs + RETRY_DELAY_NS;
-      for (const memberId of due.awaited) {
-        links.send(memberId, due.own);
+  /** @returns the comparison, if it has changed. */
+  onMessage(message: DigestMessage, links: Links): Comparison | undefined {
+    const { memberId, serviceId, logPosition } = message;
+    const history = this.#histories.get(serviceId);
+    const comparison = this.#find(serviceId, logPosition);
+    const other = message.type === 'ServiceDigest' ? message : undefined;
+    if (other?.isAnswer === false) {
+      if (comparison !== undefined) {
+        links.send(memberId, this.#messageOf(comparison, true));
+      } else if (history === undefined || history.logPosition >= logPosition) {
+        links.send(memberId, { type: 'NoServiceDigest', memberId: this.#memberId, serviceId, logPosition });
       }
     }
+    if (history === undefined || !comparison?.add(memberId, other)) {
+      return undefined;
+    }
+    if (comparison.isDisputed) {
+      history.lastDisputed = comparison;
+    }
+    return comparison;
+  }
+
+  /** Asks the members that have not answered, if that is due. */
+  ask(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
+    for (const comparison of comparisons) {
+      if (nowNs >= comparison.dueNs) {
+        comparison.dueNs = nowNs + RETRY_DELAY_NS;
+        for (const memberId of comparison.awaited) {
+          links.send(memberId, this.#messageOf(comparison, false));
+        }
+      }
+    }
+  }
+
+  #find(serviceId: number, logPosition: number): Comparison | undefined {
+    const history = this.#histories.get(serviceId);
+    const isThere = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
+    return history && (history.recent.findLast(isThere) ?? [history.lastDisputed, ...history.snapshots].find(isThere));
+  }
+
+  #messageOf({ own }: Comparison, isAnswer: boolean): DigestMessage {
+    return { ...own, type: 'ServiceDigest', isRebuilding: this.isRebuilding, isAnswer };
+  }
+}
+
+function keep(list: Comparison[], comparison: Comparison, limit: number): void {
+  if (list.push(comparison) > limit) {
+    list.shift();
   }
 }

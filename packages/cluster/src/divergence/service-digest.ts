@@ -1,47 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a service has done between two snapshots, as hashes, and where two members first differ. See ADR 67. */
+/** What a service has done since its last snapshot, as hashes, and the rules by which members vote on it. See ADR 67. */
 
-/** The rolling hashes behind an entry. */
-export interface Checkpoint {
-  readonly logPosition: number;
-  readonly entryHash: number;
-  readonly outputHash: number;
-}
-
+/** The fields are explained in the layout of the message. */
 export interface ServiceDigest {
   readonly serviceId: number;
-  /** Of the snapshot before; 0 without one. */
+  readonly appVersion: number;
   readonly startPosition: number;
-  /** Of the snapshot. */
   readonly logPosition: number;
-  /** Number of entries from one checkpoint to the next. */
-  readonly stride: number;
+  readonly entryHash: number;
+  readonly actionHash: number;
+  readonly answerHash: number;
+  readonly roleHash: number;
   readonly snapshotHash: number;
-  readonly checkpoints: readonly Checkpoint[];
+  readonly hasSnapshot: boolean;
+  readonly knowsRole: boolean;
+  readonly knowsMemberId: boolean;
 }
 
-/** Compares two digests of one snapshot. @returns the first difference in words; undefined if there is none. */
-export function firstDifference(own: ServiceDigest, other: ServiceDigest): string | undefined {
-  // The hashes begin at different positions if the snapshot before has failed on one member.
-  const inLog = own.startPosition === other.startPosition ? differenceInLog(own, other) : undefined;
-  return inLog ?? (own.snapshotHash === other.snapshotHash ? undefined : 'they wrote different snapshots');
+export const DIFFERENCES = {
+  entryHash: 'the entries differ',
+  actionHash: 'failed callbacks, timers or offered messages differ',
+  snapshotHash: 'the snapshots differ',
+  answerHash: 'the messages to clients differ',
+} as const;
+
+export type Difference = keyof typeof DIFFERENCES;
+
+/** Compares two digests of the same part of the log. A service that knows its role may answer according to it. */
+function differenceOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
+  const counts: Record<Difference, boolean> = {
+    entryHash: true,
+    actionHash: true,
+    snapshotHash: haveComparableSnapshots(a, b),
+    answerHash: a.roleHash === b.roleHash || !(a.knowsRole || b.knowsRole),
+  };
+  return (Object.keys(DIFFERENCES) as Difference[]).find((name) => counts[name] && a[name] !== b[name]);
 }
 
-function differenceInLog(own: ServiceDigest, other: ServiceDigest): string | undefined {
-  if (own.stride !== other.stride) {
-    return `they applied different entries after logPosition=${own.startPosition}`;
-  }
-  let equalPosition = own.startPosition;
-  for (let i = 0; i < Math.max(own.checkpoints.length, other.checkpoints.length); i++) {
-    const [a, b] = [own.checkpoints[i], other.checkpoints[i]];
-    if (a === undefined || a.entryHash !== b?.entryHash) {
-      return `they applied different entries after logPosition=${equalPosition}`;
+/** A difference that is an alarm even without a majority. Answers that name their member differ everywhere. */
+export function disputeOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
+  const difference = differenceOf(a, b);
+  return difference === 'answerHash' && (a.knowsMemberId || b.knowsMemberId) ? undefined : difference;
+}
+
+/** Whether `other` vouches for `own`, including its snapshot. */
+export function confirms(other: ServiceDigest, own: ServiceDigest): boolean {
+  return disputeOf(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
+}
+
+/** Finds a quorum whose members agree with each other, and differ from `suspect`. */
+export function findMajorityAgainst<Digest extends ServiceDigest>(
+  suspect: Digest,
+  all: readonly Digest[],
+  quorum: number,
+): { readonly difference: Difference; readonly majority: readonly Digest[] } | undefined {
+  for (const witness of all) {
+    const difference = differenceOf(suspect, witness);
+    if (difference !== undefined) {
+      const majority = all.filter(
+        (each) => each[difference] === witness[difference] && differenceOf(each, witness) === undefined,
+      );
+      if (majority.length >= quorum) {
+        return { difference, majority };
+      }
     }
-    if (a.outputHash !== b.outputHash) {
-      const place = own.stride === 1 ? 'the entry at' : `one of the entries after logPosition=${equalPosition} up to`;
-      return `they first acted differently on ${place} logPosition=${a.logPosition}`;
-    }
-    equalPosition = a.logPosition;
   }
   return undefined;
+}
+
+/** Another version may write the same state in another format. */
+function haveComparableSnapshots(a: ServiceDigest, b: ServiceDigest): boolean {
+  return a.hasSnapshot && b.hasSnapshot && a.appVersion === b.appVersion;
 }

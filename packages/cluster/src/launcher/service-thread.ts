@@ -52,7 +52,11 @@ export async function runService({ data, onError }: ServerThread<ServiceThreadDa
     plan.notice(describeSettings(containerSettings, plan.config));
   }
   const dormantParkPeriodNs = doorbell === undefined ? 0 : DORMANT_PARK_PERIOD_NS;
-  return { server: await runServer({ ...(await assembleContainer(plan)), dormantParkPeriodNs }, platform, 'owner') };
+  const container = await assembleContainer(plan);
+  // A message can make the service start a promise or a timer that fails. That would end each member, at each replay.
+  process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
+  process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
+  return { server: await runServer({ ...container, dormantParkPeriodNs }, platform, 'owner') };
 }
 
 function wokenBy(doorbell: Doorbell): Platform {

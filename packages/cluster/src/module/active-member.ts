@@ -34,9 +34,11 @@ import type { MemberProgresses } from './members/member-progress.ts';
 import type { ModuleServices } from './module-services.ts';
 import { NodeControl } from './node-control.ts';
 import { Maintenance } from './operating/maintenance.ts';
+import { DivergenceGuard } from './services/divergence-guard.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
 import { ClientSide } from './sessions/client-side.ts';
+import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { StartedMember } from './start/start-member.ts';
 import { StatusDisplay } from './status-display.ts';
 import { StorageReserve } from './storage-reserve.ts';
@@ -71,6 +73,8 @@ export class ActiveMember {
   readonly #inbox: MemberInbox;
   readonly #clients: ClientSide;
   readonly #backups: BackupRequests;
+  readonly #divergence: DivergenceGuard;
+  readonly #snapshotSchedule: SnapshotSchedule;
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
   readonly #nodeControl: NodeControl;
@@ -132,10 +136,21 @@ export class ActiveMember {
     const { authenticator, authorisationService } = parts;
     const sessionContext = { ...services, view: this.view, state, publisher, authenticator, authorisationService };
     this.#clients = new ClientSide(sessionContext, () => this.#toggle.tryRequest('SNAPSHOT'));
+    const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
+    this.#snapshotSchedule = new SnapshotSchedule(services, this.view, trySnapshot);
+    this.#divergence = new DivergenceGuard(services, {
+      view: this.view,
+      digests: parts.digests,
+      links: this.#links,
+      hasReferencePeer: () => this.#inbox.hasReferencePeer,
+      trySnapshot,
+      stepDown: () => this.maintenance.stepDown(-1, { resolve: () => undefined, reject: services.onError }),
+    });
     this.#backups = new BackupRequests(sessionContext);
     this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, onMessage, {
       ...this.#backups.handlers,
-      ServiceDigest: (digest) => parts.digests.onPeerDigest(digest.toObject(), this.#links),
+      ServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'ServiceDigest' }),
+      NoServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'NoServiceDigest' }),
     });
     this.#leaderWork = new LeaderWork(sessionContext);
     this.#reserve = new StorageReserve(services, () => this.#toggle.tryRequest('SNAPSHOT'));
@@ -149,6 +164,7 @@ export class ActiveMember {
       nodeControl: this.#nodeControl,
       status: this.#status,
       maintenance: this.maintenance,
+      divergence: this.#divergence,
     });
     services.extension?.start(extensionControl(sessionContext, this.#clients));
   }
@@ -201,7 +217,8 @@ export class ActiveMember {
       throw new AgentTerminationError('the archive of this member is gone');
     }
     this.#links.poll(nowNs);
-    this.#parts.digests.poll(nowNs, this.#links);
+    this.#divergence.poll(nowNs);
+    this.#snapshotSchedule.poll(nowNs);
     this.maintenance.poll(nowNs);
     this.#backups.poll(nowNs);
     this.#parts.state.onCommit(this.view.commitPosition);

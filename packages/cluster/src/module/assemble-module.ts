@@ -141,7 +141,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     serviceLink,
     serviceAcks: new ServiceAcks(config.serviceCount),
     consensusSubscription,
-    digests: new DigestExchange(config, onError),
+    digests: new DigestExchange(config),
     progresses: new MemberProgresses(),
     authenticator,
     authorisationService: failClosed(authorisationService, onError),

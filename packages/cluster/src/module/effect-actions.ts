@@ -14,6 +14,7 @@ import { LogOperations } from './log/log-operations.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { NodeControl } from './node-control.ts';
 import type { Maintenance } from './operating/maintenance.ts';
+import type { DivergenceGuard } from './services/divergence-guard.ts';
 import { repairServiceMessages } from './services/repair-service-messages.ts';
 import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
@@ -27,6 +28,7 @@ export interface EffectTargets {
   readonly nodeControl: NodeControl;
   readonly status: StatusDisplay;
   readonly maintenance: Maintenance;
+  readonly divergence: DivergenceGuard;
 }
 
 export class EffectActions {
@@ -180,11 +182,11 @@ export class EffectActions {
 
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
     const { onError, submit } = this.#context;
-    const { state, toggle } = this.#targets;
+    const { toggle } = this.#targets;
     let isInBackground = false;
     try {
-      yield* takeSnapshotSet(this.#context, state, effect, () => {
-        if (!effect.isLast) {
+      yield* takeSnapshotSet(this.#context, this.#targets, effect, () => {
+        if (!effect.isLast && !isInBackground) {
           isInBackground = true;
           toggle.hold();
           submit({ type: 'snapshotEnded' });

@@ -33,17 +33,20 @@ import { LogEntries } from './log/log-entries.ts';
 import { LogReader } from './log/log-reader.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
-import { ObservedService } from './observe/observed-service.ts';
+import { ServiceTap } from './observe/service-tap.ts';
 import { ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
+import { ServiceFailures } from './service-failures.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 
 /** Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module. */
 const STREAMS_PER_CLUSTER = 100;
 const FIRST_RESPONSE_STREAM = 121;
 
+type ContainerServer = Server & { readonly failures: ServiceFailures };
+
 /** @throws AeronError ACTIVE_MARK_FILE if another process runs the service; DRIVER_TIMEOUT without a media driver. */
-export async function assembleContainer(plan: ContainerPlan): Promise<Server> {
+export async function assembleContainer(plan: ContainerPlan): Promise<ContainerServer> {
   const { config, platform, notice, signal } = plan;
   const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const facts = { component: 'CONTAINER', serviceId, markDirectory } as const;
@@ -81,7 +84,12 @@ function connectToDriver(
   });
 }
 
-async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerErrors, aeron: Aeron): Promise<Server> {
+async function assemble(
+  plan: ContainerPlan,
+  markFile: MarkFile,
+  errors: ServerErrors,
+  aeron: Aeron,
+): Promise<ContainerServer> {
   const { config, platform } = plan;
   const { serviceId, controlChannel } = config;
   const { onError } = errors;
@@ -99,26 +107,29 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
     timeUnit: undefined,
     leadershipTermId: -1,
   };
-  const callbacks = new ServiceCallbacks(serviceId);
+  const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
-  const observed = observe(plan, state, link);
-  const service = observed ?? plan.service;
+  const tap = newTap(plan, state, link);
+  const count = (): void => void (counters.errors.isClosed || counters.errors.increment());
+  const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
+  const callbacks = new ServiceCallbacks(tap, failures);
   const sessions = new ClientSessions(link, {
     aeron,
     state,
-    observed,
+    tap,
     maxWaitingLength: config.egressQueueLength,
     onError,
   });
-  const entries = new LogEntries({ service, link, callbacks, state, sessions, config, onError });
+  const entries = new LogEntries({ service, link, callbacks, state, tap, sessions, config, onError });
   const parts = {
     aeron,
     clock: platform.clock,
     config,
     archiveConfig: archiveConfigOf(plan, aeron, errors),
     service,
-    cluster: new Cluster(aeron, serviceId, { state, callbacks, link, sessions, observed }),
+    cluster: new Cluster(aeron, serviceId, { state, callbacks, link, sessions, tap }),
     callbacks,
+    tap,
     state,
     sessions,
     link,
@@ -135,6 +146,7 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
   writeHeader(config, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
+    failures,
     agent: new ServiceAgent(parts, markFile),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
@@ -146,17 +158,18 @@ async function assemble(plan: ContainerPlan, markFile: MarkFile, errors: ServerE
   };
 }
 
-/** Undefined if nobody observes the service. */
-function observe(
-  { config, service, observer }: ContainerPlan,
-  state: LogState,
-  link: ModuleLink,
-): ObservedService | undefined {
-  const observers = observer === undefined ? [] : [observer];
-  if (config.checksDivergence) {
-    observers.push(new DigestBuilder(config.serviceId, (digest) => link.postDigest(digest)));
+function newTap({ config, service, observer }: ContainerPlan, state: LogState, link: ModuleLink): ServiceTap {
+  const digests = config.checksDivergence
+    ? new DigestBuilder(config, state, (digest) => link.postDigest(digest))
+    : undefined;
+  const tap = new ServiceTap(state, digests, observer);
+  if (service.onRoleChange !== undefined) {
+    tap.onLocalFact('knowsRole');
   }
-  return observers.length === 0 ? undefined : new ObservedService(service, state, observers);
+  if (service.onNewLeadershipTerm !== undefined) {
+    tap.onLocalFact('knowsLeaderId');
+  }
+  return tap;
 }
 
 function archiveConfigOf({ config, platform }: ContainerPlan, aeron: Aeron, { onError }: ServerErrors) {

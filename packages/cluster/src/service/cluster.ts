@@ -6,8 +6,9 @@ import { AeronError } from '@aeron/core/internal';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ClusterTimeUnitName } from './clustered-service.ts';
+import { viewOf } from './copy-of.ts';
 import type { ModuleLink } from './module-link.ts';
-import type { ObservedService } from './observe/observed-service.ts';
+import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
@@ -38,7 +39,7 @@ export class Cluster {
   readonly #callbacks: ServiceCallbacks;
   readonly #link: ModuleLink;
   readonly #sessions: ClientSessions;
-  readonly #observed: ObservedService | undefined;
+  readonly #tap: ServiceTap;
   readonly #random = new ClusterRandom();
 
   /** @internal For the container. */
@@ -50,7 +51,7 @@ export class Cluster {
       readonly callbacks: ServiceCallbacks;
       readonly link: ModuleLink;
       readonly sessions: ClientSessions;
-      readonly observed: ObservedService | undefined;
+      readonly tap: ServiceTap;
     },
   ) {
     this.aeron = aeron;
@@ -59,16 +60,18 @@ export class Cluster {
     this.#callbacks = parts.callbacks;
     this.#link = parts.link;
     this.#sessions = parts.sessions;
-    this.#observed = parts.observed;
+    this.#tap = parts.tap;
   }
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
   get memberId(): number {
+    this.#tap.onLocalFact('knowsMemberId');
     return this.#state.memberId;
   }
 
   /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
+    this.#tap.onLocalFact('knowsRole');
     return this.#state.role;
   }
 
@@ -121,17 +124,15 @@ export class Cluster {
    */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#callbacks.requireEntry('offer');
-    this.#observed?.onOutput('offer', -1, message, offset, length);
-    this.#link.offer(message, offset, length);
+    const bytes = viewOf(message);
+    this.#tap.onOutput('offer', -1, bytes, offset, length);
+    this.#link.offer(bytes, offset ?? 0, length ?? bytes.length - (offset ?? 0));
   }
 
   /** As `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again. */
   claim(length: number, write: ClaimWriter): void {
     this.#callbacks.requireEntry('claim');
-    const unsent = this.#link.claim(length, write, this.#observed === undefined);
-    if (unsent !== undefined) {
-      this.offer(unsent, 0, length);
-    }
+    this.#link.claim(length, this.#tap.claimWriter('offer', -1, length, write));
   }
 
   /**
@@ -144,25 +145,26 @@ export class Cluster {
    */
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');
-    this.#observed?.onOutput('scheduleTimer', correlationId, String(deadline));
+    this.#tap.onOutput('scheduleTimer', correlationId, viewOf(String(deadline)));
     this.#link.scheduleTimer(correlationId, deadline, this.#state.logPosition);
   }
 
   /** Cancels a timer. No error if there is none. @throws as `scheduleTimer`. */
   cancelTimer(correlationId: number | bigint): void {
     this.#callbacks.requireEntry('cancelTimer');
-    this.#observed?.onOutput('cancelTimer', correlationId);
+    this.#tap.onOutput('cancelTimer', correlationId);
     this.#link.post(new CancelTimerFlyweight(), { correlationId });
   }
 
   /**
-   * Closes the session of a client. `onSessionClose` follows, through the log. Idempotent.
+   * Closes the session of a client, after what this service has sent to it. `onSessionClose` follows, through the log.
+   * Until then its messages still arrive: see `ClientSession.isClosing`. Idempotent.
    *
    * @throws AeronError INVALID_ARGUMENT if there is no such session; CLUSTER as `scheduleTimer`.
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
-    this.#observed?.onOutput('closeSession', clusterSessionId);
+    this.#tap.onOutput('closeSession', clusterSessionId);
     const session = this.session(clusterSessionId);
     if (session === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `no session has this id: clusterSessionId=${clusterSessionId}`);

@@ -28,24 +28,24 @@ export interface LeadershipTerm {
 /** The state of a service as messages, in the order in which they were written. */
 export type SnapshotMessages = AsyncIterable<Message>;
 
-/** What `onTakeSnapshot` returns: messages, usually from a generator. They are read as fast as the archive stores them. */
+/** What `onTakeSnapshot` returns: one message, or many from an array or a generator. They are read as fast as the archive stores them. */
 export type SnapshotContents =
   | Iterable<MessageBytes | MessageParts>
   | AsyncIterable<MessageBytes | MessageParts>
-  | undefined;
+  | MessageBytes;
 
 /** A snapshot that is written while the service goes on with the log, so that clients do not wait for it. */
 export interface BackgroundSnapshot {
   /** Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that. */
-  readonly inBackground: NonNullable<SnapshotContents>;
+  readonly inBackground: SnapshotContents;
 }
 
 /**
  * A replicated service. All members call it with the same entries of the log in the same order, so it must be deterministic: it must not use
  * clocks, random numbers, files or the network, and must not wait. `Cluster` has a time and random numbers that are the same everywhere.
  *
- * An error in a callback ends the node, because its state may differ from the other members' from then on. The exception is
- * `onTakeSnapshot`: then there is no snapshot, and the node goes on.
+ * An error in a callback is logged and counted, and the service goes on with the changes that it has made until then.
+ * An error in `onTakeSnapshot` cancels the snapshot. One in `onStart` ends the node, as does an `AgentTerminationError`.
  *
  * @source aeron-cluster/ClusteredService
  */
@@ -53,7 +53,8 @@ export interface ClusteredService {
   /**
    * The node starts. It may wait here, and nowhere else.
    *
-   * @param snapshot what `onTakeSnapshot` has written; undefined if there is no snapshot. Messages are valid until the next one is read.
+   * @param snapshot what `onTakeSnapshot` has written; undefined if there is no snapshot.
+   * All of it must be read. Messages are valid until the next one is read.
    */
   onStart?(cluster: Cluster, snapshot: SnapshotMessages | undefined): void | Promise<void>;
   /** A client has connected. */
@@ -79,7 +80,11 @@ export interface ClusteredService {
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** A leader begins its term. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;
-  /** Writes a snapshot. @returns the state. The log waits until all of it is stored, except for a {@link BackgroundSnapshot}. */
+  /**
+   * Writes a snapshot. Without this callback, snapshots are refused. A service without state returns `[]`.
+   *
+   * @returns the state. The log waits until all of it is stored, except for a {@link BackgroundSnapshot}.
+   */
   onTakeSnapshot?(): SnapshotContents | BackgroundSnapshot;
   /** This member has another role. The replicated state must not depend on it. */
   onRoleChange?(role: ClusterRole): void;
@@ -87,8 +92,4 @@ export interface ClusteredService {
   onTerminate?(cluster: Cluster): void;
   /** Called all the time, for work that does not change the replicated state. @returns how much was done; 0 lets the node rest. */
   doBackgroundWork?(nowNs: number): number;
-}
-
-export function isBackgroundSnapshot(snapshot: SnapshotContents | BackgroundSnapshot): snapshot is BackgroundSnapshot {
-  return snapshot !== undefined && 'inBackground' in snapshot;
 }

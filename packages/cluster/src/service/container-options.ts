@@ -82,8 +82,18 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
     driverAgentInvoker,
     signal,
     onError: await withDelegatingHandler(config, onError),
-    service: service ?? (await createService(config)),
+    service: checked(service ?? (await createService(config))),
   };
+}
+
+/** Otherwise each message would fail, while the member looks healthy. */
+function checked(service: ClusteredService): ClusteredService {
+  if (typeof service?.onSessionMessage !== 'function') {
+    throw new ConfigurationError(
+      `a service must be an object with the function onSessionMessage: type=${typeof service}`,
+    );
+  }
+  return service;
 }
 
 async function withDelegatingHandler(

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DirectBufferVector, type MessageBytes, type MessageParts } from '@aeron/client';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 
 /** A copy of a message that has to wait: its owner may change the bytes. */
 export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
-  if (Array.isArray(message)) {
-    return Buffer.concat((message as MessageParts).map((part) => copyOfPart(part)));
-  }
-  const bytes = bytesOf(message as MessageBytes);
+  const bytes = viewOf(message);
   // Not `slice`: that of a Buffer shares the memory.
   return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
+}
+
+/** The bytes of a message in one piece, without a copy if possible. @throws AeronError INVALID_ARGUMENT if it is none. */
+export function viewOf(message: MessageBytes | MessageParts): Uint8Array {
+  return Array.isArray(message)
+    ? Buffer.concat((message as MessageParts).map(copyOfPart))
+    : bytesOf(message as MessageBytes);
 }
 
 function copyOfPart(part: MessageParts[number]): Uint8Array {
@@ -19,11 +23,17 @@ function copyOfPart(part: MessageParts[number]): Uint8Array {
 }
 
 function bytesOf(message: MessageBytes): Uint8Array {
+  if (message instanceof Uint8Array) {
+    return message;
+  }
   if (typeof message === 'string') {
-    return new TextEncoder().encode(message);
+    return Buffer.from(message);
   }
   if (message instanceof AtomicBuffer) {
     return message.bytes;
   }
-  return message instanceof DataView ? new Uint8Array(message.buffer, message.byteOffset, message.byteLength) : message;
+  if (!ArrayBuffer.isView(message)) {
+    throw new AeronError('INVALID_ARGUMENT', `a message must be a string or bytes: type=${typeof message}`);
+  }
+  return new Uint8Array(message.buffer, message.byteOffset, message.byteLength);
 }

@@ -5,17 +5,17 @@
  *
  * @source aeron-cluster/ConsensusModuleProxy
  */
-import { errorString, isRetryable, type MessageBytes, type MessageParts, type Publication } from '@aeron/client';
+import { errorString, isRetryable, type Publication } from '@aeron/client';
 import {
   ScheduleTimerAtFlyweight,
   ScheduleTimerFlyweight,
   ServiceAckFlyweight,
+  ServiceDigestFlyweight,
   ServicePositionFlyweight,
 } from '@aeron/codecs/cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { MessageWriter } from '../message-writer.ts';
 import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 import { copyOf } from './copy-of.ts';
@@ -34,6 +34,8 @@ export class ModuleLink {
   readonly claims = new Claims();
   /** Whether the module takes the messages that the reference does not have. See ADR 85. */
   isGreeted = false;
+  /** A longer message could never be appended, and would block each leader. */
+  maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;
   readonly #publication: Publication;
   readonly #header = newSessionHeader();
@@ -54,26 +56,28 @@ export class ModuleLink {
   }
 
   /** Sends a message of the service to the log. The consensus module adds leadership term and time. */
-  offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
+  offer(bytes: Uint8Array, offset: number, length: number): void {
     this.claims.checkNotWriting();
-    if (this.isClear && this.#isTaken(offerBehind(this.#header, this.#publication, message, offset, length))) {
-      return;
-    }
-    const copy = copyOf(message, offset, length);
-    const maxMessageLength = this.#publication.maxMessageLength - SESSION_HEADER_LENGTH;
-    if (copy.length > maxMessageLength) {
-      // Members without back pressure throw at this point, too.
+    const maxMessageLength =
+      Math.min(this.#publication.maxMessageLength, this.maxLogMessageLength) - SESSION_HEADER_LENGTH;
+    if (length > maxMessageLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        `message is too long: length=${copy.length} maxMessageLength=${maxMessageLength}`,
+        `message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
       );
     }
-    this.#waiting.push(() => offerBehind(this.#header, this.#publication, copy));
+    if (!(this.isClear && this.#isTaken(offerBehind(this.#header, this.#publication, bytes, offset, length)))) {
+      const copy = copyOf(bytes, offset, length);
+      this.#waiting.push(() => offerBehind(this.#header, this.#publication, copy));
+    }
   }
 
-  /** @returns as `Claims.write`. */
-  claim(length: number, write: ClaimWriter, maySend: boolean): AtomicBuffer | undefined {
-    return this.claims.write(maySend && this.isClear ? this.#publication : undefined, this.#header, length, write);
+  claim(length: number, write: ClaimWriter): void {
+    const maySend = this.isClear && SESSION_HEADER_LENGTH + length <= this.maxLogMessageLength;
+    const unsent = this.claims.write(maySend ? this.#publication : undefined, this.#header, length, write);
+    if (unsent !== undefined) {
+      this.offer(unsent.bytes, 0, length);
+    }
   }
 
   /** Sends a request without variable-length fields. */
@@ -115,11 +119,9 @@ export class ModuleLink {
     }
   }
 
-  /** Hands over the hashes of a snapshot, for comparison with the other members. */
+  /** Hands over hashes, for comparison with the other members. */
   postDigest(digest: ServiceDigest): void {
-    const writer = new MessageWriter();
-    const length = writer.encode('ServiceDigest', { ...digest, memberId: -1, isAnswer: false });
-    this.#waiting.push(() => this.#publication.offer(writer.buffer, 0, length));
+    this.post(new ServiceDigestFlyweight(), { ...digest, memberId: -1, isRebuilding: false, isAnswer: false });
   }
 
   /** Sends what waits, as far as the module takes it. @returns how many messages were sent. */
@@ -138,7 +140,7 @@ export class ModuleLink {
 
   #isTaken(result: number): boolean {
     if (result < 0 && !isRetryable(result)) {
-      throw new AeronError('CLUSTER', `no more messages to the consensus module: result=${errorString(result)}`);
+      throw new AeronError('CLUSTER', `can't send to the consensus module: result=${errorString(result)}`);
     }
     return result > 0;
   }

@@ -7,6 +7,8 @@ import { ServiceLife, type ServiceParts } from './service-life.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
 const SIGN_OF_LIFE_INTERVAL_MS = 1000;
+/** Background work that fails would fail in each duty cycle. */
+const FAILURE_PAUSE_NS = 1_000_000_000;
 const CYCLES_UNTIL_DORMANT = 50;
 
 export class ServiceAgent implements Agent {
@@ -17,6 +19,7 @@ export class ServiceAgent implements Agent {
   readonly #task: Task<never>;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextSignOfLifeMs = 0;
+  #backgroundAtNs = Number.NEGATIVE_INFINITY;
   /** What the task waits for. */
   #step = '';
   #idleCycles = 0;
@@ -50,9 +53,9 @@ export class ServiceAgent implements Agent {
     this.#parts.cycleTracker.update(this.#parts.clock.nanoTime());
   }
 
-  /** @throws AgentTerminationError with the error of the service, if there is one. */
+  /** @throws AgentTerminationError for any error of the container. */
   doWork(): number {
-    const { clock, link, sessions, service, callbacks, cycleTracker } = this.#parts;
+    const { clock, link, sessions, tap, cycleTracker } = this.#parts;
     const nowNs = clock.nanoTime();
     cycleTracker.measureAndUpdate(nowNs);
     try {
@@ -61,9 +64,8 @@ export class ServiceAgent implements Agent {
       workCount += link.flush();
       this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
-      if (service.doBackgroundWork !== undefined && this.#life.hasStarted) {
-        workCount += callbacks.run('doBackgroundWork', () => service.doBackgroundWork?.(nowNs)) ?? 0;
-      }
+      workCount += this.#doBackgroundWork(nowNs);
+      tap.digests?.poll(nowNs);
       this.#idleCycles = workCount > 0 ? 0 : this.#idleCycles + 1;
       return workCount;
     } catch (error) {
@@ -81,6 +83,18 @@ export class ServiceAgent implements Agent {
       link.close();
       requests.close();
     }
+  }
+
+  #doBackgroundWork(nowNs: number): number {
+    const { service, callbacks } = this.#parts;
+    if (service.doBackgroundWork === undefined || !this.#life.hasStarted || nowNs < this.#backgroundAtNs) {
+      return 0;
+    }
+    const result = callbacks.attempt('doBackgroundWork', () => service.doBackgroundWork?.(nowNs) ?? 0);
+    if (result === undefined) {
+      this.#backgroundAtNs = nowNs + FAILURE_PAUSE_NS;
+    }
+    return typeof result === 'number' ? result : 0;
   }
 
   #tick(nowNs: number): number {

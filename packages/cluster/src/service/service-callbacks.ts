@@ -5,6 +5,8 @@
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import type { ClusteredService } from './clustered-service.ts';
+import type { ServiceTap } from './observe/service-tap.ts';
+import type { ServiceFailures } from './service-failures.ts';
 
 /** Whether each callback handles an entry of the log. */
 const HANDLES_ENTRY = {
@@ -28,28 +30,21 @@ const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .join(', ');
 
 export class ServiceCallbacks {
-  readonly #serviceId: number;
+  readonly #tap: ServiceTap;
+  readonly #failures: ServiceFailures;
   #current: CallbackName | undefined;
 
-  constructor(serviceId: number) {
-    this.#serviceId = serviceId;
+  constructor(tap: ServiceTap, failures: ServiceFailures) {
+    this.#tap = tap;
+    this.#failures = failures;
   }
 
-  /**
-   * Calls the service.
-   *
-   * @throws AgentTerminationError with the service's own text, if it throws, or returns a promise where it must not wait.
-   */
+  /** Calls the service where the caller can't go on without it. @throws AgentTerminationError with its text. */
   run<T>(name: CallbackName, call: () => T): T {
     const outer = this.#current;
     this.#current = name;
     try {
-      const result = call();
-      if (HANDLES_ENTRY[name] && result instanceof Promise) {
-        result.catch(() => undefined); // the error below ends the service
-        throw new Error('it must not return a promise: the state would change at another time on each member');
-      }
-      return result;
+      return call();
     } catch (error) {
       throw this.failure(name, error);
     } finally {
@@ -57,10 +52,52 @@ export class ServiceCallbacks {
     }
   }
 
-  /** What is reported if the service fails in a callback. */
+  /**
+   * Calls the service, and reports its failure.
+   *
+   * @returns undefined after a failure.
+   * @throws AgentTerminationError if the service throws that in order to end the node.
+   */
+  attempt<T>(name: CallbackName, call: () => T): T | undefined {
+    const outer = this.#current;
+    this.#current = name;
+    try {
+      const result = call();
+      if (result instanceof Promise) {
+        this.#onPromise(name, result);
+      }
+      return result;
+    } catch (error) {
+      if (error instanceof AgentTerminationError) {
+        throw error;
+      }
+      this.#tap.onOutput('throw', -1);
+      this.#failures.report(name, error);
+      return undefined;
+    } finally {
+      this.#current = outer;
+    }
+  }
+
+  /** As `attempt`, for an entry without a payload. @param id of its session, timer or term. */
+  applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
+    this.#tap.onEntry(name, id);
+    this.attempt(name, call);
+    this.#tap.onEntryEnd();
+  }
+
   failure(name: CallbackName, cause: unknown): AeronError {
-    const text = cause instanceof Error ? cause.message : String(cause);
-    return new AgentTerminationError(`service ${this.#serviceId} has failed in ${name}: ${text}`, { cause });
+    return new AgentTerminationError(this.#failures.describe(name, cause), { cause });
+  }
+
+  #onPromise(name: CallbackName, promise: Promise<unknown>): void {
+    promise.catch((error) => this.#failures.report(name, error));
+    if (HANDLES_ENTRY[name]) {
+      this.#failures.report(
+        name,
+        'it must not return a promise: the state would change at another time on each member',
+      );
+    }
   }
 
   /** @throws AeronError CLUSTER unless the service handles an entry of the log. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { FragmentAssembler, type Header } from '@aeron/client';
-import type { AtomicBuffer } from '@aeron/core';
+import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { findClusterCounter } from '../status/find-cluster-counter.ts';
 import { ScriptedModule } from '../testing/scripted-module.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
@@ -173,22 +174,25 @@ describe('a service container', () => {
     expect(service.list).toEqual([long]);
   });
 
-  it.each(['catches up', 'changes its role'])('applies nothing after an error while it %s', async (moment) => {
-    const service = new ListService();
-    const module = await joined(service);
-    module.message(1, 'one');
-    module.message(1, 'two');
-    await stage.advance(50);
-    module.loseLog();
-    await stage.until(() => service.events.includes('role FOLLOWER'));
-    service[moment === 'catches up' ? 'onText' : 'onRoleChange'] = () => {
-      throw new Error('a bug');
-    };
-    await module.openLog();
-    module.commit();
-    await module.until(() => service.events.includes('terminate'));
-    expect(service.list).toEqual(moment === 'catches up' ? ['one'] : ['one', 'two']);
-  });
+  it.each(['catches up', 'changes its role'])(
+    'applies nothing after the service has ended the node while it %s',
+    async (moment) => {
+      const service = new ListService();
+      const module = await joined(service);
+      module.message(1, 'one');
+      module.message(1, 'two');
+      await stage.advance(50);
+      module.loseLog();
+      await stage.until(() => service.events.includes('role FOLLOWER'));
+      service[moment === 'catches up' ? 'onText' : 'onRoleChange'] = () => {
+        throw new AgentTerminationError('a bug');
+      };
+      await module.openLog();
+      module.commit();
+      await module.until(() => service.events.includes('terminate'));
+      expect(service.list).toEqual(moment === 'catches up' ? ['one'] : ['one', 'two']);
+    },
+  );
 
   it('does no background work before the service has started', async () => {
     const doBackgroundWork = jest.fn(() => 0);
@@ -281,36 +285,60 @@ describe('a service container', () => {
     expect(next.cluster?.time).toBe(1234);
   });
 
-  it('goes on when a snapshot fails', async () => {
-    const service = new ListService();
-    service.onTakeSnapshot = () => {
-      throw new Error('no state');
-    };
+  it.each<[string, object]>([
+    ['has failed in onTakeSnapshot: Unexpected end', { onTakeSnapshot: () => JSON.parse('') }],
+    ['has no onTakeSnapshot', { onTakeSnapshot: undefined }],
+    ['has no onStart', { onStart: undefined, onTakeSnapshot: () => ['state'] }],
+    ['returned=[object Undefined]', { onTakeSnapshot: () => undefined }],
+    ['returned=[object Promise]', { onTakeSnapshot: () => Promise.resolve([]) }],
+    ['returned=[object Map]', { onTakeSnapshot: () => new Map([['key', 'value']]) }],
+    ['a string or bytes: type=number', { onTakeSnapshot: () => [42] }],
+  ])('goes on without a snapshot, and says: %s', async (text, callbacks) => {
+    const service = Object.assign(new ListService(), callbacks);
     const module = await joined(service);
     module.requestSnapshot();
     module.message(1, 'one');
     module.commit();
     expect(await module.awaitAck(2)).toMatchObject({ relevantId: -1 });
     await module.until(() => service.list.length === 1);
-    expect(errors[0]).toContain('service 0 has failed in onTakeSnapshot: no state');
+    expect(errors[0]).toContain(text);
   });
 
-  it("ends with the service's own error", async () => {
-    const service = new ListService();
-    service.onText = () => {
-      throw new Error('out of stock');
-    };
-    const module = await ScriptedModule.open(stage);
-    const container = await launch(service);
-    await module.awaitAck(0);
-    await module.openLog();
-    await module.awaitAck(1);
-    module.message(1, 'one');
+  it.each([true, false])('takes a string as one message, and starts only if that is read: %s', async (isRead) => {
+    const service = Object.assign(new ListService(), { onTakeSnapshot: () => 'state' });
+    const module = await joined(service);
+    module.requestSnapshot();
     module.commit();
-    await expect(stage.settle(container.closed)).rejects.toMatchObject({
-      message: 'service 0 has failed in onSessionMessage: out of stock',
+    const { relevantId, logPosition } = await module.awaitAck(2);
+    await module.close();
+    await stage.until(() => service.events.includes('terminate'));
+    const nextModule = await ScriptedModule.open(stage, {
+      leadershipTermId: 0,
+      logPosition,
+      timestamp: 1,
+      snapshotRecordingIds: [relevantId],
     });
-    expect(service.events).toEqual(['role LEADER', 'terminate']);
+    const next = Object.assign(new ListService(), isRead ? {} : { onStart: () => undefined });
+    await launch(next);
+    expect((await nextModule.awaitAck(0)).relevantId >= 0).toBe(isRead);
+    expect(next.list).toEqual(isRead ? ['state'] : []);
+    expect(errors.join().includes('has not read the whole snapshot')).toBe(!isRead);
+  });
+
+  it('goes on whatever the service throws, counts all of it, and logs some', async () => {
+    const service = new ListService();
+    service.onText = (text) => {
+      throw text === '0' ? new Error('out of stock') : Object.create(null);
+    };
+    const module = await joined(service);
+    for (let i = 0; i < 30; i++) {
+      module.commit(module.message(1, String(i)));
+    }
+    await module.until(() => service.list.length === 30);
+    expect(errors[0]).toBe('service 0 has failed in onSessionMessage: out of stock');
+    expect(errors).toHaveLength(20);
+    const counters = (service.cluster as Cluster).aeron.countersReader;
+    expect(counters.getCounterValue(findClusterCounter(counters, 'CONTAINER_ERRORS', 0))).toBe(30);
   });
 
   it('tells the consensus module if the service can’t start', async () => {
@@ -326,18 +354,25 @@ describe('a service container', () => {
     });
   });
 
-  it('refuses a callback that waits', async () => {
-    const service = { onSessionMessage: async (): Promise<void> => undefined };
-    const module = await ScriptedModule.open(stage);
-    const container = await launch(service);
-    await module.awaitAck(0);
-    await module.openLog();
-    await module.awaitAck(1);
-    module.message(1, 'one');
-    module.commit();
-    await expect(stage.settle(container.closed)).rejects.toMatchObject({
-      message: expect.stringContaining('must not return a promise'),
-    });
+  it('reports a callback that returns a promise, and its rejection', async () => {
+    const module = await joined({ onSessionMessage: () => Promise.reject(new Error('too late')) });
+    module.commit(module.message(1, 'one'));
+    await module.until(() => errors.length === 2);
+    expect(errors.join()).toMatch(/must not return a promise.*onSessionMessage: too late/);
+  });
+
+  it('closes a session whose last messages nobody reads, after a while', async () => {
+    const service = new ListService();
+    const module = await joined(service);
+    module.openSession(3);
+    service.onText = () => {
+      service.cluster?.session(3)?.send('bye');
+      service.cluster?.closeSession(3);
+    };
+    module.commit(module.message(3, 'go'));
+    await stage.advance(10_500, 20);
+    await module.until(() => module.requests.includes('close 3'));
+    expect(errors).toEqual([expect.stringContaining('does not read its last messages')]);
   });
 
   it('ends at the position that the consensus module names', async () => {

@@ -16,6 +16,7 @@ import { type ArchiveClientConfig, type ArchiveSession, RecordingPos } from '@ae
 import { openReplay } from '@aeron/archive/internal';
 import { type Aeron, ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
+import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
 import {
   AeronError,
@@ -37,6 +38,7 @@ import type { LogEntries } from './log/log-entries.ts';
 import type { LogReader } from './log/log-reader.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { JoinRequest, ModuleRequests } from './module-requests.ts';
+import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
 import { loadSnapshot } from './snapshot/load-snapshot.ts';
@@ -56,6 +58,7 @@ export interface ServiceParts {
   readonly service: ClusteredService;
   readonly cluster: Cluster;
   readonly callbacks: ServiceCallbacks;
+  readonly tap: ServiceTap;
   readonly state: LogState;
   readonly sessions: ClientSessions;
   readonly link: ModuleLink;
@@ -156,14 +159,17 @@ export class ServiceLife {
         sessions.add(session);
       }
       state.timeUnit = snapshot.timeUnit;
+      this.#parts.entries.versions.logVersion = snapshot.appVersion;
       yield* this.#start(snapshot.messages);
+      snapshot.checkRead();
     } finally {
       snapshot.close();
     }
   }
 
   *#start(snapshot: SnapshotMessages | undefined): Task<void> {
-    const { service, callbacks, cluster } = this.#parts;
+    const { service, callbacks, cluster, tap } = this.#parts;
+    tap.onStart();
     const started = callbacks.run('onStart', () => service.onStart?.(cluster, snapshot));
     if (started instanceof Promise) {
       try {
@@ -253,10 +259,11 @@ export class ServiceLife {
     }
   }
 
-  #onJoined({ request }: JoinedLog): void {
+  #onJoined({ request, image }: JoinedLog): void {
     const { aeron, config, state, link, requests, sessions, onMember } = this.#parts;
     const { countersReader: counters } = aeron;
     requests.join = undefined;
+    link.maxLogMessageLength = computeMaxMessageLength(image.termBufferLength);
     link.acknowledge(request.logPosition, state.time);
     const counterId = RecordingPos.findCounterIdBySession(counters, request.logSessionId);
     if (counterId !== NULL_COUNTER_ID) {
@@ -269,7 +276,7 @@ export class ServiceLife {
     if (role !== 'LEADER') {
       sessions.disconnectAll();
     } else {
-      sessions.resetClosing();
+      sessions.repeatClosing();
       if (config.isRespondingService && !request.isStartup) {
         sessions.connectAll();
       }
@@ -353,7 +360,7 @@ export class ServiceLife {
     if (!this.#hasTerminated) {
       this.#hasTerminated = true;
       try {
-        callbacks.run('onTerminate', () => service.onTerminate?.(cluster));
+        callbacks.attempt('onTerminate', () => service.onTerminate?.(cluster));
       } catch (error) {
         onError(toError(error));
       }
@@ -364,7 +371,7 @@ export class ServiceLife {
     const { state, service, callbacks } = this.#parts;
     if (state.role !== role) {
       state.role = role;
-      callbacks.run('onRoleChange', () => service.onRoleChange?.(role));
+      callbacks.attempt('onRoleChange', () => service.onRoleChange?.(role));
     }
   }
 }

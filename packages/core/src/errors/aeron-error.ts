@@ -34,6 +34,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'The `cause` of the error with which a member ends to rebuild its state. Launch its consensus module and new services again.',
   },
+  CLUSTER_SERVICE: {
+    category: 'ERROR',
+    doc: 'A replicated service has thrown the `cause`. Its changes up to there stay, and it goes on with the next entry.',
+  },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',

@@ -2,8 +2,10 @@
 import { AeronError, assert, type Task, until } from '@aeron/core/internal';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
+import { purgeRecording } from '../../recordings/archive-calls.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogContext } from '../log/log-context.ts';
+import type { DivergenceGuard } from '../services/divergence-guard.ts';
 import { repairServiceMessages } from '../services/repair-service-messages.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import { writeModuleSnapshot } from './module-snapshot.ts';
@@ -13,12 +15,12 @@ import { recordSnapshot } from './record-snapshot.ts';
 /**
  * Writes the snapshot of the module, and makes it and those of the services known. They only count together, and only if all can be read.
  *
- * @param onBackground called if services are still writing when the state of the module is stored. The log can go on then.
+ * @param onBackground called while the set waits for services or other members. The log can go on then.
  */
 export function* takeSnapshotSet(
   context: LogContext,
-  state: ReplicatedState,
-  { leadershipTermId, logPosition, snapshotRecordingIds }: TakeSnapshot,
+  { state, divergence }: { readonly state: ReplicatedState; readonly divergence: DivergenceGuard },
+  { leadershipTermId, logPosition, snapshotRecordingIds, isLast }: TakeSnapshot,
   onBackground: () => void,
 ): Task<void> {
   const { archive, clusterClock, config, counters, extension, recordingLog, serviceAcks } = context;
@@ -45,6 +47,12 @@ export function* takeSnapshotSet(
   }
   for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
     yield* readBack(archive, config, recordingId, logPosition);
+  }
+  if (!(yield* divergence.approves(logPosition, isLast, onBackground))) {
+    for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
+      yield* purgeRecording(archive, recordingId);
+    }
+    throw new AeronError('CLUSTER', 'no majority of the members has confirmed its contents');
   }
   for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...common, serviceId, recordingId });

@@ -110,8 +110,8 @@ const work = settingsTable(
     }),
     checksDivergence: boolean({
       property: 'aeron.cluster.service.divergence.check',
-      default: false,
-      doc: 'Whether members compare hashes of entries, sent messages and state at each snapshot, and report the first difference.',
+      default: true,
+      doc: 'Whether members compare hashes of what their services do. A member that differs from the majority rebuilds its state.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',

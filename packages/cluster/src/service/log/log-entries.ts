@@ -25,8 +25,10 @@ import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import type { LogState } from '../cluster.ts';
 import type { ClusteredService } from '../clustered-service.ts';
 import type { ModuleLink } from '../module-link.ts';
+import type { ServiceTap } from '../observe/service-tap.ts';
 import type { ServiceCallbacks } from '../service-callbacks.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
+import { VersionWatch } from './version-watch.ts';
 
 const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId;
 const closeReasonName = enumNames(CloseReason);
@@ -40,6 +42,7 @@ export interface SnapshotRequest {
 export interface LogEntriesParts {
   readonly service: ClusteredService;
   readonly callbacks: ServiceCallbacks;
+  readonly tap: ServiceTap;
   readonly state: LogState;
   readonly link: ModuleLink;
   readonly sessions: ClientSessions;
@@ -50,18 +53,22 @@ export interface LogEntriesParts {
 export class LogEntries {
   /** Set by an entry. Whoever reads the log takes the snapshot before the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
+  readonly versions: VersionWatch;
   readonly #parts: LogEntriesParts;
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>;
 
   constructor(parts: LogEntriesParts) {
     this.#parts = parts;
+    this.versions = new VersionWatch(parts.config.appVersion, parts.onError);
     const { service, callbacks } = parts;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: ({ correlationIdExact, timestamp }, header) => {
         this.#advance(header, timestamp);
         parts.link.onTimerEvent(header.position);
-        callbacks.run('onTimerEvent', () => service.onTimerEvent?.(exactValue(correlationIdExact), timestamp));
+        this.versions.check(header.position);
+        const id = exactValue(correlationIdExact);
+        callbacks.applyEntry('onTimerEvent', id, () => service.onTimerEvent?.(id, timestamp));
       },
       SessionOpenEvent: (event, header) => this.#onSessionOpen(event, header),
       SessionCloseEvent: (event, header) => this.#onSessionClose(event, header),
@@ -73,7 +80,7 @@ export class LogEntries {
   /**
    * Handles one entry.
    *
-   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the service fails.
+   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the service throws it.
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     const { header: sbe, id } = CLUSTER_SCHEMA;
@@ -85,19 +92,18 @@ export class LogEntries {
       this.#router.route(buffer, offset, length, header);
       return;
     }
-    const { service, callbacks, sessions } = this.#parts;
+    const { service, callbacks, sessions, state, tap } = this.#parts;
     const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, timestamp);
-    callbacks.run('onSessionMessage', () =>
-      service.onSessionMessage(
-        sessions.get(clusterSessionId),
-        timestamp,
-        buffer,
-        offset + SESSION_HEADER_LENGTH,
-        length - SESSION_HEADER_LENGTH,
-        header,
-      ),
+    this.versions.check(state.logPosition);
+    const session = sessions.get(clusterSessionId);
+    const payloadOffset = offset + SESSION_HEADER_LENGTH;
+    const payloadLength = length - SESSION_HEADER_LENGTH;
+    tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
+    callbacks.attempt('onSessionMessage', () =>
+      service.onSessionMessage(session, timestamp, buffer, payloadOffset, payloadLength, header),
     );
+    tap.onEntryEnd();
   }
 
   #advance({ position }: Header, timestamp: number): void {
@@ -115,7 +121,7 @@ export class LogEntries {
     if (state.role === 'LEADER' && config.isRespondingService) {
       sessions.connect(clusterSessionId);
     }
-    callbacks.run('onSessionOpen', () => service.onSessionOpen?.(session, timestamp));
+    callbacks.applyEntry('onSessionOpen', session.id, () => service.onSessionOpen?.(session, timestamp));
   }
 
   #onSessionClose(event: SessionCloseEventFlyweight, header: Header): void {
@@ -129,7 +135,7 @@ export class LogEntries {
       onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${facts}`, { category: 'WARN' }));
       return;
     }
-    callbacks.run('onSessionClose', () => service.onSessionClose?.(session, timestamp, reason));
+    callbacks.applyEntry('onSessionClose', session.id, () => service.onSessionClose?.(session, timestamp, reason));
   }
 
   #onAction({ action, flags, timestamp }: ClusterActionRequestFlyweight, header: Header): void {
@@ -151,7 +157,8 @@ export class LogEntries {
     state.leadershipTermId = leadershipTermId;
     state.timeUnit = timeUnit;
     const { termBaseLogPosition, leaderMemberId, logSessionId } = event;
-    callbacks.run('onNewLeadershipTerm', () =>
+    this.versions.logVersion = appVersion;
+    callbacks.applyEntry('onNewLeadershipTerm', leadershipTermId, () =>
       service.onNewLeadershipTerm?.({
         leadershipTermId,
         logPosition: header.position,

@@ -2,10 +2,8 @@
 /** Sees what goes into a service and what comes out of it. All of that must be the same on all members. */
 import type { CallbackName } from '../service-callbacks.ts';
 
-/** The calls by which a service acts. */
-export const OUTPUT_KINDS = ['send', 'offer', 'scheduleTimer', 'cancelTimer', 'closeSession'] as const;
-
-export type OutputKind = (typeof OUTPUT_KINDS)[number];
+/** The calls by which a service acts, and the failure of a callback. */
+export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'throw';
 
 /** An entry of the log, as the service gets it. */
 export interface ObservedEntry {

@@ -12,7 +12,6 @@ interface Entry {
 }
 
 export class ClientSessions {
-  readonly #link: ModuleLink;
   readonly #egressServices: EgressServices;
   /** In the order of the ids. */
   #entries = new Map<number, Entry>();
@@ -20,13 +19,12 @@ export class ClientSessions {
   /** Those that have something to do. */
   readonly #busy = new Set<SessionEgress>();
 
-  constructor(link: ModuleLink, services: Omit<EgressServices, 'giveUp' | 'busy' | 'claims'>) {
-    this.#link = link;
+  constructor(link: ModuleLink, services: Omit<EgressServices, 'postClose' | 'busy' | 'claims'>) {
     this.#egressServices = {
       ...services,
       busy: this.#busy,
       claims: link.claims,
-      giveUp: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
+      postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
     };
   }
 
@@ -76,14 +74,16 @@ export class ClientSessions {
   requestClose(session: ClientSession): void {
     if (!session.isClosing) {
       session.isClosing = true;
-      this.#link.post(new CloseSessionFlyweight(), { clusterSessionId: session.id });
+      this.#entries.get(session.id)?.egress.close();
     }
   }
 
   /** This member leads now. Requests of an earlier leader may be lost. */
-  resetClosing(): void {
-    for (const { session } of this.#entries.values()) {
-      session.isClosing = false;
+  repeatClosing(): void {
+    for (const { session, egress } of this.#entries.values()) {
+      if (session.isClosing) {
+        egress.close();
+      }
     }
   }
 

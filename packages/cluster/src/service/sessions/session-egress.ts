@@ -15,23 +15,26 @@ import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../cluster.ts';
-import { copyOf } from '../copy-of.ts';
-import type { ObservedService } from '../observe/observed-service.ts';
+import { copyOf, viewOf } from '../copy-of.ts';
+import type { ServiceTap } from '../observe/service-tap.ts';
 import type { ClientSessionFacts } from './client-session.ts';
+
+/** A session that the service closes waits this long for a client that reads nothing. */
+const CLOSE_TIMEOUT_NS = 10e9;
 
 /** What all sessions of a service share. */
 export interface EgressServices {
   readonly aeron: Aeron;
   readonly state: LogState;
   readonly claims: Claims;
-  readonly observed: ObservedService | undefined;
+  readonly tap: ServiceTap;
   /** Bytes that may wait for one client. */
   readonly maxWaitingLength: number;
   readonly onError: ErrorHandler;
   /** Those to poll. */
   readonly busy: Set<SessionEgress>;
-  /** Ends the session of a client that does not keep up. */
-  readonly giveUp: (clusterSessionId: number) => void;
+  /** Asks the consensus module for the end of a session. */
+  readonly postClose: (clusterSessionId: number) => void;
 }
 
 interface WaitingMessage {
@@ -48,6 +51,8 @@ export class SessionEgress {
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
   #waitingLength = 0;
+  /** Set while the end of the session waits for `count` messages. */
+  #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
   constructor(services: EgressServices, facts: ClientSessionFacts) {
     this.#services = services;
@@ -70,11 +75,29 @@ export class SessionEgress {
     this.#waiting = [];
     this.#waitingLength = 0;
     this.#services.busy.delete(this);
+    if (this.#closing !== undefined) {
+      this.#postClose();
+    }
   }
 
-  send(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
-    this.#services.claims.checkNotWriting();
-    this.#services.observed?.onOutput('send', this.#facts.clusterSessionId, message, offset, length);
+  /** Ends the session behind the messages that wait. The module tells the client through the same stream. */
+  close(): void {
+    if (this.#waiting.length === 0) {
+      this.#postClose();
+    } else {
+      this.#closing = { count: this.#waiting.length, deadlineNs: undefined };
+    }
+  }
+
+  send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
+    const { claims, tap } = this.#services;
+    claims.checkNotWriting();
+    const bytes = viewOf(message);
+    tap.onOutput('send', this.#facts.clusterSessionId, bytes, offset, length);
+    this.#deliver(bytes, offset, length ?? bytes.length - offset);
+  }
+
+  #deliver(message: Uint8Array, offset: number, length: number): void {
     if (this.#pending === undefined) {
       return;
     }
@@ -96,17 +119,39 @@ export class SessionEgress {
   }
 
   claim(length: number, write: ClaimWriter): void {
-    const { claims, observed, state } = this.#services;
-    const maySend = observed === undefined && this.#waiting.length === 0;
+    const { claims, tap, state } = this.#services;
+    const maySend = this.#waiting.length === 0;
     this.#stamp(state.leadershipTermId, state.time);
-    const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, write);
+    const tapped = tap.claimWriter('send', this.#facts.clusterSessionId, length, write);
+    const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
     if (unsent !== undefined) {
-      this.send(unsent, 0, length);
+      this.#deliver(unsent.bytes, 0, length);
     }
   }
 
   /** Sends what waits, as far as the client takes it. @returns how much was done. */
   poll(nowNs: number): number {
+    const sent = this.#sendWaiting(nowNs);
+    const closing = this.#closing;
+    if (closing !== undefined) {
+      closing.count -= sent;
+      if (closing.count <= 0) {
+        this.#postClose();
+      } else if (sent > 0 || closing.deadlineNs === undefined) {
+        closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
+      } else if (nowNs >= closing.deadlineNs) {
+        this.#giveUp('a client does not read its last messages', `waiting=${this.#waitingLength} bytes`);
+      }
+    }
+    return sent;
+  }
+
+  #postClose(): void {
+    this.#closing = undefined;
+    this.#services.postClose(this.#facts.clusterSessionId);
+  }
+
+  #sendWaiting(nowNs: number): number {
     this.#publication ??= this.#open(nowNs);
     const publication = this.#publication;
     if (publication === undefined) {
@@ -170,8 +215,8 @@ export class SessionEgress {
   #giveUp(problem: string, details: string): void {
     const { clusterSessionId } = this.#facts;
     const facts = `clusterSessionId=${clusterSessionId} ${details}`;
+    this.#postClose();
     this.disconnect();
     this.#services.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
-    this.#services.giveUp(clusterSessionId);
   }
 }

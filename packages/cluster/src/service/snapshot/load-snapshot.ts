@@ -38,8 +38,11 @@ export interface SnapshotPlace extends AppVersionRule {
 export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionFacts[];
   readonly timeUnit: ClusterTimeUnitName;
+  readonly appVersion: number;
   /** To be read before the snapshot is closed. */
   readonly messages: SnapshotMessages;
+  /** @throws AeronError CLUSTER if the service has left messages unread. */
+  checkRead(): void;
   close(): void;
 }
 
@@ -64,10 +67,22 @@ export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Ta
       const versions = `appVersion=${formatVersion(appVersion)} snapshot=${formatVersion(head.appVersion)}`;
       throw new AeronError('CLUSTER', `the snapshot is of an incompatible version of the service: ${versions}`);
     }
+    const read = { position: replay.image.position };
     return {
       sessions: head.sessions,
       timeUnit: head.timeUnit,
-      messages: messagesOf(replay, recordingId, stopPosition),
+      appVersion: head.appVersion,
+      messages: messagesOf(replay, recordingId, stopPosition, read),
+      checkRead: () => {
+        if (read.position < stopPosition) {
+          const facts = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
+          const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
+          throw new AeronError(
+            'CLUSTER',
+            `onStart has not read the whole snapshot, so state would be lost: ${facts}; ${advice}`,
+          );
+        }
+      },
       close: () => replay.close(),
     };
   } catch (error) {
@@ -134,11 +149,20 @@ class SnapshotHead {
   }
 }
 
-async function* messagesOf(replay: Replay, recordingId: number, stopPosition: number): AsyncGenerator<Message, void> {
-  yield* replay.subscription.messages({ endOnDisconnect: true });
+async function* messagesOf(
+  replay: Replay,
+  recordingId: number,
+  stopPosition: number,
+  read: { position: number },
+): AsyncGenerator<Message, void> {
+  for await (const message of replay.subscription.messages({ endOnDisconnect: true })) {
+    read.position = message.position;
+    yield message;
+  }
   if (replay.image.position < stopPosition) {
     throw incomplete(replay, recordingId, stopPosition);
   }
+  read.position = stopPosition;
 }
 
 function checkNotOver(replay: Replay, recordingId: number, stopPosition: number): void {

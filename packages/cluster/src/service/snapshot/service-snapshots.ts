@@ -4,8 +4,8 @@
 import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { withArchive } from '../../recordings/with-archive.ts';
-import { isBackgroundSnapshot, type SnapshotContents } from '../clustered-service.ts';
 import type { ServiceParts } from '../service-life.ts';
+import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snapshot-contents.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 
 const FAILED = -1;
@@ -60,8 +60,14 @@ export class ServiceSnapshots {
   *#write(): Task<void> {
     const { aeron, archiveConfig, clock, config, link, onError, sessions, snapshotTracker, state } = this.#parts;
     const startNs = clock.nanoTime();
+    const { service, tap } = this.#parts;
+    const { logPosition } = state;
+    tap.onSnapshotBegin();
     let recordingId = FAILED;
     try {
+      if (service.onTakeSnapshot === undefined) {
+        throw new AeronError('CLUSTER', 'the service has no onTakeSnapshot; if it has no state, let that return []');
+      }
       recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
         takeSnapshot(archive, {
           channel: config.snapshotChannel,
@@ -70,6 +76,12 @@ export class ServiceSnapshots {
           state,
           sessions: sessions.values(),
           onWritten: () => this.#writtenCount++,
+          onMessage: (message) => {
+            if (service.onStart === undefined) {
+              throw new AeronError('CLUSTER', 'the service has no onStart that could read what onTakeSnapshot writes');
+            }
+            tap.onSnapshotMessage(message);
+          },
           contents: (id) => this.#contents(id),
         }),
       );
@@ -82,6 +94,7 @@ export class ServiceSnapshots {
         ),
       );
     }
+    tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
     if (this.#acknowledgedId === undefined) {
       this.#acknowledge(recordingId);
@@ -91,18 +104,18 @@ export class ServiceSnapshots {
     }
   }
 
-  #contents(recordingId: number): SnapshotContents {
-    const { callbacks, config, link, service } = this.#parts;
+  #contents(recordingId: number): SnapshotSequence {
+    const { callbacks, link, service } = this.#parts;
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
     if (!isBackgroundSnapshot(snapshot)) {
-      return snapshot;
+      return sequenceOf(snapshot);
     }
-    // The reference takes an acknowledged snapshot for complete. The hashes of the divergence check begin anew where a snapshot ends.
-    if (link.isGreeted && !config.checksDivergence) {
+    // The reference takes an acknowledged snapshot for complete.
+    if (link.isGreeted) {
       link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
       this.#acknowledge(recordingId);
     }
-    return snapshot.inBackground;
+    return sequenceOf(snapshot.inBackground);
   }
 
   #acknowledge(recordingId: number): void {

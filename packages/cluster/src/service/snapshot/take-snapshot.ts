@@ -20,8 +20,8 @@ import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFl
 import { AeronError, AtomicBuffer, settledPromise, type Task, until } from '@aeron/core/internal';
 import { type Recording, recordPublication } from '../../recordings/recording.ts';
 import type { LogState } from '../cluster.ts';
-import type { SnapshotContents } from '../clustered-service.ts';
 import type { ClientSession } from '../sessions/client-session.ts';
+import type { SnapshotSequence } from './snapshot-contents.ts';
 
 /** Type of a snapshot with the state of a service. */
 export const SERVICE_SNAPSHOT_TYPE_ID = 2;
@@ -37,7 +37,9 @@ export interface SnapshotSource {
   readonly state: Pick<LogState, 'logPosition' | 'leadershipTermId' | 'timeUnit'>;
   readonly appVersion: number;
   readonly sessions: Iterable<ClientSession>;
-  readonly contents: (recordingId: number) => SnapshotContents;
+  readonly contents: (recordingId: number) => SnapshotSequence;
+  /** Sees each message of the service before it is written. */
+  readonly onMessage: (message: MessageBytes | MessageParts) => void;
   /** Called for each message, so that the thread does not idle between them. */
   readonly onWritten: () => void;
 }
@@ -55,7 +57,7 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
       yield* writer.session(session);
     }
     yield* writer.mark('END', source);
-    yield* writer.contents(source.contents(recording.recordingId));
+    yield* writer.contents(source.contents(recording.recordingId), source.onMessage);
     yield* recording.reached(publication.position);
     return recording.recordingId;
   } finally {
@@ -100,19 +102,17 @@ class SnapshotWriter {
     yield* this.#write(buffer);
   }
 
-  *contents(contents: SnapshotContents): Task<void> {
-    if (contents === undefined) {
-      return;
-    }
+  *contents(contents: SnapshotSequence, onMessage: SnapshotSource['onMessage']): Task<void> {
     if (Symbol.iterator in contents) {
       for (const message of contents) {
+        onMessage(message);
         yield* this.#write(message);
       }
       return;
     }
     const iterator = contents[Symbol.asyncIterator]();
     for (;;) {
-      const { done, value } = yield* settledPromise('AWAIT_SERVICE', this.#writeSome(iterator));
+      const { done, value } = yield* settledPromise('AWAIT_SERVICE', this.#writeSome(iterator, onMessage));
       if (done) {
         return;
       }
@@ -123,13 +123,19 @@ class SnapshotWriter {
   /** Each wait of the task costs a turn of the event loop, which is too much for a single message. @returns the first result that is not written. */
   async #writeSome<Part extends MessageBytes | MessageParts>(
     iterator: AsyncIterator<Part>,
+    onMessage: SnapshotSource['onMessage'],
   ): Promise<IteratorResult<Part>> {
     const endPosition = this.#publication.position + LENGTH_PER_STEP;
-    let next = await iterator.next();
-    while (!next.done && this.#publication.position < endPosition && this.#publication.offer(next.value) > 0) {
-      next = await iterator.next();
+    for (;;) {
+      const next = await iterator.next();
+      if (next.done) {
+        return next;
+      }
+      onMessage(next.value);
+      if (this.#publication.position >= endPosition || this.#publication.offer(next.value) < 0) {
+        return next;
+      }
     }
-    return next;
   }
 
   *#write(message: MessageBytes | MessageParts): Task<void> {

@@ -34,7 +34,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** @internal */
   constructor(timeline: Timeline, options: SimulationOptions<Service>) {
-    const { service, nodes = 3, allowsNodeFailures = false, checksDeterminism = true } = options;
+    const {
+      service,
+      nodes = 3,
+      allowsNodeFailures = false,
+      allowsServiceErrors = allowsNodeFailures,
+      checksDeterminism = true,
+    } = options;
     const hostNames = Array.from({ length: nodes }, (_, id) => `node${id}`);
     const members = planMembers(hostNames);
     const services = (typeof service === 'function' ? [service] : service).map((create, serviceId) => ({
@@ -50,7 +56,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world = timeline.world;
     this.random = timeline.world.random;
     this.#timeline = timeline;
-    this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures };
+    this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures, allowsServiceErrors };
     this.#ingressEndpoints = formatIngressEndpoints(members);
     this.#logPorts = members
       .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
@@ -136,6 +142,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   async snapshot(): Promise<void> {
     const countOf = (node: SimulatedNode): number => node.counter('SNAPSHOT_COUNT')?.get() ?? 0;
     await this.settle();
+    if (this.leader?.services.some((service) => service.onTakeSnapshot === undefined)) {
+      throw new AeronError('CLUSTER', 'a service has no onTakeSnapshot; if it has no state, let that return []');
+    }
     await this.#wait('a leader that takes a snapshot', () => this.requestSnapshot());
     const before = this.nodes.map(countOf);
     await this.#wait('the snapshot', () =>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A machine of a simulated cluster, and what can happen to it. */
 import type { Aeron } from '@aeron/client';
-import { AeronError, type AtomicCounter } from '@aeron/core/internal';
+import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { enumNames } from '../../enum-names.ts';
@@ -26,6 +26,7 @@ export interface NodeSetup<Service extends ClusteredService> {
   readonly services: readonly { readonly create: ServiceFactory<Service>; readonly history: ServiceHistory }[];
   readonly module: SimulationOptions['module'];
   readonly allowsNodeFailures: boolean;
+  readonly allowsServiceErrors: boolean;
 }
 
 /** One member of a simulated cluster, on a machine of its own. */
@@ -127,6 +128,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       onError: (error) => {
         this.errors.push(error);
         this.#note(`reports: ${error.message}`);
+        if (isAeronError(error, 'CLUSTER_SERVICE') && !this.#setup.allowsServiceErrors) {
+          const text = `member ${this.id}: ${error.message} (allowsServiceErrors goes on, as a real cluster does)`;
+          this.#setup.timeline.fail(new AeronError('CLUSTER_SERVICE', text, { cause: error }));
+        }
       },
       onEnd: (failure) => this.#onEnd(failure),
     });

@@ -25,6 +25,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
   readonly allowsNodeFailures?: boolean;
+  /** Whether a callback may throw without failing the simulation. A real cluster goes on. Default: `allowsNodeFailures`. */
+  readonly allowsServiceErrors?: boolean;
   /** Whether the simulation fails if services act differently on two members; default true. Their entries are always compared. */
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */

@@ -64,7 +64,8 @@ async function runServices(
         aeronDirectoryName: node.aeronDirectoryName,
         clusterDirectoryName: node.scratch,
         markFileDirectoryName: node.scratch,
-        errorHandler: (error) => failure.abort(error),
+        errorHandler: (error) =>
+          isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
         notice: call.print,
       });
       container.closed.catch((error) => failure.abort(error));

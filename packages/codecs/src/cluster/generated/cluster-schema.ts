@@ -36,6 +36,7 @@ import { ModuleGreetingFlyweight } from './module-greeting.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
 import { NewLeadershipTermFlyweight } from './new-leadership-term.ts';
 import { NewLeadershipTermEventFlyweight } from './new-leadership-term-event.ts';
+import { NoServiceDigestFlyweight } from './no-service-digest.ts';
 import { OperatorResponseFlyweight } from './operator-response.ts';
 import { PendingMessageTrackerFlyweight } from './pending-message-tracker.ts';
 import { PurgeRequestFlyweight } from './purge-request.ts';
@@ -146,6 +147,7 @@ export const CLUSTER_SCHEMA = {
     ModuleGreeting: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleGreetingFlyweight },
     ScheduleTimerAt: { templateId: 1008, sinceVersion: 0, Flyweight: ScheduleTimerAtFlyweight },
     SnapshotProgress: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotProgressFlyweight },
-    ServiceDigest: { templateId: 1020, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
+    ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
+    NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -46,6 +46,7 @@ export * from './module-greeting.ts';
 export * from './new-leader-event.ts';
 export * from './new-leadership-term.ts';
 export * from './new-leadership-term-event.ts';
+export * from './no-service-digest.ts';
 export * from './node-state-cluster-members.ts';
 export * from './node-state-footer.ts';
 export * from './node-state-frame.ts';

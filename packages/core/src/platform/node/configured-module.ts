@@ -20,7 +20,7 @@ export async function importConfigured(property: string, module: string, exportN
   try {
     loaded = await import(specifier);
   } catch (cause) {
-    throw new ConfigurationError(`module can't be loaded: ${property}=${module}`, { cause });
+    throw new ConfigurationError(`module can't be loaded: ${property}=${module}: ${String(cause)}`, { cause });
   }
   // A CommonJS module may be seen as its default export alone.
   return loaded[exportName] ?? (loaded['default'] as typeof loaded | undefined)?.[exportName];

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The hash of the divergence check. Members of all versions must use the same functions. */
+import { crc32 } from 'node:zlib';
+
+const MULTIPLIER = 0x9e3779b1;
+const TWO_POW_32 = 2 ** 32;
+/** From this length on, native code saves more than its call costs. */
+const NATIVE_LENGTH = 192;
+
+/** A bijection of `hash`, so two hashes that differ never meet again on equal input. */
+export function mix(hash: number, word: number): number {
+  const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
+  return product ^ (product >>> 15);
+}
+
+export function mix64(hash: number, value: number | bigint): number {
+  return typeof value === 'bigint'
+    ? mix(mix(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n))
+    : mix(mix(hash, value | 0), Math.floor(value / TWO_POW_32) | 0);
+}
+
+export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
+  const end = offset + length;
+  let result = mix(hash, length);
+  if (length >= NATIVE_LENGTH) {
+    return mix(result, crc32(bytes.subarray(offset, end)) | 0);
+  }
+  let i = offset;
+  for (; i + 4 <= end; i += 4) {
+    result = mix(
+      result,
+      (bytes[i] as number) |
+        ((bytes[i + 1] as number) << 8) |
+        ((bytes[i + 2] as number) << 16) |
+        ((bytes[i + 3] as number) << 24),
+    );
+  }
+  for (; i < end; i++) {
+    result = mix(result, bytes[i] as number);
+  }
+  return result;
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Acts on the comparison of this member's services with those of the others. See ADR 67.
+ *
+ *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
+ */
+import { AeronError, type Task, toError } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Comparison, MemberDigest } from '../../divergence/comparison.ts';
+import type { DigestExchange, DigestMessage } from '../../divergence/digest-exchange.ts';
+import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '../../divergence/service-digest.ts';
+import { DivergedFile } from '../../files/diverged-file.ts';
+import { restartRequest } from '../../restart-request.ts';
+import type { MemberLinks } from '../members/member-links.ts';
+import type { ModuleServices } from '../module-services.ts';
+
+const TOPIC = 'divergence';
+/** How long a snapshot waits for the vote. Other members may need much longer to write theirs. */
+const VOTE_TIMEOUT_NS = 30e9;
+/** The same if some members don't vote, or if the cluster shuts down. */
+const SHORT_VOTE_TIMEOUT_NS = 1e9;
+/** A member that keeps diverging must not keep the others busy with snapshots. */
+const SNAPSHOT_INTERVAL_NS = 10e9;
+
+interface GuardedMember {
+  readonly view: ConsensusView;
+  readonly digests: DigestExchange;
+  readonly links: MemberLinks;
+  hasReferencePeer(): boolean;
+  /** @returns false if the member is busy. */
+  trySnapshot(): boolean;
+  stepDown(): void;
+}
+
+export class DivergenceGuard {
+  readonly #services: ModuleServices;
+  readonly #member: GuardedMember;
+  readonly #file: DivergedFile;
+  /** By service and member: start of the hashes for which a difference was reported. It lasts until a snapshot. */
+  readonly #reported = new Map<string, number>();
+  #termination: Error | undefined;
+  #wantsSnapshot = false;
+  #hasSteppedDown = false;
+  #snapshotAtNs = Number.NEGATIVE_INFINITY;
+
+  constructor(services: ModuleServices, member: GuardedMember) {
+    this.#services = services;
+    this.#member = member;
+    this.#file = new DivergedFile(services.platform.files, services.config.clusterDirectoryName);
+    if (this.#file.logPosition !== undefined) {
+      member.digests.isRebuilding = true;
+      services.readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
+    }
+  }
+
+  /** @throws AgentTerminationError if this member is outvoted. */
+  onMessage(message: DigestMessage): void {
+    const { digests, links } = this.#member;
+    const comparison = digests.onMessage(message, links);
+    if (comparison === undefined) {
+      return;
+    }
+    const { own, others } = comparison;
+    const all = [own, ...others];
+    const vote = findMajorityAgainst(own, all, digests.quorum);
+    if (vote !== undefined) {
+      this.#termination ??= this.#rebuild(own, vote.difference, vote.majority);
+      throw this.#termination;
+    }
+    for (const other of others) {
+      const against = findMajorityAgainst(other, all, digests.quorum);
+      this.#wantsSnapshot ||= against !== undefined && other.isRebuilding;
+      this.#report(own, other, against?.difference ?? disputeOf(own, other));
+    }
+  }
+
+  /** Every few milliseconds. @throws as `onMessage`. */
+  poll(nowNs: number): void {
+    if (this.#termination !== undefined) {
+      throw this.#termination;
+    }
+    const { digests, links, view } = this.#member;
+    const { current } = digests;
+    digests.ask(current, nowNs, links);
+    const divergedPosition = this.#file.logPosition;
+    if (
+      divergedPosition !== undefined &&
+      digests.logPosition >= divergedPosition &&
+      current.every((each) => each.isDecided)
+    ) {
+      this.#file.set(undefined);
+      digests.isRebuilding = false;
+      this.#services.readiness.clear(TOPIC);
+    }
+    // No majority is there to decide, but this member was wrong last time.
+    if (digests.isRebuilding && view.isAppending && !this.#hasSteppedDown && current.some((each) => each.isDisputed)) {
+      this.#hasSteppedDown = true;
+      this.#member.stepDown();
+    }
+    this.#wantsSnapshot &&= view.role === 'LEADER';
+    if (this.#wantsSnapshot && nowNs >= this.#snapshotAtNs && this.#member.trySnapshot()) {
+      this.#wantsSnapshot = false;
+      this.#snapshotAtNs = nowNs + SNAPSHOT_INTERVAL_NS;
+    }
+  }
+
+  /**
+   * Waits for the vote on the snapshots of the services.
+   *
+   * @param onWait called if the result is not there at once.
+   * @returns whether they may be used.
+   */
+  *approves(logPosition: number, isLast: boolean, onWait: () => void): Task<boolean> {
+    const { digests, links } = this.#member;
+    const { clock } = this.#services.platform;
+    const startNs = clock.nanoTime();
+    const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
+      !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
+    let open = digests.at(logPosition);
+    while (this.#termination === undefined) {
+      const nowNs = clock.nanoTime();
+      digests.ask(open, nowNs, links);
+      open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
+      if (open.length === 0 || nowNs - startNs >= (isLast ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS)) {
+        return open.length === 0;
+      }
+      onWait();
+      yield 'AWAIT_VOTE';
+    }
+    return false;
+  }
+
+  #report(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {
+    const key = `${own.serviceId} ${other.memberId}`;
+    if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
+      this.#reported.set(key, own.startPosition);
+      const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
+      const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
+      this.#services.onError(new AeronError('CLUSTER', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+    }
+  }
+
+  #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
+    const { onError, readiness, recordingLog } = this.#services;
+    const { digests } = this.#member;
+    const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
+    const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
+    const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
+    readiness.report(TOPIC, reason);
+    try {
+      // Removed, not marked invalid: a validation of the recording log would bring them back.
+      for (const { type, logPosition, recordingId } of [...recordingLog.entries]) {
+        if (type === 'SNAPSHOT' && logPosition > own.startPosition) {
+          recordingLog.removeSnapshot(recordingId);
+        }
+      }
+      recordingLog.sync();
+      this.#file.set(own.logPosition);
+      //REPAIR
+    } catch (error) {
+      onError(toError(error));
+    }
+    return restartRequest(reason);
+  }
+}
