@@ -185,6 +185,10 @@ export class RawArchiveClient {
     return message?.fields as FieldsOf<Name>;
   }
 
+  closeResponses(): void {
+    this.#responses.close();
+  }
+
   /** Reads what the archive has sent. */
   poll(): number {
     return this.#responses.poll(this.#assembler.onFragment, FRAGMENT_LIMIT);

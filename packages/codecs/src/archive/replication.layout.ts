@@ -22,8 +22,8 @@ const SUBSCRIPTION_TAG_ID = opaque64.about('Tag for the replication subscription
 const RECORDINGS: Rows = {
   controlSessionId: i64.at(0).about('Session that the archive gave to the client when it connected.'),
   correlationId: chosen64.at(8).about('Chosen by the client. The response carries it.'),
-  srcRecordingId: i64.at(16).about('Recording in the source archive.'),
-  dstRecordingId: i64.at(24).about('Recording to extend in this archive. -1: a new one.'),
+  srcRecordingId: chosen64.at(16).about('Recording in the source archive.'),
+  dstRecordingId: chosen64.at(24).about('Recording to extend in this archive. -1: a new one.'),
 };
 
 export const replicateRequest = message(
@@ -84,6 +84,6 @@ export const stopReplicationRequest = message(
   51,
   'StopReplicationRequest',
   SESSION,
-  { replicationId: i64.at(16).about('From the response that started the replication.') },
+  { replicationId: chosen64.at(16).about('From the response that started the replication.') },
   { doc: 'Stops a replication.' },
 );

@@ -12,8 +12,10 @@ import {
   opaque64,
   varBytes,
 } from '../../../../tools/codegen/sbe-rows.ts';
-import { archive, RECORDING, SESSION, sourceLocation } from './common.layout.ts';
+import { archive, SESSION, sourceLocation } from './common.layout.ts';
 
+/** The id is exact, because an answer repeats it even if no recording has it. */
+const RECORDING = { ...SESSION, recordingId: chosen64.at(16) };
 const CHANNEL = ascii.about('Channel URI.');
 const REPLAY_POSITION = i64.about('Where the replay starts. -1: at the start of the recording.');
 const REPLAY_LENGTH = i64.about('Bytes to replay. -1: to the end, following a live recording.');
@@ -147,7 +149,7 @@ export const stopRecordingSubscriptionRequest = message(
   14,
   'StopRecordingSubscriptionRequest',
   SESSION,
-  { subscriptionId: i64.at(16).about('From the response that started the recording.') },
+  { subscriptionId: chosen64.at(16).about('From the response that started the recording.') },
   { doc: 'Stops recording for one subscription.' },
 );
 
@@ -225,7 +227,7 @@ export const listRecordingsRequest = message(
   8,
   'ListRecordingsRequest',
   SESSION,
-  { fromRecordingId: i64.at(16), recordCount: i32.at(24) },
+  { fromRecordingId: chosen64.at(16), recordCount: i32.at(24) },
   { doc: 'Asks for the descriptors of recordings in the order of their ids.' },
 );
 
@@ -235,7 +237,7 @@ export const listRecordingsForUriRequest = message(
   'ListRecordingsForUriRequest',
   SESSION,
   {
-    fromRecordingId: i64.at(16),
+    fromRecordingId: chosen64.at(16),
     recordCount: i32.at(24),
     streamId: i32.at(28),
     channel: ascii.about('Text that the recorded channel contains.'),
@@ -258,7 +260,7 @@ export const findLastMatchingRecordingRequest = message(
   'FindLastMatchingRecordingRequest',
   SESSION,
   {
-    minRecordingId: i64.at(16).about('Older recordings are not searched.'),
+    minRecordingId: chosen64.at(16).about('Older recordings are not searched.'),
     sessionId: i32.at(24),
     streamId: i32.at(28),
     channel: ascii.about('Text that the recorded channel contains.'),
@@ -376,7 +378,7 @@ export const migrateSegmentsRequest = message(
   57,
   'MigrateSegmentsRequest',
   SESSION,
-  { srcRecordingId: i64.at(16), dstRecordingId: i64.at(24) },
+  { srcRecordingId: chosen64.at(16), dstRecordingId: chosen64.at(24) },
   { doc: 'Moves the segments of one recording to the start or the end of another.' },
 );
 

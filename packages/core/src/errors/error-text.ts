@@ -31,5 +31,7 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
 function describe(error: Error): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';
-  return `${error.name}${code}: ${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
+  // Checks of error logs look for the word WARN, as the reference writes it.
+  const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
+  return `${error.name}${code}: ${category}${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
 }

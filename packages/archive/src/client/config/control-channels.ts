@@ -22,6 +22,11 @@ export interface ControlChannels {
 export function controlChannels(settings: ArchiveClientSettings): ControlChannels {
   const request = ChannelUri.parse(settings.controlRequestChannel);
   const response = ChannelUri.parse(settings.controlResponseChannel ?? chooseResponseChannel(request));
+  if (!response.hasControlModeResponse) {
+    // Each client gets a session id of its own. Applications pass on channels that have the id of another client.
+    request.remove('session-id');
+    response.remove('session-id');
+  }
   return { request: complete(request, settings), response: complete(response, settings) };
 }
 

@@ -64,7 +64,7 @@ export class ControlStreams {
   #addSubscription(): PendingResource<Subscription> {
     const { channels, settings } = this.#config;
     const uri = ChannelUri.parse(channels.response);
-    if (this.#publication !== undefined && !uri.containsKey('session-id')) {
+    if (this.#publication !== undefined) {
       uri.put('session-id', String(this.#publication.sessionId));
     }
     return addSubscription(this.#aeron, uri.toString(), settings.controlResponseStreamId);

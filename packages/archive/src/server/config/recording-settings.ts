@@ -49,13 +49,13 @@ export const recordingSettings = settingsTable(
     maxConcurrentRecordings: integer({
       property: 'aeron.archive.max.concurrent.recordings',
       default: 20,
-      min: 1,
+      min: 0,
       doc: 'Most recordings at a time.',
     }),
     maxConcurrentReplays: integer({
       property: 'aeron.archive.max.concurrent.replays',
       default: 20,
-      min: 1,
+      min: 0,
       doc: 'Most replays at a time.',
     }),
     replayLingerTimeoutNs: duration({

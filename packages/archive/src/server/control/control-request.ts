@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One request of a client, with the means to answer it. */
+
 import type { Image } from '@aeron/client';
 import type { RecordingSignalFacts } from './control-responses.ts';
 import type { ControlSession } from './control-session.ts';
+import type { Completion } from './request-order.ts';
 
 export class ControlRequest {
   readonly session: ControlSession;
   readonly correlationId: number | bigint;
   /** Where the request came from. */
   readonly image: Image;
+  #isAnswered = false;
 
   constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.facts.image) {
     this.session = session;
@@ -16,14 +19,26 @@ export class ControlRequest {
     this.image = image;
   }
 
+  get isAnswered(): boolean {
+    return this.#isAnswered;
+  }
+
   /** The request succeeded. @param relevantId its result. */
   ok(relevantId: number | bigint = 0): void {
+    this.#isAnswered = true;
     this.session.responses.ok(this.correlationId, relevantId);
+  }
+
+  /** As `ok`, once the request has taken effect. The signals that it causes follow the answer. */
+  okWhen(isComplete: Completion, relevantId = 0): void {
+    this.session.order.waitFor(isComplete);
+    this.session.order.afterWait(() => this.ok(relevantId));
   }
 
   /** The request failed, perhaps after it had seemed to succeed. */
   fail(error: unknown): void {
-    this.session.responses.error(this.correlationId, error);
+    this.#isAnswered = true;
+    this.session.order.afterWait(() => this.session.responses.error(this.correlationId, error));
   }
 
   /** Sends a recording signal that results from the request. */
@@ -32,7 +47,9 @@ export class ControlRequest {
     recordingId: number,
     { subscriptionId = -1, position = -1 } = {},
   ): void {
-    const { correlationId } = this;
-    this.session.responses.signal({ correlationId, recordingId, subscriptionId, position, signal });
+    const { correlationId, session } = this;
+    session.order.afterWait(() =>
+      session.responses.signal({ correlationId, recordingId, subscriptionId, position, signal }),
+    );
   }
 }

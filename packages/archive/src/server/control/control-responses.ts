@@ -77,7 +77,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /** There is no such recording, or a listing has come to its end. @param recordingId the one that was looked for next. */
-  recordingUnknown(correlationId: number | bigint, recordingId: number): void {
+  recordingUnknown(correlationId: number | bigint, recordingId: number | bigint): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
   }
 

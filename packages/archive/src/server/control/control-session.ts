@@ -16,12 +16,13 @@
 
 import type { Image, SessionProxy } from '@aeron/client';
 import { Authentication } from '@aeron/client/internal';
-import { AeronError, assert, formatDurationNs, StateMachine, type Transitions } from '@aeron/core/internal';
-import { ARCHIVE_ERROR_CODES } from '../../errors/archive-error.ts';
+import { AeronError, assert, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
+import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
 import { ClientLink } from './client-link.ts';
 import type { ControlResponses } from './control-responses.ts';
+import { RequestOrder } from './request-order.ts';
 
 type State = 'INIT' | 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'ACTIVE' | 'REJECTED' | 'DONE';
 
@@ -38,6 +39,7 @@ const ALLOWED: Transitions<State> = {
 
 /** How often the answer to a connect request is repeated until the client reacts. */
 const RESEND_INTERVAL_NS = 200_000_000;
+const NOT_CONNECTED = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
 const NO_PRINCIPAL = new Uint8Array(0);
 
@@ -58,10 +60,13 @@ export interface ControlSessionFacts {
 export class ControlSession implements Session, SessionProxy {
   readonly facts: ControlSessionFacts;
   readonly authentication: Authentication;
+  readonly order: RequestOrder;
   /** Who the client is, as the authenticator said. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
   /** Whether the client is being sent a list. It may ask for one at a time. */
   isListing = false;
+  /** Whether the session has ended because its accepted client closed the response channel. */
+  hasLeft = false;
   readonly #services: ArchiveServices;
   readonly #link: ClientLink;
   readonly #onClosed: (session: ControlSession) => void;
@@ -79,6 +84,7 @@ export class ControlSession implements Session, SessionProxy {
   constructor(services: ArchiveServices, facts: ControlSessionFacts, onClosed: (session: ControlSession) => void) {
     const { events, platform, config } = services;
     this.facts = facts;
+    this.order = new RequestOrder(platform.clock);
     this.authentication = new Authentication(services, this);
     this.#services = services;
     this.#onClosed = onClosed;
@@ -122,6 +128,13 @@ export class ControlSession implements Session, SessionProxy {
     return this.#state.current === 'AUTHENTICATED' || this.#state.current === 'ACTIVE';
   }
 
+  /** @throws ArchiveError ACTIVE_LISTING. */
+  checkNotListing(): void {
+    if (this.isListing) {
+      throw new ArchiveError('ACTIVE_LISTING', 'active listing already in progress');
+    }
+  }
+
   /** The accepted client has sent a request, so it knows that it was accepted. */
   activate(): void {
     if (this.#state.current === 'AUTHENTICATED') {
@@ -140,6 +153,7 @@ export class ControlSession implements Session, SessionProxy {
   /** @param isClientAtFault then the client's requests are rejected, and the error log gets the reason. */
   end(reason: string, isClientAtFault = false): void {
     if (!this.isDone) {
+      this.hasLeft = this.isAccepted && reason === NOT_CONNECTED;
       this.#endReason = reason;
       this.#isClientAtFault = isClientAtFault;
       this.#state.transition('DONE');
@@ -165,7 +179,7 @@ export class ControlSession implements Session, SessionProxy {
       this.end(`response channel is ${loss}`, loss !== 'not connected');
       return 1;
     }
-    const sent = this.responses.flush();
+    const sent = this.order.poll(nowNs) + this.responses.flush();
     if (nowNs > this.#deadlineNs) {
       this.#onTimeout();
       return 1;
@@ -205,6 +219,7 @@ export class ControlSession implements Session, SessionProxy {
 
   close(): void {
     this.end('archive is closing');
+    this.order.end();
     this.#link.close();
     this.#onClosed(this);
     if (this.#isClientAtFault) {
@@ -255,7 +270,7 @@ export class ControlSession implements Session, SessionProxy {
 
   #checkLiveness(nowNs: number): number {
     if (!this.#link.isConnected) {
-      this.end('response channel is not connected');
+      this.end(NOT_CONNECTED);
       return 1;
     }
     if (!this.isBlocked) {
@@ -272,14 +287,14 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #onTimeout(): void {
-    const timeout = formatDurationNs(this.#services.config.connectTimeoutNs);
+    const timeoutMs = this.#services.config.connectTimeoutNs / NS_PER_MS;
     const state = this.#state.current;
     if (state === 'REJECTED' || this.facts.problem !== undefined) {
       this.end(this.facts.problem ?? 'authentication rejected', true);
     } else if (state === 'ACTIVE') {
-      this.end(`client has not read its responses for ${timeout}`, true);
+      this.end(`failed to send response for more than connectTimeoutMs=${timeoutMs}`, true);
     } else {
-      this.end(`client could not be connected within ${timeout}: state=${state}`, true);
+      this.end(`failed to establish initial connection: state=${state}`, true);
     }
   }
 
@@ -289,7 +304,7 @@ export class ControlSession implements Session, SessionProxy {
     if (!image.isClosed) {
       image.reject(this.#endReason).catch(onError);
     }
-    const facts = `controlSessionId=${this.sessionId} responseChannel=${responseChannel} responseStreamId=${responseStreamId}`;
-    onError(new AeronError('ARCHIVE', `control session ended: ${this.#endReason}: ${facts}`, { category: 'WARN' }));
+    const facts = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
+    onError(new AeronError('ARCHIVE', `${facts} terminated: ${this.#endReason}`, { category: 'WARN' }));
   }
 }

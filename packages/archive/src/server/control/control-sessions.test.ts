@@ -120,7 +120,7 @@ describe('authentication', () => {
     client.controlSessionId = Number(challenge.controlSessionId);
     client.send('ArchiveIdRequest', {});
     await stage.until(() => stage.errors.length > 0);
-    expect(stage.errors[0]?.message).toContain('session that this client does not have');
+    expect(stage.errors[0]?.message).toContain('control request for unknown session');
     client.poll();
     expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
   });
@@ -201,7 +201,7 @@ describe('a client that misbehaves', () => {
     });
     expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
     await stage.until(() => stage.errors.length > 0, 2 * CONNECT_TIMEOUT_MS);
-    expect(stage.errors[0]?.message).toContain('has not read its responses');
+    expect(stage.errors[0]?.message).toContain('failed to send response for more than');
     const { recordingId } = await recordStream(stage, honest);
     expect(recordingId).toBe(0);
   });

@@ -17,10 +17,10 @@ import {
 import { ChannelUri, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { isAeronError, toError } from '@aeron/core/internal';
+import { toError } from '@aeron/core/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import { NO_REPLAY_TOKEN } from '../replay/replay-tokens.ts';
+import { tokenOf } from '../replay/replay-tokens.ts';
 import { strippedChannel } from '../rules/channels.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import { ControlRequest } from './control-request.ts';
@@ -44,18 +44,27 @@ const IMPLIED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [RetentionRequest.templateId, [PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId]],
 ]);
 
+/** A client sends these just before it closes. They are served even if the end of its response channel is seen first. */
+const STOP_REQUESTS: ReadonlySet<number> = new Set(
+  Object.entries(ARCHIVE_SCHEMA.messages)
+    .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
+    .map(([, { templateId }]) => templateId),
+);
+
 /** Fields that requests have in common. */
 interface SessionMessage extends SbeFlyweight {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
   /** Of replay requests. */
-  readonly recordingId?: number;
+  readonly recordingId?: number | bigint;
+  readonly replayChannel?: string;
   readonly replayToken?: bigint;
 }
 
 export class ControlSessions {
   readonly #archive: ServerOperations;
   readonly #sessions = new Map<number, ControlSession>();
+  readonly #lastEnded = new WeakMap<Image, ControlSession>();
   #announcedSpace: StorageSpace | undefined;
   #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
@@ -141,14 +150,17 @@ export class ControlSessions {
   }
 
   #serve(message: SessionMessage, image: Image, templateId: number, handle: RequestHandler): ControlledAction {
-    const session = this.#sessionOf(message, image);
-    if (session?.isBlocked) {
-      return ControlledAction.ABORT; // its requests wait until it has read its responses
+    const token = tokenOf(message);
+    const session =
+      token === undefined
+        ? this.#sessionOf(message, image, templateId)
+        : this.#archive.replayTokens.sessionOf(token, message.recordingId ?? -1);
+    if (session?.isDone === false && (session.isBlocked || session.order.isWaiting)) {
+      return ControlledAction.ABORT; // the request is delivered again
     }
     logRequest(this.#archive.services.events, message);
-    if (session?.isAccepted !== true) {
-      const facts = `templateId=${templateId} controlSessionId=${message.controlSessionId}`;
-      this.#warn(`request for a session that this client does not have: ${facts}`, image);
+    if (session === undefined) {
+      this.#refuseUnknown(message, image, templateId);
       return ControlledAction.CONTINUE;
     }
     const request = new ControlRequest(session, message.correlationId, image);
@@ -163,29 +175,39 @@ export class ControlSessions {
       }
     } catch (error) {
       request.fail(error);
-      if (!isAeronError(error)) {
-        this.#archive.services.onError(toError(error)); // a mistake of ours, not of the client
+      if (!(error instanceof ArchiveError) || error.cause !== undefined) {
+        this.#archive.services.onError(toError(error)); // a failure, and not a refusal by a rule
       }
     }
     return ControlledAction.CONTINUE;
   }
 
-  /** A request counts only if it comes from where the session was opened, or has a replay token. */
-  #sessionOf(message: SessionMessage, image: Image): ControlSession | undefined {
-    const { controlSessionId, recordingId = -1, replayToken = NO_REPLAY_TOKEN } = message;
-    if (replayToken !== NO_REPLAY_TOKEN) {
-      return this.#archive.replayTokens.sessionOf(replayToken, recordingId);
+  /** A request counts only if it comes from where the session was opened. */
+  #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
+    const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
+    const isOwn = session?.sessionId === controlSessionId && session.facts.image === image;
+    return isOwn && (session.isAccepted || (session.hasLeft && STOP_REQUESTS.has(templateId))) ? session : undefined;
+  }
+
+  #refuseUnknown(message: SessionMessage, image: Image, templateId: number): void {
+    const { controlSessionId, correlationId } = message;
+    const token = tokenOf(message);
+    if (token === undefined) {
+      const facts = `controlSessionId=${controlSessionId} templateId=${templateId}`;
+      this.#warn(`control request for unknown session: ${facts}`, image);
+      return;
     }
-    const session = this.#sessions.get(controlSessionId);
-    return session?.facts.image === image ? session : undefined;
+    const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
+    this.#archive.services.onError(error);
+    this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
 
   #authorise({ encodedPrincipal, sessionId }: ControlSession, templateId: number): void {
     const { authorisationService, onError } = this.#archive.services;
     if (!authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, templateId, undefined, encodedPrincipal)) {
       const error = new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
-      const facts = `templateId=${templateId} controlSessionId=${sessionId}`;
-      onError(new AeronError('ARCHIVE', `unauthorised archive action: ${facts}`, { category: 'WARN' }));
+      const facts = `action=${templateId} controlSessionId=${sessionId}`;
+      onError(new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' }));
       throw error;
     }
   }
@@ -212,7 +234,10 @@ export class ControlSessions {
         clientInfo,
         problem: versionProblem(version),
       },
-      (closed) => void this.#sessions.delete(closed.sessionId),
+      (closed) => {
+        this.#sessions.delete(closed.sessionId);
+        this.#lastEnded.set(image, closed);
+      },
     );
     this.#sessions.set(controlSessionId, session);
     services.sessions.add(session);

@@ -8,25 +8,25 @@ import {
   type ARCHIVE_SCHEMA,
   type BoundedReplayRequestFlyweight,
   type ExtendRecordingRequestFlyweight,
+  type FindLastMatchingRecordingRequestFlyweight,
   type ReplayRequestFlyweight,
   type ReplicateRequestFlyweight,
   SourceLocation,
   type StartRecordingRequestFlyweight,
   type TaggedReplicateRequestFlyweight,
+  type UpdateChannelRequestFlyweight,
 } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { CatalogFilter } from '../../storage/catalog-index.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { positionAtTime } from '../../storage/time-index.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { RequestedRecording } from '../recording/recordings.ts';
-import { NO_REPLAY_TOKEN } from '../replay/replay-tokens.ts';
+import { tokenOf } from '../replay/replay-tokens.ts';
 import type { RequestedReplay } from '../replay/replays.ts';
 import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
 import { checkDescribable, strippedChannel } from '../rules/channels.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import { knownRecording, possibleId } from '../rules/known-recording.ts';
 import { startRetention } from '../segments/requested-retention.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import type { ControlRequest } from './control-request.ts';
@@ -52,25 +52,33 @@ export const REQUESTS: RequestTable = {
   KeepAliveRequest: answeredLater(() => undefined),
   ArchiveIdRequest: (_message, { services }) => services.archiveId,
 
-  StartRecordingRequest: answeredLater((message, { recordings }, request) =>
+  StartRecordingRequest: answeredInOrder((message, { recordings }, request) =>
     recordings.start(request, requestedRecording(message)),
   ),
-  StartRecordingRequest2: answeredLater((message, { recordings }, request) =>
+  StartRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
     recordings.start(request, { ...requestedRecording(message), isAutoStop: message.autoStop }),
   ),
-  ExtendRecordingRequest: answeredLater((message, { recordings }, request) =>
-    recordings.start(request, { ...requestedRecording(message), extendedRecordingId: message.recordingId }),
+  ExtendRecordingRequest: answeredInOrder((message, { recordings }, request) =>
+    recordings.start(request, { ...requestedRecording(message), extendedRecordingId: possibleId(message.recordingId) }),
   ),
-  ExtendRecordingRequest2: answeredLater((message, { recordings }, request) =>
+  ExtendRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
     recordings.start(request, {
       ...requestedRecording(message),
       isAutoStop: message.autoStop,
-      extendedRecordingId: message.recordingId,
+      extendedRecordingId: possibleId(message.recordingId),
     }),
   ),
-  StopRecordingRequest: ({ channel, streamId }, { recordings }) => recordings.stopChannel(channel, streamId),
-  StopRecordingSubscriptionRequest: ({ subscriptionId }, { recordings }) => recordings.stopSubscription(subscriptionId),
-  StopRecordingByIdentityRequest: ({ recordingId }, { recordings }) => Number(recordings.stopRecording(recordingId)),
+  StopRecordingRequest: answeredLater(({ channel, streamId }, { recordings }, request) =>
+    request.okWhen(recordings.stopChannel(channel, streamId)),
+  ),
+  StopRecordingSubscriptionRequest: answeredLater(({ subscriptionId }, { recordings }, request) =>
+    request.okWhen(recordings.stopSubscription(subscriptionId)),
+  ),
+  StopRecordingByIdentityRequest: answeredLater(({ recordingId }, { recordings }, request) => {
+    const id = possibleId(recordingId);
+    const hadSubscription = recordings.stopRecording(id);
+    request.okWhen(() => recordings.find(id) === undefined, Number(hadSubscription));
+  }),
 
   ReplayRequest: answeredLater((message, { replays }, request) =>
     replays.start(request, requestedReplay(message, request)),
@@ -78,8 +86,12 @@ export const REQUESTS: RequestTable = {
   BoundedReplayRequest: answeredLater((message, { replays }, request) =>
     replays.start(request, { ...requestedReplay(message, request), limitCounterId: message.limitCounterId }),
   ),
-  StopReplayRequest: ({ replaySessionIdExact }, { replays }) => replays.stop(replaySessionIdExact),
-  StopAllReplaysRequest: ({ recordingId }, { replays }) => replays.stopAll(recordingId),
+  StopReplayRequest: answeredLater(({ replaySessionIdExact }, { replays }, request) =>
+    request.okWhen(replays.stop(replaySessionIdExact)),
+  ),
+  StopAllReplaysRequest: answeredLater(({ recordingId }, { replays }, request) =>
+    request.okWhen(replays.stopAll(recordingId)),
+  ),
   ReplayTokenRequest: ({ recordingId }, { replayTokens }, { session }) => replayTokens.issue(session, recordingId),
 
   ReplicateRequest: (message, { replications }, request) => replications.start(request, requestedReplication(message)),
@@ -87,14 +99,16 @@ export const REQUESTS: RequestTable = {
     replications.start(request, { ...requestedReplication(message), ...tagsOf(message) }),
   ReplicateRequest2: (message, { replications }, request) =>
     replications.start(request, { ...message.toObject(), encodedCredentials: message.encodedCredentials.slice() }),
-  StopReplicationRequest: ({ replicationId }, { replications }) => replications.stop(replicationId),
+  StopReplicationRequest: answeredLater(({ replicationId }, { replications }, request) =>
+    request.okWhen(replications.stop(replicationId)),
+  ),
 
   ListRecordingsRequest: answeredLater(({ fromRecordingId, recordCount }, { listings }, request) =>
-    listings.listRecordings(request, recordCount, { fromRecordingId }),
+    listings.listRecordings(request, fromRecordingId, recordCount),
   ),
   ListRecordingsForUriRequest: answeredLater((message, { listings }, request) => {
     const { fromRecordingId, recordCount, streamId, channel } = message;
-    listings.listRecordings(request, recordCount, { fromRecordingId, streamId, channelFragment: channel });
+    listings.listRecordings(request, fromRecordingId, recordCount, { streamId, channelFragment: channel });
   }),
   ListRecordingRequest: answeredLater(({ recordingId }, { listings }, request) =>
     listings.listRecording(request, recordingId),
@@ -104,33 +118,32 @@ export const REQUESTS: RequestTable = {
     const filter = { streamId: applyStreamId ? streamId : undefined, channelFragment: channel };
     listings.listSubscriptions(request, pseudoIndex, subscriptionCount, filter);
   }),
-  FindLastMatchingRecordingRequest: ({ minRecordingId, sessionId, streamId, channel }, { services }) =>
-    findLastMatching(services, { fromRecordingId: minRecordingId, sessionId, streamId, channelFragment: channel }),
+  FindLastMatchingRecordingRequest: findLastMatching,
 
   TruncateRecordingRequest: ({ recordingId, position }, { segments }, request) =>
-    segments.truncate(request, recordingId, position),
+    segments.truncate(request, possibleId(recordingId), position),
   RetentionRequest: answeredLater(startRetention),
-  PurgeRecordingRequest: ({ recordingId }, { segments }, request) => segments.purge(request, recordingId),
+  PurgeRecordingRequest: ({ recordingId }, { segments }, request) => segments.purge(request, possibleId(recordingId)),
   DetachSegmentsRequest: ({ recordingId, newStartPosition }, { segments }) =>
-    segments.detach(recordingId, newStartPosition),
+    segments.detach(possibleId(recordingId), newStartPosition),
   DeleteDetachedSegmentsRequest: ({ recordingId }, { segments }, request) =>
-    segments.deleteDetached(request, recordingId),
+    segments.deleteDetached(request, possibleId(recordingId)),
   PurgeSegmentsRequest: ({ recordingId, newStartPosition }, { segments }, request) =>
-    segments.purgeSegments(request, recordingId, newStartPosition),
-  AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(recordingId),
+    segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
+  AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
   MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments }, request) =>
-    segments.migrate(request, srcRecordingId, dstRecordingId),
-  UpdateChannelRequest: ({ recordingId, channel }, { services }) => updateChannel(services, recordingId, channel),
+    segments.migrate(request, possibleId(srcRecordingId), possibleId(dstRecordingId)),
+  UpdateChannelRequest: answeredLater(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { services }) => knownRecording(services.catalog, recordingId).startPosition,
   StopPositionRequest: ({ recordingId }, { services }) => knownRecording(services.catalog, recordingId).stopPosition,
   RecordingPositionRequest: ({ recordingId }, { services, recordings }) => {
     knownRecording(services.catalog, recordingId);
-    return recordings.find(recordingId)?.position ?? NULL_POSITION;
+    return recordings.find(possibleId(recordingId))?.position ?? NULL_POSITION;
   },
   MaxRecordedPositionRequest: ({ recordingId }, { services, recordings }) => {
     const { stopPosition } = knownRecording(services.catalog, recordingId);
-    return recordings.find(recordingId)?.position ?? stopPosition;
+    return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
   PositionAtTimeRequest: ({ recordingId, timestamp }, { services, recordings }) => {
@@ -148,6 +161,16 @@ function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestH
   };
 }
 
+/** As `answeredLater`, but the next request of the client waits for the answer. */
+function answeredInOrder<Message>(
+  handle: RequestHandler<Message, void>,
+): RequestHandler<Message, typeof ANSWERED_LATER> {
+  return answeredLater((message, archive, request) => {
+    handle(message, archive, request);
+    request.session.order.waitFor(() => request.isAnswered);
+  });
+}
+
 function requestedRecording(
   message: StartRecordingRequestFlyweight | ExtendRecordingRequestFlyweight,
 ): RequestedRecording {
@@ -160,16 +183,16 @@ function requestedReplay(
   message: ReplayRequestFlyweight | BoundedReplayRequestFlyweight,
   { image }: ControlRequest,
 ): RequestedReplay {
-  const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength, replayToken } = message;
+  const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength } = message;
   const requested = {
-    recordingId,
+    recordingId: possibleId(recordingId),
     position,
     length,
     streamId: replayStreamId,
     channel: replayChannel,
     fileIoMaxLength,
   };
-  return replayToken === NO_REPLAY_TOKEN ? requested : { ...requested, responseCorrelationId: image.correlationId };
+  return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
 }
 
 /** Requests of older clients have fewer fields. */
@@ -191,16 +214,27 @@ function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlywe
   return { channelTagId, subscriptionTagId };
 }
 
-function findLastMatching({ catalog }: ArchiveServices, filter: CatalogFilter): number {
-  if ((filter.fromRecordingId ?? 0) < 0) {
-    throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${filter.fromRecordingId} < 0`);
+function findLastMatching(message: FindLastMatchingRecordingRequestFlyweight, { services }: ServerOperations): number {
+  const { minRecordingId, sessionId, streamId, channel } = message;
+  if (minRecordingId < 0) {
+    throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${minRecordingId} < 0`);
   }
-  return catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
+  const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
+  return services.catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
 }
 
-function updateChannel({ catalog }: ArchiveServices, recordingId: number, channel: string): void {
-  knownRecording(catalog, recordingId);
+function updateChannel(
+  { recordingId, channel }: UpdateChannelRequestFlyweight,
+  { services: { catalog } }: ServerOperations,
+  request: ControlRequest,
+): void {
+  request.session.checkNotListing();
+  if (typeof recordingId === 'bigint' || catalog.find(recordingId) === undefined) {
+    request.session.responses.recordingUnknown(request.correlationId, recordingId);
+    return;
+  }
   const stripped = strippedChannel(ChannelUri.parse(channel));
   checkDescribable(stripped, channel);
   catalog.update(recordingId, { originalChannel: channel, strippedChannel: stripped });
+  request.ok();
 }

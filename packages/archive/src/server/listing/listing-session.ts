@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends a list to a client, as fast as the client reads it. */
 import type { AtomicBuffer } from '@aeron/core';
-import { ArchiveError } from '../../errors/archive-error.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
@@ -27,9 +26,7 @@ export class ListingSession implements Session {
    * @param onEnd tells the client that the list has fewer items than it asked for.
    */
   constructor(request: ControlRequest, count: number, nextItem: () => EncodeItem | undefined, onEnd: () => void) {
-    if (request.session.isListing) {
-      throw new ArchiveError('ACTIVE_LISTING', 'active listing already in progress');
-    }
+    request.session.checkNotListing();
     this.#request = request;
     this.#nextItem = nextItem;
     this.#remaining = count;

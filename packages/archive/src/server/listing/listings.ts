@@ -35,31 +35,38 @@ export class Listings {
    *
    * @throws ArchiveError ACTIVE_LISTING.
    */
-  listRecordings(request: ControlRequest, count: number, filter: CatalogFilter): void {
+  listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
     const { catalog, sessions } = this.#services;
-    const recordings = catalog.matching(filter);
-    let nextRecordingId = filter.fromRecordingId ?? 0;
+    const fromRecordingId = Number(fromId);
+    const recordings = catalog.matching({ ...filter, fromRecordingId });
     const nextItem = (): EncodeItem | undefined => {
       const { value: recording } = recordings.next();
-      if (!recording) {
-        return undefined;
-      }
-      nextRecordingId = recording.recordingId + 1;
-      return recordingItem(request, recording);
+      return recording ? recordingItem(request, recording) : undefined;
     };
-    const onEnd = (): void => request.session.responses.recordingUnknown(request.correlationId, nextRecordingId);
+    const onEnd = (): void => {
+      const last = catalog.findLast({ fromRecordingId });
+      request.session.responses.recordingUnknown(
+        request.correlationId,
+        last === undefined ? fromId : last.recordingId + 1,
+      );
+    };
     sessions.add(new ListingSession(request, count, nextItem, onEnd));
   }
 
   /** Sends the descriptor of one recording. @throws ArchiveError ACTIVE_LISTING. */
-  listRecording(request: ControlRequest, recordingId: number): void {
+  listRecording(request: ControlRequest, recordingId: number | bigint): void {
     const { catalog, sessions } = this.#services;
     const nextItem = (): EncodeItem | undefined => {
-      const recording = catalog.find(recordingId);
+      const recording = catalog.find(Number(recordingId));
       return recording && recordingItem(request, recording);
     };
     const onEnd = (): void => request.session.responses.recordingUnknown(request.correlationId, recordingId);
-    sessions.add(new ListingSession(request, 1, nextItem, onEnd));
+    request.session.checkNotListing();
+    if (nextItem() === undefined) {
+      onEnd();
+    } else {
+      sessions.add(new ListingSession(request, 1, nextItem, onEnd));
+    }
   }
 
   /**
@@ -74,15 +81,20 @@ export class Listings {
     count: number,
     { streamId, channelFragment }: SubscriptionFilter,
   ): void {
+    const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
+    request.session.checkNotListing();
+    if (pseudoIndex < 0 || pseudoIndex >= this.#recordings.subscriptions.length || count <= 0) {
+      onEnd();
+      return;
+    }
     const wanted = this.#recordings.subscriptions
-      .slice(Math.max(pseudoIndex, 0))
+      .slice(pseudoIndex)
       .filter(({ facts }) => streamId === undefined || facts.streamId === streamId)
       .filter(({ facts }) => facts.channel.includes(channelFragment));
     const nextItem = (): EncodeItem | undefined => {
       const subscription = wanted.shift();
       return subscription === undefined ? undefined : subscriptionItem(request, subscription);
     };
-    const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
     this.#services.sessions.add(new ListingSession(request, count, nextItem, onEnd));
   }
 }

@@ -51,6 +51,7 @@ export class ActiveRecording implements Session {
   /** Position in the last progress event. */
   #announcedPosition: number;
   #reason = '';
+  #isStopWanted = false;
 
   constructor(services: ArchiveServices, request: ControlRequest, facts: ActiveRecordingFacts) {
     const { recordingId, streamId, strippedChannel } = facts.recording;
@@ -88,7 +89,7 @@ export class ActiveRecording implements Session {
   stop(reason: string): void {
     this.#reason = reason;
     if (this.#state.current === 'INIT') {
-      this.#state.transition('STOPPED');
+      this.#isStopWanted = true; // it starts first, so that the client gets both signals
     } else if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
       this.#services.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
@@ -122,6 +123,9 @@ export class ActiveRecording implements Session {
       return 0;
     }
     this.#start(this.#counter);
+    if (this.#isStopWanted) {
+      this.stop(this.#reason);
+    }
     return 1;
   }
 

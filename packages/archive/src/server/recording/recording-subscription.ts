@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A channel and stream that a client wants to be recorded. Each image of it becomes a recording, or extends one. */
+
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { toError } from '@aeron/core/internal';
+import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
@@ -40,6 +43,7 @@ export class RecordingSubscription implements Session {
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;
+  #hasHadImage = false;
 
   constructor(
     services: ArchiveServices,
@@ -81,6 +85,14 @@ export class RecordingSubscription implements Session {
     return this.#isStopped && this.#recordings.size === 0;
   }
 
+  get awaitsFirstImage(): boolean {
+    return !this.#hasHadImage && !this.#isStopped;
+  }
+
+  ignoreNewImages(): void {
+    this.#isStopped = true;
+  }
+
   /** Stops its recordings, and begins no more. */
   stop(reason: string): void {
     this.#isStopped = true;
@@ -107,12 +119,18 @@ export class RecordingSubscription implements Session {
     }
     const images = this.#images.splice(0);
     for (const image of images) {
+      this.#hasHadImage = true;
       this.#record(image);
     }
     return images.length;
   }
 
   close(): void {
+    if (!this.#request.isAnswered) {
+      this.#request.fail(
+        new ArchiveError('GENERIC', `recording was stopped before it began: channel=${this.facts.channel}`),
+      );
+    }
     this.#pending.cancel();
     this.#onClosed(this);
   }
@@ -128,6 +146,11 @@ export class RecordingSubscription implements Session {
       this.#services.sessions.add(session);
     } catch (error) {
       this.#request.fail(error);
+      this.#services.onError(
+        error instanceof ArchiveError
+          ? new ArchiveError(error.errorCode, error.message, { category: 'WARN' })
+          : toError(error),
+      );
       if (this.facts.isAutoStop) {
         this.stop('recording could not start');
       }

@@ -7,6 +7,7 @@ import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import type { Completion } from '../control/request-order.ts';
 import { checkDescribable, recordingKey, strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import type { Deletions } from '../segments/deletions.ts';
@@ -62,7 +63,7 @@ export class Recordings {
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
     const { channel, streamId, isLocal, isAutoStop, extendedRecordingId } = requested;
-    this.#checkLimit();
+    this.#checkLimit(extendedRecordingId === undefined ? 'reached' : 'reached at');
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
@@ -92,17 +93,18 @@ export class Recordings {
   }
 
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
-  stopChannel(channel: string, streamId: number): void {
+  stopChannel(channel: string, streamId: number): Completion {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
     const subscription = this.subscriptions.find(({ facts }) => facts.key === key);
     if (subscription === undefined) {
       throw new ArchiveError('UNKNOWN_SUBSCRIPTION', `no recording found for streamId=${streamId} channel=${channel}`);
     }
     subscription.stop('stop recording');
+    return () => subscription.isDone;
   }
 
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
-  stopSubscription(subscriptionId: number): void {
+  stopSubscription(subscriptionId: number | bigint): Completion {
     const subscription = this.subscriptions.find(({ registrationId }) => registrationId === subscriptionId);
     if (subscription === undefined) {
       throw new ArchiveError(
@@ -111,13 +113,20 @@ export class Recordings {
       );
     }
     subscription.stop('stop recording');
+    return () => subscription.isDone;
   }
 
-  /** Stops a recording and its subscription. @returns whether it was active. @throws ArchiveError UNKNOWN_RECORDING. */
+  /**
+   * Stops a recording and ends its subscription. Other recordings of that subscription go on.
+   *
+   * @returns whether there was a subscription to end.
+   * @throws ArchiveError UNKNOWN_RECORDING.
+   */
   stopRecording(recordingId: number): boolean {
     knownRecording(this.#services.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
-    subscription?.stop('stop recording by identity');
+    subscription?.ignoreNewImages();
+    this.find(recordingId)?.stop('stop recording by identity');
     return subscription !== undefined;
   }
 
@@ -182,12 +191,15 @@ export class Recordings {
     this.storageSpace = { ...before, ...change };
   }
 
-  /** A subscription counts although there is no publisher yet. */
-  #checkLimit(): void {
+  /** A subscription reserves a place for its first recording. */
+  #checkLimit(reached: string): void {
     const { maxConcurrentRecordings } = this.#services.config;
-    const count = [...this.#subscriptions].reduce((sum, { recordings }) => sum + Math.max(recordings.size, 1), 0);
+    const count = [...this.#subscriptions].reduce(
+      (sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size),
+      0,
+    );
     if (count >= maxConcurrentRecordings) {
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings reached ${maxConcurrentRecordings}`);
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${reached} ${maxConcurrentRecordings}`);
     }
   }
 

@@ -43,6 +43,8 @@ export interface ActiveReplayFacts {
   readonly signalsEndOfStream: boolean;
   /** Most bytes to read at once. */
   readonly fileIoMaxLength: number;
+  /** The replay waits meanwhile, because the recording has no position counter yet. */
+  readonly isRecordingStarting: () => boolean;
   /** How far the recording may be read, asked when the replay starts. */
   readonly readLimit: () => StartReplayCommand['readLimit'];
   readonly onClosed: (replay: ActiveReplay) => void;
@@ -111,12 +113,7 @@ export class ActiveReplay implements Session {
   }
 
   fail(error: Error): void {
-    const { recording, range } = this.facts;
-    const { recordingId } = recording;
-    const problem = this.#publication === undefined ? 'failed to create replay publication' : 'replay failed';
-    const text = `${problem}: ${error.message}: recordingId=${recordingId} replayPosition=${range.replayPosition}`;
-    const code = error instanceof ArchiveError ? error.errorCode : 'GENERIC';
-    const failure = new ArchiveError(code, text, { cause: error, category: 'WARN' });
+    const { recordingId } = this.facts.recording;
     this.#reason = error.message;
     const { events } = this.#services;
     if (events.isOn.REPLAY_SESSION_ERROR) {
@@ -126,12 +123,12 @@ export class ActiveReplay implements Session {
         errorMessage: error.message,
       });
     }
-    this.#request.fail(failure);
-    this.#services.onError(failure);
+    const text = `failed to create replay publication: ${error.message}`;
+    this.#request.fail(this.#publication === undefined ? new ArchiveError('GENERIC', text) : error);
   }
 
   doWork(nowNs: number): number {
-    if (this.#publication !== undefined || this.isDone) {
+    if (this.#publication !== undefined || this.isDone || this.facts.isRecordingStarting()) {
       return 0;
     }
     this.#publication = this.#pending.poll(nowNs);
@@ -144,6 +141,10 @@ export class ActiveReplay implements Session {
 
   /** A replay that was sent completely ends as any publication does. Of any other, subscribers drop what they have not read. */
   close(): void {
+    if (!this.#request.isAnswered) {
+      const { recordingId } = this.facts.recording;
+      this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
+    }
     // A revoke would signal the end of the stream.
     if (this.#isComplete || !this.facts.signalsEndOfStream) {
       this.#publication?.close();
@@ -180,7 +181,9 @@ export class ActiveReplay implements Session {
   #onEnded({ isComplete, error }: ReplayEndedReply): void {
     this.#isComplete = isComplete;
     if (error !== undefined) {
-      this.fail(new ArchiveError(error.code, error.message));
+      const failure = new ArchiveError(error.code, error.message);
+      this.fail(failure);
+      this.#services.onError(failure);
     }
     this.#state.transition('DONE');
   }

@@ -7,13 +7,22 @@ import type { Platform } from '@aeron/core/internal';
 import type { ControlSession } from '../control/control-session.ts';
 
 /** Stands for no token in requests. */
-export const NO_REPLAY_TOKEN = -1n;
+const NO_REPLAY_TOKEN = -1n;
 
 const WORD_BITS = 32n;
 
+/** The token of a request. It has a meaning only for a replay over a response channel. */
+export function tokenOf(request: {
+  readonly replayToken?: bigint;
+  readonly replayChannel?: string;
+}): bigint | undefined {
+  const { replayToken = NO_REPLAY_TOKEN, replayChannel = '' } = request;
+  return replayToken !== NO_REPLAY_TOKEN && replayChannel.includes('control-mode=response') ? replayToken : undefined;
+}
+
 interface IssuedToken {
   readonly session: ControlSession;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   readonly deadlineNs: number;
 }
 
@@ -28,7 +37,7 @@ export class ReplayTokens {
   }
 
   /** A token for replays of one recording. */
-  issue(session: ControlSession, recordingId: number): bigint {
+  issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
     for (const [token, { deadlineNs }] of this.#issued) {
       if (deadlineNs >= nowNs) {
@@ -42,7 +51,7 @@ export class ReplayTokens {
   }
 
   /** The session that the token was issued to, if it still holds for this recording. */
-  sessionOf(token: bigint, recordingId: number): ControlSession | undefined {
+  sessionOf(token: bigint, recordingId: number | bigint): ControlSession | undefined {
     const issued = this.#issued.get(token);
     const isValid =
       issued?.recordingId === recordingId &&

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active replays. Starts and stops them for clients. */
+
 import {
   ChannelUri,
   computeTermIdFromPosition,
@@ -14,6 +15,7 @@ import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import type { Completion } from '../control/request-order.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/known-recording.ts';
@@ -71,11 +73,11 @@ export class Replays {
    */
   start(request: ControlRequest, requested: RequestedReplay): void {
     const { maxConcurrentReplays } = this.#services.config;
+    const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
     if (this.activeCount >= maxConcurrentReplays) {
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
     const recording = knownRecording(this.#services.catalog, requested.recordingId);
-    const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
     const range = replayRange(recording, requested, this.#limitPosition(recording.recordingId, bound));
     const session = new ActiveReplay(this.#services, request, {
       replayId: this.#nextReplayId++,
@@ -84,6 +86,10 @@ export class Replays {
       ...this.#channelOf(requested, recording, range.replayPosition),
       streamId: requested.streamId,
       fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength, recording),
+      isRecordingStarting: () => {
+        const active = this.#recordings.find(recording.recordingId);
+        return active !== undefined && active.positionCounter === undefined;
+      },
       readLimit: () => bound ?? this.#readLimit(recording.recordingId),
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
@@ -92,15 +98,19 @@ export class Replays {
   }
 
   /** No-op for a replay that has ended. */
-  stop(replaySessionId: bigint): void {
-    this.#find(replaySessionId)?.stop('stop replay');
+  stop(replaySessionId: bigint): Completion {
+    const session = this.#find(replaySessionId);
+    session?.stop('stop replay');
+    return () => session?.isDone !== false;
   }
 
   /** @param recordingId -1: the replays of all recordings. */
-  stopAll(recordingId: number): void {
-    for (const session of recordingId === ALL_RECORDINGS ? this.#sessions : this.of(recordingId)) {
+  stopAll(recordingId: number): Completion {
+    const sessions = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
+    for (const session of sessions) {
       session.stop('stop all replays');
     }
+    return () => sessions.every(({ isDone }) => isDone);
   }
 
   onReply(reply: ReplayerReply): void {
@@ -113,10 +123,14 @@ export class Replays {
 
   #boundOf(counterId: number): CounterReference {
     const { aeron } = this.#services;
-    if (aeron.countersReader.getCounterState(counterId) !== CounterState.ALLOCATED) {
+    if (
+      counterId < 0 ||
+      counterId > aeron.countersReader.maxCounterId ||
+      aeron.countersReader.getCounterState(counterId) !== CounterState.ALLOCATED
+    ) {
       throw new ArchiveError(
         'GENERIC',
-        `unable to create replay limit counter id= ${counterId}: there is no such counter`,
+        `unable to create replay limit counter id= ${counterId} because of: there is no such counter`,
       );
     }
     return counterReference(aeron.countersReader, counterId);

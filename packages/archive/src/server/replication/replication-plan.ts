@@ -9,9 +9,9 @@ export const NONE = -1;
 
 /** A recording of another archive that a client wants to have in this one. */
 export interface RequestedReplication {
-  readonly srcRecordingId: number;
+  readonly srcRecordingId: number | bigint;
   /** The recording to continue; {@link NONE} for a new one. */
-  readonly dstRecordingId: number;
+  readonly dstRecordingId: number | bigint;
   /** Where to stop; {@link NONE}: at the end of the source recording, which may still grow. */
   readonly stopPosition: number;
   /** {@link NONE}: chosen by the archive. */
@@ -46,6 +46,7 @@ export const NO_REPLICATION_OPTIONS = {
 
 export interface ReplicationPlan extends RequestedReplication {
   readonly replicationId: number;
+  readonly dstRecordingId: number;
   /** Whether replay and live stream are destinations of one subscription. */
   readonly isMultiDestination: boolean;
 }
@@ -58,14 +59,22 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   const isLive = liveDestination !== '';
   if (uri.hasControlModeResponse && (isLive || isTagged)) {
     const other = isLive ? 'live destinations' : 'tagged replication';
-    throw new ArchiveError('GENERIC', `response channels can't be used with ${other}: channel=${replicationChannel}`);
+    throw new ArchiveError('GENERIC', `response channels can't be used with ${other}`);
   }
   const isMultiDestination = isTagged || isLive;
   if (isMultiDestination && uri.get('endpoint') === undefined) {
     const text = 'tagged replication and live destinations need a replication channel with an endpoint';
     throw new ArchiveError('GENERIC', `${text}: channel=${replicationChannel}`);
   }
-  return { ...requested, replicationId, isMultiDestination };
+  // No recording reaches such a position. Rounded, it would overflow in the replay request.
+  const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NONE : requested.stopPosition;
+  return {
+    ...requested,
+    dstRecordingId: Number(requested.dstRecordingId),
+    stopPosition,
+    replicationId,
+    isMultiDestination,
+  };
 }
 
 /** The session id under which the source archive replays. Replay and live stream need the same one to become one image. */

@@ -11,6 +11,7 @@
  *
  * @source aeron-archive/ReplicationSession
  */
+
 import type { Image, Subscription } from '@aeron/client';
 import { type AeronError, NS_PER_MS, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
@@ -18,10 +19,11 @@ import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import type { RecordingDescriptor } from '../../client/recording-descriptor.ts';
 import { stopReplay } from '../../client/replay/replay.ts';
 import { ReplayMerge } from '../../client/replay-merge/replay-merge.ts';
+import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
-import { ControlRequest } from '../control/control-request.ts';
+import type { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { prepareDestination } from './destination-recording.ts';
@@ -33,6 +35,7 @@ import {
   replayDestination,
   replaySessionIdOf,
 } from './replication-plan.ts';
+import { ReplicationRequest } from './replication-request.ts';
 import {
   connectToSource,
   describeSource,
@@ -47,7 +50,7 @@ export class ReplicationSession implements Session {
   readonly #plan: ReplicationPlan;
   readonly #onClosed: () => void;
   /** Signals and errors carry the replication id. */
-  readonly #request: ControlRequest;
+  readonly #request: ReplicationRequest;
   readonly #task: ReplicationTask<string>;
   #state: ReplicationState = 'CONNECT';
   #dstRecordingId: number;
@@ -67,7 +70,7 @@ export class ReplicationSession implements Session {
     this.#recordings = recordings;
     this.#plan = plan;
     this.#onClosed = onClosed;
-    this.#request = new ControlRequest(request.session, plan.replicationId);
+    this.#request = new ReplicationRequest(request.session, plan.replicationId);
     this.#dstRecordingId = plan.dstRecordingId;
     this.#task = this.#run();
   }
@@ -107,8 +110,7 @@ export class ReplicationSession implements Session {
       }
     } catch (thrown) {
       const error = toError(thrown);
-      this.#request.fail(error);
-      this.#services.onError(error);
+      this.#report(error);
       this.stop(error.message);
     }
     return workCount;
@@ -122,8 +124,19 @@ export class ReplicationSession implements Session {
       stopReplay(this.#source, this.#replay);
     }
     this.#source?.close();
-    this.#signal('REPLICATE_END', NULL_POSITION);
+    this.#request.end(this.#dstRecordingId);
     this.#onClosed();
+  }
+
+  /** A refusal before the replay is the client's business. A later failure is logged, too. */
+  #report(error: Error): void {
+    if (this.#recording === undefined && error instanceof ArchiveError) {
+      this.#request.fail(error);
+    } else {
+      // A code of the source archive would be mistaken for one of this archive.
+      this.#request.fail(new ArchiveError('GENERIC', error.message));
+      this.#services.onError(error);
+    }
   }
 
   /** @returns why it is done. */
@@ -136,6 +149,9 @@ export class ReplicationSession implements Session {
     this.#dstRecordingId = recordingId;
     if (plan.dstRecordingId === NONE) {
       this.#signal('REPLICATE', recording.startPosition);
+    }
+    if (plan.liveDestination !== '' && recording.stopPosition !== NULL_POSITION) {
+      throw new ArchiveError('GENERIC', 'cannot live merge without active source recording');
     }
     if (stopPosition === recording.stopPosition) {
       this.#signal('SYNC', stopPosition);
@@ -197,6 +213,7 @@ export class ReplicationSession implements Session {
     });
     const isSynced = isAt(stopPosition);
     if (isSynced) {
+      this.#replay = undefined; // it ends by itself
       this.#signal('SYNC', this.#position);
     }
     this.#logDone(subscription.images[0], { srcStopPosition: stopPosition, replayPosition, isSynced });
@@ -215,7 +232,7 @@ export class ReplicationSession implements Session {
       replayChannel: replayChannel(this.#plan, sessionId, undefined),
       replayDestination: replayDestination(this.#plan),
       liveDestination,
-      recordingId: srcRecordingId,
+      recordingId: Number(srcRecordingId),
       startPosition: position,
       fileIoMaxLength,
       mergeProgressTimeoutMs: this.#services.config.replicationTimeoutNs / NS_PER_MS,
@@ -225,7 +242,7 @@ export class ReplicationSession implements Session {
       merge.doWork();
       yield merge.state === 'CATCHUP' || merge.state === 'ATTEMPT_LIVE_JOIN' ? merge.state : 'REPLAY';
     }
-    this.#signal('MERGE', this.#position);
+    this.#request.signal('MERGE', this.#dstRecordingId, { position: this.#position });
     return 'merge';
   }
 
@@ -236,7 +253,7 @@ export class ReplicationSession implements Session {
     return this.#recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? NULL_POSITION;
   }
 
-  #signal(signal: 'REPLICATE' | 'SYNC' | 'MERGE' | 'REPLICATE_END', position: number): void {
+  #signal(signal: 'REPLICATE' | 'SYNC', position: number): void {
     const subscriptionId = this.#recording?.registrationId ?? NONE;
     this.#request.signal(signal, this.#dstRecordingId, { subscriptionId, position });
   }

@@ -48,7 +48,8 @@ const REQUEST = {
 async function signalsOf(client: RawArchiveClient, replicationId: number) {
   const names = Object.fromEntries(Object.entries(RecordingSignal).map(([name, value]) => [value, name]));
   const signals: { name: string | undefined; recordingId: number; position: number }[] = [];
-  while (signals.at(-1)?.name !== 'REPLICATE_END') {
+  const has = (wanted: string): boolean => signals.some(({ name }) => name === wanted);
+  while (!has('REPLICATE_END') || (has('EXTEND') && !has('MERGE') && !has('STOP'))) {
     const { signal, recordingId, position } = await client.messageFor('RecordingSignalEvent', replicationId);
     signals.push({ name: names[signal], recordingId, position });
   }
@@ -71,8 +72,8 @@ describe('a replication', () => {
       { name: 'REPLICATE', recordingId: 0, position: 0 },
       { name: 'EXTEND', recordingId: 0, position: 0 },
       { name: 'SYNC', recordingId: 0, position: stopPosition },
-      { name: 'STOP', recordingId: 0, position: stopPosition },
       { name: 'REPLICATE_END', recordingId: 0, position: NONE },
+      { name: 'STOP', recordingId: 0, position: stopPosition },
     ]);
     expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, MESSAGES));
   });
@@ -164,7 +165,9 @@ describe('a replication', () => {
     const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
     const replicationId = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...wrong });
     expect(await errorOf(destination.responseTo(replicationId))).toBe(expected);
-    expect((await signalsOf(destination, replicationId)).map(({ name }) => name)).toEqual(['REPLICATE_END']);
+    const names = (await signalsOf(destination, replicationId)).map(({ name }) => name);
+    // As in the reference, the empty copy exists before the live destination is checked.
+    expect(names).toEqual('liveDestination' in wrong ? ['REPLICATE', 'REPLICATE_END'] : ['REPLICATE_END']);
     expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NONE);
   });
 

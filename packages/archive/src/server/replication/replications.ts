@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recordings of other archives that are being copied into this one. */
+
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import type { Completion } from '../control/request-order.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { NONE, planReplication, type RequestedReplication } from './replication-plan.ts';
 import { ReplicationSession } from './replication-session.ts';
@@ -14,7 +16,7 @@ const MAX_REPLICATIONS = 1000;
 export class Replications {
   readonly #services: ArchiveServices;
   readonly #recordings: Recordings;
-  readonly #active = new Map<number, ReplicationSession>();
+  readonly #active = new Map<number | bigint, ReplicationSession>();
 
   constructor(services: ArchiveServices, recordings: Recordings) {
     this.#services = services;
@@ -35,7 +37,7 @@ export class Replications {
     const replicationChannel = requested.replicationChannel || config.replicationChannel;
     const plan = planReplication({ ...requested, replicationChannel }, nextSessionId());
     const { dstRecordingId } = requested;
-    const destination = dstRecordingId === NONE ? undefined : catalog.find(dstRecordingId);
+    const destination = dstRecordingId === NONE ? undefined : catalog.find(plan.dstRecordingId);
     if (dstRecordingId !== NONE && destination === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown destination recording id ${dstRecordingId}`);
     }
@@ -51,11 +53,12 @@ export class Replications {
   }
 
   /** What has been copied stays. @throws ArchiveError UNKNOWN_REPLICATION. */
-  stop(replicationId: number): void {
+  stop(replicationId: number | bigint): Completion {
     const session = this.#active.get(replicationId);
     if (session === undefined || session.isEnding) {
       throw new ArchiveError('UNKNOWN_REPLICATION', `unknown replication id ${replicationId}`);
     }
     session.stop('stop replication');
+    return () => !this.#active.has(replicationId);
   }
 }

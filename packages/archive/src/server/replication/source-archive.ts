@@ -13,7 +13,6 @@ import { settled } from '../../client/replay/open-replay.ts';
 import { replayFields } from '../../client/replay/replay-params.ts';
 import { openRequestStream } from '../../client/replay/request-stream.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import { NONE, type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
@@ -55,7 +54,7 @@ export function* connectToSource(services: ArchiveServices, plan: ReplicationPla
     connecting = attempt;
     return yield* until('CONNECT', () => attempt.poll());
   } catch (error) {
-    const text = `no connection to the source archive: ${toError(error).message}`;
+    const text = `Replication connection failed=${toError(error).message}`;
     throw new ArchiveError('REPLICATION_CONNECTION_FAILURE', text, { cause: error });
   } finally {
     connecting?.close(); // no-op once it is connected
@@ -64,18 +63,15 @@ export function* connectToSource(services: ArchiveServices, plan: ReplicationPla
 
 /** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the recording can't be replicated as planned. */
 export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): ReplicationTask<RecordingDescriptor> {
-  const { srcRecordingId, liveDestination, fileIoMaxLength } = plan;
+  const { srcRecordingId, fileIoMaxLength } = plan;
   const request = source.request('ListRecordingRequest', { recordingId: srcRecordingId });
   const [recording] = (yield* settled('REPLICATE_DESCRIPTOR', request)).descriptors;
   if (recording === undefined) {
     throw new ArchiveError('UNKNOWN_RECORDING', `unknown src recording id ${srcRecordingId}`);
   }
-  if (liveDestination !== '' && recording.stopPosition !== NULL_POSITION) {
-    throw new ArchiveError('GENERIC', 'cannot live merge without active source recording');
-  }
   if (fileIoMaxLength > 0 && fileIoMaxLength < recording.mtuLength) {
-    const facts = `fileIoMaxLength=${fileIoMaxLength} mtuLength=${recording.mtuLength}`;
-    throw new ArchiveError('GENERIC', `fileIoMaxLength is less than the mtuLength of the recording: ${facts}`);
+    const limit = `the recording mtuLength (${recording.mtuLength})`;
+    throw new ArchiveError('GENERIC', `Replication fileIoMaxLength (${fileIoMaxLength}) is less than ${limit}`);
   }
   return recording;
 }
@@ -159,7 +155,7 @@ function fixedCredentials(encodedCredentials: Uint8Array): CredentialsSupplier {
     onChallenge: () => {
       throw new ArchiveError(
         'AUTHENTICATION_REJECTED',
-        'a replication can not answer a challenge of the source archive',
+        'Replication does not support challenge/response authentication',
       );
     },
   };

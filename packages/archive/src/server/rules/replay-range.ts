@@ -3,7 +3,7 @@
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { FROM_START, REPLAY_ALL_AND_STOP } from '../../client/replay/replay-params.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** End of a replay that follows a live recording until it stops. */
 const NO_LIMIT = 2 ** 63;
@@ -41,19 +41,21 @@ export function replayRange(
   }
   if (replayPosition < startPosition) {
     const text = `is less than recording start position=${startPosition} for recording ${recordingId}`;
-    throw new ArchiveError('INVALID_POSITION', `${requested} ${text}. To replay from the start, use ${FROM_START}.`);
+    throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
   }
   // More may come at the end of a live recording. An empty one that has stopped can only be replayed by asking for its start.
-  if (isLive ? replayPosition > endPosition : position !== FROM_START && replayPosition >= endPosition) {
-    const text = `must be less than the limit position=${endPosition} for recording ${recordingId}`;
+  const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
+  if (isBehindStop || replayPosition > endPosition) {
+    const text = `must be less than the limit position=${isBehindStop ? stopPosition : endPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
   }
   if (length === REPLAY_ALL_AND_STOP && endPosition === replayPosition) {
     const text = `when replaying and stopping the replay length must be non-zero, recordingId=${recordingId}`;
-    throw new ArchiveError('EMPTY_RECORDING', `${text} position=${replayPosition}. There is nothing to replay yet.`);
+    throw new ArchiveError('EMPTY_RECORDING', text);
   }
   if (length < REPLAY_ALL_AND_STOP) {
-    throw new ArchiveError('GENERIC', `replay length must be positive: length=${length} for recording ${recordingId}`);
+    const facts = `replayLength=${length}, length=${length}, stopPosition=${endPosition}, replayPosition=${replayPosition}`;
+    throw new ArchiveError('GENERIC', `replay length must be positive: ${facts} for recording ${recordingId}`);
   }
   const lastPosition = isLive && length !== REPLAY_ALL_AND_STOP ? NO_LIMIT : endPosition;
   return { replayPosition, replayLimit: length < 0 ? lastPosition : Math.min(replayPosition + length, lastPosition) };

@@ -17,16 +17,19 @@ const SHARED_FACTS = {
 /** @throws ArchiveError ACTIVE_RECORDING. @param action that is refused. */
 export function checkStopped({ recordingId, stopPosition }: RecordingDescriptor, action: 'truncate' | 'purge'): void {
   if (stopPosition === NULL_POSITION) {
-    throw new ArchiveError('ACTIVE_RECORDING', `cannot ${action} active recording ${recordingId}`);
+    throw new ArchiveError(
+      'ACTIVE_RECORDING',
+      `cannot ${action} active recording${action === 'purge' ? ` ${recordingId}` : ''}`,
+    );
   }
 }
 
 /** @throws ArchiveError ACTIVE_RECORDING or INVALID_POSITION. */
 export function checkTruncate(recording: RecordingDescriptor, position: number): void {
   checkStopped(recording, 'truncate');
-  const { recordingId, startPosition, stopPosition } = recording;
+  const { startPosition, stopPosition } = recording;
   if (!(position >= startPosition && position <= stopPosition && position % FRAME_ALIGNMENT === 0)) {
-    const facts = `start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT} recordingId=${recordingId}`;
+    const facts = `start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT}`;
     throw new ArchiveError('INVALID_POSITION', `invalid position ${position}: ${facts}`);
   }
 }
@@ -35,26 +38,22 @@ export function checkTruncate(recording: RecordingDescriptor, position: number):
  * A recording can only start with a whole segment, and keeps its last one.
  *
  * @param endPosition how far the recording has been written.
- * @throws ArchiveError that names the nearest position which is possible.
+ * @throws ArchiveError GENERIC.
  */
 export function checkNewStart(recording: RecordingDescriptor, newStartPosition: number, endPosition: number): void {
-  const { recordingId, startPosition, segmentFileLength } = recording;
+  const { startPosition, segmentFileLength } = recording;
   const firstPosition = segmentBasePosition(recording, startPosition) + segmentFileLength;
   const lastPosition = segmentBasePosition(recording, endPosition);
   const basePosition = segmentBasePosition(recording, newStartPosition);
   const start = `newStartPosition=${newStartPosition}`;
   if (newStartPosition !== basePosition) {
-    const facts = `segmentStart=${basePosition} recordingId=${recordingId}`;
-    throw new ArchiveError('GENERIC', `invalid segment start: ${start} ${facts}`);
+    throw new ArchiveError('GENERIC', `invalid segment start: ${start}`);
   }
   if (newStartPosition < firstPosition) {
-    throw new ArchiveError(
-      'GENERIC',
-      `invalid detach: ${start} lowerBound=${firstPosition} recordingId=${recordingId}`,
-    );
+    throw new ArchiveError('GENERIC', `invalid detach: ${start} lowerBound=${firstPosition}`);
   }
   if (newStartPosition > lastPosition) {
-    const facts = `upperBound=${lastPosition} recordingId=${recordingId}`;
+    const facts = `upperBound=${lastPosition}`;
     throw new ArchiveError('GENERIC', `invalid detach: in use, ${start} ${facts}`);
   }
 }
@@ -86,7 +85,9 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   for (const [label, recording] of Object.entries({ src: source, dst: destination })) {
     if (segmentBasePosition(recording, joinPosition) !== joinPosition) {
       const problem = `join position is not on segment boundary of ${label} recording`;
-      const facts = `seamPosition=${joinPosition} recordingId=${recording.recordingId}`;
+      const range = `startPosition=${recording.startPosition} stopPosition=${recording.stopPosition}`;
+      const lengths = `termBufferLength=${recording.termBufferLength} segmentFileLength=${recording.segmentFileLength}`;
+      const facts = `seamPosition=${joinPosition} ${range} ${lengths}`;
       throw new ArchiveError('GENERIC', `invalid migrate: ${problem} ${facts}`);
     }
   }

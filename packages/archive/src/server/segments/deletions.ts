@@ -38,7 +38,7 @@ export class Deletions {
   /** @throws ArchiveError while the end of the recording is being removed, so that it can't be extended. */
   checkEndIdle(recordingId: number): void {
     if (this.#active.get(recordingId)?.isAtEnd) {
-      const text = `cannot extend recording ${recordingId} due to an outstanding delete operation. Wait for its DELETE signal.`;
+      const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
       throw new ArchiveError('GENERIC', text);
     }
   }
@@ -46,7 +46,7 @@ export class Deletions {
   /** @throws ArchiveError while segment files of the recording are being deleted. */
   checkIdle(recordingId: number): void {
     if (this.#active.has(recordingId)) {
-      const text = `another delete operation in progress for recording id: ${recordingId}. Wait for its DELETE signal.`;
+      const text = `another delete operation in progress for recording id: ${recordingId}`;
       throw new ArchiveError('GENERIC', text);
     }
   }

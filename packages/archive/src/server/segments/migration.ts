@@ -42,10 +42,10 @@ export function planMigration(source: RecordingDescriptor, destination: Recordin
 export function checkFiles({ renames }: PendingMigration, { files, archiveDirectory }: MigrationServices): void {
   for (const [from, to] of renames) {
     if (files.kind(`${archiveDirectory}/${from}`) !== 'file') {
-      throw new ArchiveError('GENERIC', `missing src segment file ${from}`);
+      throw new ArchiveError('GENERIC', `missing src segment file ${archiveDirectory}/${from}`);
     }
     if (files.kind(`${archiveDirectory}/${to}`) !== 'none') {
-      throw new ArchiveError('GENERIC', `preexisting dst segment file ${to}`);
+      throw new ArchiveError('GENERIC', `preexisting dst segment file ${archiveDirectory}/${to}`);
     }
   }
 }

@@ -2,7 +2,6 @@
 /** Applies the retention limits that a client has sent, and lists the affected recordings to it. */
 import { NULL_VALUE } from '@aeron/client';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
-import { ArchiveError } from '../../errors/archive-error.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { ServerOperations } from '../server-operations.ts';
@@ -21,9 +20,7 @@ export function startRetention(
     request.ok();
     return;
   }
-  if (request.session.isListing) {
-    throw new ArchiveError('ACTIVE_LISTING', 'active listing already in progress');
-  }
+  request.session.checkNotListing();
   const [maxAgeMs, maxBytes, maxCount] = limits;
   const streamIds = message.applyStreamId ? [message.streamId] : undefined;
   const pass = retentionPass(archive, { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun });

@@ -121,7 +121,7 @@ describe('the beginning of a recording', () => {
   });
 
   it.each([
-    ['inside of a segment', SEGMENT_LENGTH + 64, 'segmentStart=262144'],
+    ['inside of a segment', SEGMENT_LENGTH + 64, 'invalid segment start'],
     ['in the first segment', 0, 'lowerBound=262144'],
     ['behind the last segment', 4 * SEGMENT_LENGTH, 'upperBound=786432'],
   ])('can not end %s', async (_name, newStartPosition, text) => {

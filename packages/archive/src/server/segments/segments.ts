@@ -2,7 +2,7 @@
 /** Removes parts of recordings for clients, and adds them again. The positions in the catalog change first, then the files. */
 import { RecordingState } from '@aeron/codecs/archive';
 import { toError } from '@aeron/core/internal';
-import { ArchiveError, type ArchiveErrorCode } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../errors/archive-error.ts';
 import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
@@ -61,7 +61,7 @@ export class Segments {
       isAtEnd: true,
       fileNames: this.#fileNames(
         recordingId,
-        (base) => base > basePosition || (base === basePosition && !keepsSegment),
+        (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
       ),
       apply: () => void catalog.update(recordingId, { stopPosition: position }),
       isReady: () => stopped.every((replay) => replay.isDone),
@@ -83,8 +83,9 @@ export class Segments {
     const { replays, deletions } = this.#parts;
     const { catalog, platform, config } = this.#services;
     const recording = knownRecording(catalog, recordingId);
-    const problem = `cannot purge recording with active replay ${recordingId}`;
-    checkNotNeeded(replays.of(recordingId), 'ACTIVE_RECORDING', problem);
+    if (replays.of(recordingId).length > 0) {
+      throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
+    }
     checkStopped(recording, 'purge');
     deletions.checkIdle(recordingId);
     const segments = this.#fileNames(recordingId, () => true);
@@ -154,7 +155,7 @@ export class Segments {
     for (const recordingId of [sourceId, destinationId]) {
       deletions.checkIdle(recordingId);
     }
-    checkNotNeeded(replays.of(sourceId), 'GENERIC', 'invalid migrate: replay in progress');
+    checkNotNeeded(replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
     const services = { files: platform.files, archiveDirectory: config.archiveDirectoryName, catalog };
     checkFiles(migration, services);
@@ -189,7 +190,7 @@ export class Segments {
     const endPosition = this.#parts.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStart(recording, newStartPosition, endPosition);
     const replays = this.#parts.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
-    checkNotNeeded(replays, 'GENERIC', `invalid detach: replay in progress: newStartPosition=${newStartPosition}`);
+    checkNotNeeded(replays, `invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
     return recording;
   }
 
@@ -200,7 +201,7 @@ export class Segments {
     const isFrame = frame.next();
     frame.close();
     if (!isFrame) {
-      const text = `${position} position not aligned to a data header: recordingId=${recording.recordingId}`;
+      const text = `${position} position not aligned to a data header`;
       throw new ArchiveError('GENERIC', text);
     }
   }
@@ -217,8 +218,8 @@ export class Segments {
 }
 
 /** @throws ArchiveError that names the replays. */
-function checkNotNeeded(replays: readonly ActiveReplay[], errorCode: ArchiveErrorCode, problem: string): void {
+function checkNotNeeded(replays: readonly ActiveReplay[], problem: string): void {
   if (replays.length > 0) {
-    throw new ArchiveError(errorCode, `${problem}: ${replays.join('; ')}`);
+    throw new ArchiveError('GENERIC', `${problem}: ${replays.join('; ')}`);
   }
 }

@@ -25,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface ExtendRecordingRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   readonly streamId: number;
   readonly sourceLocation: number;
   readonly channel: string;
@@ -76,7 +76,7 @@ export class ExtendRecordingRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -85,12 +85,12 @@ export class ExtendRecordingRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get recordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set recordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set recordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   get streamId(): number {

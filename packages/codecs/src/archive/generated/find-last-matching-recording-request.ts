@@ -25,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface FindLastMatchingRecordingRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly minRecordingId: number;
+  readonly minRecordingId: number | bigint;
   readonly sessionId: number;
   readonly streamId: number;
   readonly channel: string;
@@ -86,12 +86,12 @@ export class FindLastMatchingRecordingRequestFlyweight implements SbeFlyweight {
   }
 
   /** Older recordings are not searched. */
-  get minRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get minRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set minRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set minRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   get sessionId(): number {

@@ -25,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface ListRecordingsForUriRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly fromRecordingId: number;
+  readonly fromRecordingId: number | bigint;
   readonly recordCount: number;
   readonly streamId: number;
   readonly channel: string;
@@ -85,12 +85,12 @@ export class ListRecordingsForUriRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get fromRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get fromRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set fromRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set fromRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   get recordCount(): number {

@@ -19,7 +19,7 @@ const SCHEMA_VERSION = 14;
 export interface ListRecordingsRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly fromRecordingId: number;
+  readonly fromRecordingId: number | bigint;
   readonly recordCount: number;
 }
 
@@ -76,12 +76,12 @@ export class ListRecordingsRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get fromRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get fromRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set fromRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set fromRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   get recordCount(): number {

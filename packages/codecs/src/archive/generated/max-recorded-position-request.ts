@@ -19,7 +19,7 @@ const SCHEMA_VERSION = 14;
 export interface MaxRecordedPositionRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
 }
 
 /**
@@ -66,7 +66,7 @@ export class MaxRecordedPositionRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -75,12 +75,12 @@ export class MaxRecordedPositionRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get recordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set recordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set recordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Bytes of a message with its header. */

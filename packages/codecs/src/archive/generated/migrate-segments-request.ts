@@ -19,8 +19,8 @@ const SCHEMA_VERSION = 14;
 export interface MigrateSegmentsRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly srcRecordingId: number;
-  readonly dstRecordingId: number;
+  readonly srcRecordingId: number | bigint;
+  readonly dstRecordingId: number | bigint;
 }
 
 /**
@@ -76,20 +76,20 @@ export class MigrateSegmentsRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get srcRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get srcRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set srcRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set srcRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
-  get dstRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+  get dstRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 24);
   }
 
-  set dstRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 24, value);
+  set dstRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 24, value);
   }
 
   /** Bytes of a message with its header. */

@@ -25,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface ReplayRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   readonly position: number;
   readonly length: number;
   readonly replayStreamId: number;
@@ -79,7 +79,7 @@ export class ReplayRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -88,12 +88,12 @@ export class ReplayRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get recordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set recordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set recordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Where the replay starts. -1: at the start of the recording. */

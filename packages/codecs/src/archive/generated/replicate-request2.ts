@@ -26,8 +26,8 @@ const EMPTY_TAIL = new Uint8Array(20);
 export interface ReplicateRequest2Fields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly srcRecordingId: number;
-  readonly dstRecordingId: number;
+  readonly srcRecordingId: number | bigint;
+  readonly dstRecordingId: number | bigint;
   readonly stopPosition: number;
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
@@ -96,21 +96,21 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
   }
 
   /** Recording in the source archive. */
-  get srcRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get srcRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set srcRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set srcRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Recording to extend in this archive. -1: a new one. */
-  get dstRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+  get dstRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 24);
   }
 
-  set dstRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 24, value);
+  set dstRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 24, value);
   }
 
   /** Where the copy ends. -1: at the end of the source recording. */

@@ -19,7 +19,7 @@ const SCHEMA_VERSION = 14;
 export interface StopRecordingSubscriptionRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly subscriptionId: number;
+  readonly subscriptionId: number | bigint;
 }
 
 /**
@@ -76,12 +76,12 @@ export class StopRecordingSubscriptionRequestFlyweight implements SbeFlyweight {
   }
 
   /** From the response that started the recording. */
-  get subscriptionId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get subscriptionId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set subscriptionId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set subscriptionId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Bytes of a message with its header. */

@@ -19,7 +19,7 @@ const SCHEMA_VERSION = 14;
 export interface StopReplicationRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly replicationId: number;
+  readonly replicationId: number | bigint;
 }
 
 /**
@@ -76,12 +76,12 @@ export class StopReplicationRequestFlyweight implements SbeFlyweight {
   }
 
   /** From the response that started the replication. */
-  get replicationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get replicationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set replicationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set replicationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Bytes of a message with its header. */

@@ -25,8 +25,8 @@ const EMPTY_TAIL = new Uint8Array(8);
 export interface TaggedReplicateRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly srcRecordingId: number;
-  readonly dstRecordingId: number;
+  readonly srcRecordingId: number | bigint;
+  readonly dstRecordingId: number | bigint;
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
   readonly srcControlStreamId: number;
@@ -89,21 +89,21 @@ export class TaggedReplicateRequestFlyweight implements SbeFlyweight {
   }
 
   /** Recording in the source archive. */
-  get srcRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get srcRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set srcRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set srcRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Recording to extend in this archive. -1: a new one. */
-  get dstRecordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 24);
+  get dstRecordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 24);
   }
 
-  set dstRecordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 24, value);
+  set dstRecordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 24, value);
   }
 
   /** Tag for the channel of the replication subscription. -1: chosen by the archive. */

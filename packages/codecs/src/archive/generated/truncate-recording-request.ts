@@ -19,7 +19,7 @@ const SCHEMA_VERSION = 14;
 export interface TruncateRecordingRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   readonly position: number;
 }
 
@@ -67,7 +67,7 @@ export class TruncateRecordingRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -76,12 +76,12 @@ export class TruncateRecordingRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get recordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set recordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set recordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** New stop position. */

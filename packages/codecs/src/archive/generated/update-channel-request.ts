@@ -25,7 +25,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface UpdateChannelRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   readonly channel: string;
 }
 
@@ -74,7 +74,7 @@ export class UpdateChannelRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -83,12 +83,12 @@ export class UpdateChannelRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
-    return this.buffer.getInt64Unaligned(this.offset + 16);
+  get recordingId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 16);
   }
 
-  set recordingId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  set recordingId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 16, value);
   }
 
   /** Where the bytes of `channel` start in the buffer. */
