@@ -4,6 +4,7 @@ import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
+import { ElectionStorm } from './consensus/election-storm.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
 import { UdpSimulation } from './udp/udp-simulation.ts';
@@ -23,5 +24,6 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   udp: (seed) => new UdpSimulation(seed),
   archive: (seed) => new ArchiveSimulation(seed),
   cluster: (seed) => new ClusterSimulation(seed),
+  elections: (seed) => new ElectionStorm(seed),
   'archive-storage': (seed) => new StorageSimulation(seed),
 };

@@ -7,7 +7,7 @@
 import type { ControlAction } from '@aeron/cluster/consensus/inputs';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { ClusterStage, STEP_MS, type StageOptions } from './cluster-stage.ts';
+import { ClusterStage, type StageOptions } from './cluster-stage.ts';
 
 const PHASES = 2;
 const STEPS_PER_PHASE = 250;
@@ -48,7 +48,7 @@ export class ClusterSimulation implements SimulatedRun {
   }
 
   async run(): Promise<RunSummary> {
-    const { checks, memberIds } = this.stage;
+    const { memberIds } = this.stage;
     for (const memberId of memberIds) {
       this.stage.start(memberId);
     }
@@ -56,15 +56,7 @@ export class ClusterSimulation implements SimulatedRun {
       this.#disturb();
       this.#recover();
     }
-    return {
-      steps: this.stage.nowMs / STEP_MS,
-      virtualMs: this.stage.nowMs,
-      messages: checks.acknowledgedCount,
-      checkedLength: checks.applied.endPosition,
-      images: 0,
-      actions: this.stage.counts,
-      fingerprint: this.stage.fingerprint,
-    };
+    return this.stage.summary;
   }
 
   #disturb(): void {

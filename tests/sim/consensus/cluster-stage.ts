@@ -7,6 +7,7 @@ import type { ConsensusSettings } from '@aeron/cluster/consensus/consensus-rules
 import type { Effect } from '@aeron/cluster/consensus/effects';
 import { planRejoin } from '@aeron/cluster/consensus/plan-rejoin';
 import { SeededRandom } from '@aeron/core/testing';
+import type { RunSummary } from '../simulation.ts';
 import { ClusterChecks } from './cluster-checks.ts';
 import type { LogEntry, Operation } from './log-entry.ts';
 import { MemberDisk } from './member-disk.ts';
@@ -14,7 +15,7 @@ import { MemberProcess } from './member-process.ts';
 import { MessageNetwork } from './message-network.ts';
 import { Publication } from './publication.ts';
 
-export const STEP_MS = 10;
+const STEP_MS = 10;
 export const SETTINGS = {
   appointedLeaderId: -1,
   startupCanvassTimeoutMs: 1500,
@@ -39,6 +40,8 @@ const VOTER_STRIKE_RATE = 0.3;
 
 /** How a process ends. A kill leaves what was written; without power only what was synced remains. */
 export type CrashKind = 'kill' | 'power';
+
+type FuseEvent = 'disk write' | 'state change';
 
 export interface StageOptions {
   readonly memberCount: number;
@@ -68,6 +71,10 @@ export class ClusterStage {
   operationFailureRate = 0;
   /** Voters crash often, because that is when a vote could be given twice. */
   isStormy = false;
+  /** Counts events down. The member that causes the last one crashes right after it. */
+  fuse: { readonly event: FuseEvent; count: number } | undefined;
+  /** Leaders whose log entries reach nobody, while their other messages do. */
+  readonly blockedLogSenders = new Set<number>();
   /** Stands first when there is a choice. Only scripts set it. */
   preferredLeaderId: number | undefined;
   /** Members whose clocks are wrong: how fast they go. */
@@ -102,6 +109,18 @@ export class ClusterStage {
   /** Who takes requests of clients. An old leader may not know yet that it was replaced. */
   get leaders(): readonly MemberProcess[] {
     return this.processes.filter(({ rules }) => rules.isAppending);
+  }
+
+  get summary(): RunSummary {
+    return {
+      steps: this.nowMs / STEP_MS,
+      virtualMs: this.nowMs,
+      messages: this.checks.acknowledgedCount,
+      checkedLength: this.checks.applied.endPosition,
+      images: 0,
+      actions: this.counts,
+      fingerprint: this.fingerprint,
+    };
   }
 
   processOf(memberId: number): MemberProcess | undefined {
@@ -227,6 +246,16 @@ export class ClusterStage {
     this.note(process.memberId, `is struck before ${type}`);
     this.crash(process.memberId, this.random.pick(['kill', 'power'] as const));
     return true;
+  }
+
+  /** @returns whether the process has crashed. */
+  burnFuse({ memberId }: MemberProcess, event: FuseEvent): boolean {
+    const isDue = this.fuse?.event === event && --this.fuse.count === 0;
+    if (isDue) {
+      this.count(`crash after a ${event}`);
+      this.crash(memberId, 'power');
+    }
+    return isDue;
   }
 
   onTerminated({ memberId }: MemberProcess): void {

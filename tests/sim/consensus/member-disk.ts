@@ -58,9 +58,12 @@ export class MemberDisk {
     }
   }
 
-  /** @returns the entries that are gone. */
-  truncate(position: number, leadershipTermId: number): readonly LogEntry[] {
+  truncateTerms(leadershipTermId: number): void {
     this.#terms = this.#terms.filter((term) => term.leadershipTermId <= leadershipTermId);
+  }
+
+  /** @returns the entries that are gone. */
+  truncateLog(position: number): readonly LogEntry[] {
     const removed = this.log.truncate(position);
     this.syncLog();
     return removed;
@@ -81,7 +84,8 @@ export class MemberDisk {
 
   /** The disk is replaced by an empty one. */
   loseEverything(): void {
-    for (const entry of this.truncate(0, -1)) {
+    this.truncateTerms(-1);
+    for (const entry of this.truncateLog(0)) {
       this.lostEntries.add(entry);
     }
     this.#candidateTermId = -1;

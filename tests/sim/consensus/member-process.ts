@@ -66,6 +66,7 @@ export class MemberProcess {
       disk.candidateTermId,
     );
     disk.syncLog();
+    disk.truncateTerms(recovered.terms.at(-1)?.leadershipTermId ?? -1);
     const state = disk.snapshotAt(snapshots?.logPosition ?? -1)?.state ?? EMPTY_REGISTER;
     this.service = new SimulatedService(disk, recovered.commitPosition, state, stage.random.fork());
     this.rules = stage.referenceMemberIds.includes(this.memberId)
@@ -127,9 +128,11 @@ export class MemberProcess {
         break;
       case 'storeCandidateTerm':
         disk.storeCandidateTerm(effect.candidateTermId, stage.syncsVotes);
+        stage.burnFuse(this, 'disk write');
         break;
       case 'storeTerm':
         disk.storeTerm(effect);
+        stage.burnFuse(this, 'disk write');
         break;
       case 'closeLog':
         this.#closeLog(effect.truncatePosition, effect.truncateTermId);
@@ -188,6 +191,7 @@ export class MemberProcess {
         if (this.rules.role === 'LEADER') {
           stage.checks.onLeader(this.rules.leadershipTermId, memberId);
         }
+        stage.burnFuse(this, 'state change');
         break;
       case 'moduleStateChanged':
         stage.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
@@ -252,7 +256,11 @@ export class MemberProcess {
       if (truncatePosition !== -1) {
         this.#stage.count('log cut');
         this.#stage.note(memberId, `cuts its log at ${truncatePosition}, term ${truncateTermId}`);
-        const removed = disk.truncate(truncatePosition, truncateTermId);
+        const removed = disk.truncateLog(truncatePosition);
+        if (!this.#stage.burnFuse(this, 'disk write')) {
+          disk.truncateTerms(truncateTermId);
+          this.#stage.burnFuse(this, 'disk write');
+        }
         // One of the reference may have recorded entries that it has not confirmed, and then forget their term.
         if (!this.#stage.referenceMemberIds.includes(memberId)) {
           this.#stage.checks.onTruncated(
@@ -372,6 +380,9 @@ export class MemberProcess {
       const leader = this.#stage.processOf(leaderMemberId);
       const isReplayed = image.hasCatchup && leader?.replayedTo.has(this.memberId) === true;
       this.#recordFrom((from) => {
+        if (this.#stage.blockedLogSenders.has(leaderMemberId)) {
+          return undefined;
+        }
         const live = image.hasLiveLog ? publication.log.at(from) : undefined;
         const isLive = live !== undefined && live.publishedMs + LIVE_DELAY_MS <= nowMs;
         return isLive ? live : isReplayed ? leader?.disk.log.at(from) : undefined;

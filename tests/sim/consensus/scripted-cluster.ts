@@ -9,8 +9,8 @@ const LIMIT_MS = 8000;
 export class ScriptedCluster extends ClusterStage {
   #value = 0;
 
-  constructor(memberCount: number, options: Omit<StageOptions, 'memberCount'> = {}) {
-    super(1, { ...options, memberCount });
+  constructor(memberCount: number, options: Omit<StageOptions, 'memberCount'> = {}, seed = 1) {
+    super(seed, { ...options, memberCount });
     for (const memberId of this.memberIds) {
       this.start(memberId);
     }
