@@ -8,7 +8,7 @@
  * (d) a term has at most one leader;
  * and the register is linearizable. (e), progress after faults, is checked by the simulation itself.
  */
-import { quorumSize } from '@aeron/cluster/consensus/quorum';
+import { compareLogs, quorumSize } from '@aeron/cluster/consensus/quorum';
 import { ENTRY_LENGTH, EntryLog, type LogEntry, type Operation } from './log-entry.ts';
 import type { MemberDisk } from './member-disk.ts';
 import { applyToRegister, EMPTY_REGISTER, type RegisterState } from './register-service.ts';
@@ -57,6 +57,22 @@ export class ClusterChecks {
   onTruncated(memberId: number, entries: readonly LogEntry[]): void {
     const lost = entries.find((entry) => this.applied.at(entry.startPosition) === entry);
     expectThat(lost === undefined, `(a) member ${memberId} removes the applied entry at ${lost?.startPosition}`);
+  }
+
+  onRefusal(memberId: number, reason: string): void {
+    expectThat(false, `(a) member ${memberId}: ${reason}`);
+  }
+
+  /** Finds a loss before it happens: whoever could be elected with these disks must have all applied entries. */
+  checkElectable(): void {
+    const last = this.applied.entries.at(-1);
+    for (const [memberId, { log, logEnd }] of this.#disks.entries()) {
+      const voters = this.#disks.filter((disk) => compareLogs(disk.logEnd, logEnd) <= 0);
+      expectThat(
+        last === undefined || log.at(last.startPosition) === last || voters.length < quorumSize(this.#disks.length),
+        `(a) member ${memberId} could be elected without the applied entry at ${last?.startPosition}`,
+      );
+    }
   }
 
   /** A client gets the result of its operation. */

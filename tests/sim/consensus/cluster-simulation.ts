@@ -36,7 +36,8 @@ export class ClusterSimulation implements SimulatedRun {
 
   constructor(seed: number, options: Partial<StageOptions> = {}) {
     const memberCount = options.memberCount ?? [3, 5, 3, 7, 3][seed % 5] ?? 3;
-    this.stage = new ClusterStage(seed, { ...options, memberCount });
+    const settings = seed % 2 === 0 ? {} : { shortestLeaderTimeoutMs: 300 };
+    this.stage = new ClusterStage(seed, { settings, ...options, memberCount });
   }
 
   get world(): { readonly nowNs: number } {
@@ -77,6 +78,12 @@ export class ClusterSimulation implements SimulatedRun {
     this.stage.strikeRate = random.pick([0, 0.0002, 0.002]);
     for (const memberId of this.stage.memberIds) {
       this.stage.clockRates[memberId] = random.pick([1, 1, 0.9, 1.1]);
+      if (random.chance(0.1)) {
+        this.stage.blockedLogSenders.add(memberId);
+      }
+    }
+    for (const disk of this.stage.disks) {
+      disk.isLow = random.chance(0.1);
     }
     for (let step = 0; step < STEPS_PER_PHASE; step++) {
       this.#act(weather);
@@ -210,6 +217,7 @@ export class ClusterSimulation implements SimulatedRun {
     network.delayMaxMs = 1;
     this.stage.strikeRate = 0;
     this.stage.isStormy = false;
+    this.stage.blockedLogSenders.clear();
     this.stage.operationFailureRate = 0;
     for (const process of this.stage.processes) {
       process.stalledUntilMs = 0;

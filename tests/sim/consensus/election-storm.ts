@@ -69,6 +69,7 @@ export class ElectionStorm implements SimulatedRun {
         cluster.write(memberId);
       }
       cluster.step();
+      cluster.checks.checkElectable();
     }
   }
 }

@@ -2,6 +2,7 @@
 /** What a simulated member has on its disk. A loss of power takes everything that was not synced. */
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import type { RecoveryEntry } from '@aeron/cluster/consensus/plan-recovery';
+import type { LogEnd } from '@aeron/cluster/consensus/quorum';
 import { EntryLog, type LogEntry } from './log-entry.ts';
 import type { RegisterState } from './register-service.ts';
 
@@ -18,12 +19,13 @@ const MODULE_ID = -1;
 export class MemberDisk {
   readonly log = new EntryLog(0);
   isRejoining = false;
+  isLow = false;
   /** What earlier disks of this member had. */
   readonly lostEntries = new Set<LogEntry>();
   #syncedPosition = 0;
   #candidateTermId = -1;
   #syncedCandidateTermId = -1;
-  #terms: LogTerm[] = [];
+  #terms: (LogTerm & { readonly timestamp: number })[] = [];
   readonly #snapshots: Snapshot[] = [];
 
   get syncedPosition(): number {
@@ -32,6 +34,13 @@ export class MemberDisk {
 
   get candidateTermId(): number {
     return this.#candidateTermId;
+  }
+
+  /** As a restarted member would find it. */
+  get logEnd(): LogEnd {
+    const logPosition = this.log.endPosition;
+    const last = this.#terms.findLast(({ termBaseLogPosition }) => termBaseLogPosition <= logPosition);
+    return { logLeadershipTermId: last?.leadershipTermId ?? -1, logPosition };
   }
 
   get latestTermId(): number {
@@ -54,7 +63,7 @@ export class MemberDisk {
   storeTerm({ leadershipTermId, termBaseLogPosition }: LogTerm): void {
     const lastTermId = this.#terms.at(-1)?.leadershipTermId ?? -1;
     for (let id = lastTermId + 1; id <= leadershipTermId; id++) {
-      this.#terms.push({ leadershipTermId: id, termBaseLogPosition });
+      this.#terms.push({ leadershipTermId: id, termBaseLogPosition, timestamp: leadershipTermId });
     }
   }
 
@@ -109,6 +118,7 @@ export class MemberDisk {
         recordingId: 1 + 2 * index - serviceId,
         leadershipTermId,
         termBaseLogPosition: 0,
+        timestamp: 0,
         logPosition,
         serviceId,
         isValid: true,

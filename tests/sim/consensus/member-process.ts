@@ -43,6 +43,7 @@ export class MemberProcess {
   hasEnded = false;
   readonly #stage: ClusterStage;
   readonly #inputs: Input[] = [];
+  #workedAtMs = 0;
   #isStepping = false;
   /** The log operation; see effects.ts. */
   #operation: Task | undefined;
@@ -86,6 +87,14 @@ export class MemberProcess {
     if (this.control !== undefined) {
       this.handle({ type: 'control', action: this.control });
     }
+    this.handle({
+      type: 'localStatus',
+      intervalMs: this.#stage.nowMs - this.#workedAtMs,
+      isStorageLow: this.disk.isLow,
+      publishedPosition: this.publication?.log.endPosition ?? 0,
+      receivesLiveLog: this.#image?.hasLiveLog === true,
+    });
+    this.#workedAtMs = this.#stage.nowMs;
     this.handle({ type: 'tick' });
   }
 
@@ -198,6 +207,9 @@ export class MemberProcess {
         break;
       case 'stepDownFailed':
         stage.note(memberId, `does not step down: ${effect.reason}`);
+        break;
+      case 'truncationRefused':
+        stage.checks.onRefusal(memberId, effect.reason);
         break;
       case 'electionStarted':
         break;

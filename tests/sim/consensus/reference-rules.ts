@@ -36,6 +36,7 @@ interface OtherMember {
 const ELECTING: readonly ElectionState[] = ['CANVASS', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT'];
 
 export class ReferenceRules implements ConsensusView {
+  readonly problem = undefined;
   /** These two only feed counters, which the model does not have. */
   readonly recordedPosition = 0;
   readonly leaderPosition = undefined;
@@ -588,6 +589,7 @@ export class ReferenceRules implements ConsensusView {
     if (this.#logSessionId !== undefined) {
       this.#send(memberId, {
         type: 'NewLeadershipTerm',
+        isFromReference: true,
         logLeadershipTermId,
         nextLeadershipTermId: isCurrent ? NONE : (next?.leadershipTermId ?? this.leadershipTermId),
         nextTermBaseLogPosition: isCurrent ? NONE : (next?.termBaseLogPosition ?? this.#appendPosition),
@@ -677,6 +679,7 @@ export class ReferenceRules implements ConsensusView {
     const leaderMemberId = this.#settings.memberId;
     this.#send(memberId, {
       type: 'CommitPosition',
+      isFromReference: true,
       leadershipTermId: this.leadershipTermId,
       logPosition,
       leaderMemberId,

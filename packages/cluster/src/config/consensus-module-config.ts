@@ -52,6 +52,10 @@ export interface DerivedModuleSettings {
   /** Absolute path. */
   readonly servicesDirectoryName: string;
   readonly replicationChannel: string;
+  /** 10 s unless it is set. */
+  readonly leaderHeartbeatTimeoutNs: number;
+  /** How early our own members may give up a silent leader. Equal to the heartbeat timeout if that is set. */
+  readonly shortestLeaderTimeoutNs: number;
   /** By id. */
   readonly members: readonly ClusterMember[];
   /** This member. */
@@ -67,6 +71,10 @@ export type ConsensusModuleConfig = Omit<
 
 /** The log continues where its recording ends, so only the module can know these. */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
+
+const REFERENCE_HEARTBEAT_TIMEOUT_NS = 10e9;
+const SHORTEST_TIMEOUT_NS = 1.5e9;
+const SHORTEST_TIMEOUT_INTERVALS = 7.5;
 
 const RULES: readonly SettingsRule<Settings>[] = [
   ['log channel', logChannelProblem],
@@ -102,6 +110,10 @@ export function resolveConsensusModuleConfig(
     replicationChannel:
       settings.replicationChannel ??
       `aeron:udp?endpoint=${ChannelUri.replacePortWithWildcard(member.archiveEndpoint) ?? member.archiveEndpoint}`,
+    leaderHeartbeatTimeoutNs: settings.leaderHeartbeatTimeoutNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS,
+    shortestLeaderTimeoutNs:
+      settings.leaderHeartbeatTimeoutNs ??
+      Math.max(SHORTEST_TIMEOUT_NS, SHORTEST_TIMEOUT_INTERVALS * settings.leaderHeartbeatIntervalNs),
     members,
     member,
   });
@@ -139,7 +151,7 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
 
 /** A member that starts must hear a silent leader's cluster elect a new one before it takes part itself. */
 function canvassProblem({ startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs }: Settings): string | undefined {
-  return Math.floor(startupCanvassTimeoutNs / leaderHeartbeatTimeoutNs) >= 2
+  return Math.floor(startupCanvassTimeoutNs / (leaderHeartbeatTimeoutNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS)) >= 2
     ? undefined
     : 'aeron.cluster.startup.canvass.timeout must be at least twice aeron.cluster.leader.heartbeat.timeout';
 }

@@ -28,9 +28,10 @@ export const electionSettings = settingsTable(
     }),
     leaderHeartbeatTimeoutNs: duration({
       property: 'aeron.cluster.leader.heartbeat.timeout',
-      default: '10s',
       min: '1ms',
-      doc: 'How long a leader may be silent before the others elect a new one, and how long it leads without hearing from a majority.',
+      doc:
+        'How long a leader may be silent, hear no majority, or commit nothing, before another one is elected. Unset: 10s, ' +
+        'but if all members are ours, silence counts after 1.5s (7.5 heartbeat intervals), or later while they are overloaded.',
     }),
     leaderHeartbeatIntervalNs: duration({
       property: 'aeron.cluster.leader.heartbeat.interval',

@@ -52,18 +52,18 @@ describe('what a log needs before its member can follow a leader', () => {
 
   it('less: entries and terms that the leader does not have', () => {
     expect(compareWithLeader(terms, 1500, leaderOf(4, 3, term(4, 1300)))).toEqual({
-      type: 'surplus',
+      type: 'conflictingSuffix',
       position: 1300,
       leadershipTermId: 3,
     });
     expect(compareWithLeader(terms, 1500, leaderOf(5, 2, term(4, 1100)))).toEqual({
-      type: 'surplus',
+      type: 'conflictingSuffix',
       position: 1100,
       leadershipTermId: 2,
     });
     // The leader has a term 1 that this log lacks, and none of the later ones.
     expect(compareWithLeader(terms, 1500, leaderOf(5, 1, term(5, 700)))).toEqual({
-      type: 'surplus',
+      type: 'conflictingSuffix',
       position: 900,
       leadershipTermId: 0,
     });
@@ -88,7 +88,7 @@ describe('what a log needs before its member can follow a leader', () => {
         const next = leaderTerms.next(logTermId) ?? term(-1, -1);
         const end = leaderTerms.next(next.leadershipTermId)?.termBaseLogPosition ?? -1;
         const difference = compareWithLeader(own, log.length, leaderOf(leadershipTermId, logTermId, next, end));
-        if (difference.type === 'surplus') {
+        if (difference.type === 'conflictingSuffix') {
           log.length = difference.position;
           own.removeAfter(difference.leadershipTermId);
         } else if (difference.type === 'missingEntries') {

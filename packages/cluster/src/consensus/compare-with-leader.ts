@@ -9,14 +9,20 @@
  *
  * Two logs that have a term in common are equal up to where it ends in one of them.
  */
-import type { LogTerm, LogTerms } from './log-terms.ts';
+import type { LogTerm, ReadonlyLogTerms } from './log-terms.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
+
+/** Entries after `position` are not in the leader's log, nor are the terms after `leadershipTermId`. */
+export interface ConflictingSuffix {
+  readonly type: 'conflictingSuffix';
+  readonly position: number;
+  readonly leadershipTermId: number;
+}
 
 export type LogDifference =
   /** The log ends within the leader's own term: there is nothing to correct. */
   | { readonly type: 'none' }
-  /** Entries after `position` are not in the leader's log, nor are the terms after `leadershipTermId`. */
-  | { readonly type: 'surplus'; readonly position: number; readonly leadershipTermId: number }
+  | ConflictingSuffix
   /** The rest of the last term is missing. */
   | { readonly type: 'missingEntries'; readonly stopPosition: number }
   /** The log is complete up to the next term, which ends at `stopPosition`, or at -1 if it is the leader's own. */
@@ -27,40 +33,40 @@ export type LogDifference =
 const NONE: LogDifference = { type: 'none' };
 const UNKNOWN: LogDifference = { type: 'unknown' };
 
-export function compareWithLeader(terms: LogTerms, appendPosition: number, leader: NewLeadershipTerm): LogDifference {
+export function compareWithLeader(
+  terms: ReadonlyLogTerms,
+  appendPosition: number,
+  leader: NewLeadershipTerm,
+): LogDifference {
   const { logLeadershipTermId, nextLeadershipTermId, nextTermBaseLogPosition } = leader;
   if (terms.lastTermId === leader.leadershipTermId) {
     return NONE;
   }
   const later = terms.next(logLeadershipTermId);
   const commonEnd = later?.termBaseLogPosition ?? appendPosition;
-  if (beginApart(terms, leader)) {
+  // The message shows only that the leader lacks the terms between the two that it names.
+  if (terms.lastTermId >= nextLeadershipTermId || beginApart(terms, leader)) {
     return UNKNOWN;
   }
   if (!terms.has(logLeadershipTermId)) {
-    // The leader has no term between the one it named and its next, so later ones of this log are not in its log.
-    return later === undefined || later.leadershipTermId === nextLeadershipTermId
-      ? UNKNOWN
-      : surplus(commonEnd, terms.lastUpTo(logLeadershipTermId));
+    return later === undefined ? UNKNOWN : conflictingSuffix(commonEnd, terms.lastUpTo(logLeadershipTermId));
   }
-  if (nextLeadershipTermId === NULL_VALUE || later?.leadershipTermId === nextLeadershipTermId) {
-    return UNKNOWN;
-  }
-  const term = { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
-  // An empty last term is no obstacle: the next one takes its place.
-  const isComplete = commonEnd === appendPosition && nextTermBaseLogPosition === appendPosition;
-  if (isComplete && terms.lastTermId < nextLeadershipTermId) {
+  if (later === undefined && nextTermBaseLogPosition === appendPosition) {
+    const term = { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
     return { type: 'missingTerm', term, stopPosition: leader.nextLogPosition };
   }
   if (later !== undefined || nextTermBaseLogPosition < appendPosition) {
     const position = Math.min(commonEnd, nextTermBaseLogPosition);
-    return surplus(position, lastTermBefore(terms, logLeadershipTermId, position));
+    return conflictingSuffix(position, lastTermBefore(terms, logLeadershipTermId, position));
   }
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
 }
 
 /** A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs differ. */
-function beginApart(terms: LogTerms, { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm): boolean {
+function beginApart(
+  terms: ReadonlyLogTerms,
+  { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,
+): boolean {
   const first = terms.next(NULL_VALUE);
   if (logLeadershipTermId === NULL_VALUE) {
     return nextTermBaseLogPosition !== (first?.termBaseLogPosition ?? 0);
@@ -72,14 +78,14 @@ function beginApart(terms: LogTerms, { logLeadershipTermId, nextTermBaseLogPosit
   );
 }
 
-function surplus(position: number, leadershipTermId: number): LogDifference {
-  return { type: 'surplus', position, leadershipTermId };
+function conflictingSuffix(position: number, leadershipTermId: number): LogDifference {
+  return { type: 'conflictingSuffix', position, leadershipTermId };
 }
 
 /**
  * A leader of the reference implementation also names terms that it does not have, as empty ones. If such a term would begin after the cut, it goes too.
  */
-function lastTermBefore(terms: LogTerms, leadershipTermId: number, position: number): number {
+function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;
   while (last !== NULL_VALUE && terms.baseOf(last) > position) {
     last = terms.lastUpTo(last - 1);

@@ -45,8 +45,8 @@ class LoneMember {
   readonly effects: Effect[] = [];
   nowMs = 0;
 
-  constructor(recovered = RECOVERED) {
-    this.rules = createConsensusRules(SETTINGS, recovered);
+  constructor(recovered = RECOVERED, settings = SETTINGS) {
+    this.rules = createConsensusRules(settings, recovered);
     this.step({ type: 'tick' });
   }
 
@@ -187,6 +187,14 @@ describe('with members of the reference implementation, the member', () => {
     expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 0, ...next }]);
   });
 
+  it('stores none of their empty terms, because those may be fillers', () => {
+    const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromReference: true };
+    const member = new LoneMember().step({ ...leader, nextLogPosition: LOG_POSITION });
+    expect(member.effects.at(-1)).toMatchObject({ message: { type: 'CanvassPosition', logLeadershipTermId: 3 } });
+    member.step({ ...leader, logLeadershipTermId: 3, nextLeadershipTermId: 4 });
+    expect(member.effects.filter(({ type }) => type === 'storeTerm')).toMatchObject([{ leadershipTermId: 4 }]);
+  });
+
   it('reports no position in the term of such a leader before it has joined the log', () => {
     const member = new LoneMember().step(canvass({ protocolVersion: REFERENCE_VERSION })).step(newLeadershipTerm);
     const reported = (): MemberMessage[] => member.saidTo(1).filter(({ type }) => type === 'AppendPosition');
@@ -245,7 +253,7 @@ it('takes a suspension back that was not committed', () => {
   const entry = { leadershipTermId: 3, logPosition: LOG_POSITION + 160, action: 'SUSPEND', flags: 0 } as const;
   member.step({ type: 'clusterActionLogged', ...entry });
   expect(member.rules).toMatchObject({ moduleState: 'SUSPENDED', isAppending: false });
-  member.step(requestVote({ candidateTermId: 9 }));
+  member.step({ ...newLeadershipTerm, leadershipTermId: 9 });
   expect(member.rules).toMatchObject({ moduleState: 'ACTIVE', role: 'FOLLOWER' });
 });
 
@@ -280,4 +288,60 @@ it('keeps the sessions if it is elected while it catches up after a restart', ()
     .winElection(REFERENCE_VERSION)
     .step({ type: 'tick' });
   expect(member.effects).toContainEqual(expect.objectContaining({ type: 'joinLogAsLeader', isStartup: false }));
+});
+
+describe('a leader that lacks committed entries', () => {
+  const shorter = { ...newLeadershipTerm, leadershipTermId: 4, nextLeadershipTermId: 4, nextTermBaseLogPosition: 640 };
+
+  it('is refused with one alarm, also if the entries are not applied yet', () => {
+    const member = new LoneMember({ ...RECOVERED, commitPosition: 0 }).step(newLeadershipTerm);
+    member.step(shorter).step(shorter).step(shorter);
+    expect(member.effects.filter(({ type }) => type === 'truncationRefused')).toHaveLength(1);
+    expect(member.effects.filter(({ type }) => type === 'closeLog')).toMatchObject([{ truncatePosition: -1 }]);
+    expect(member.rules).toMatchObject({
+      electionState: 'CANVASS',
+      problem: expect.stringContaining('lacks committed'),
+    });
+  });
+
+  it('gets no vote, whatever its term', () => {
+    const member = new LoneMember().step(requestVote({ candidateTermId: 9, logLeadershipTermId: 8, logPosition: 640 }));
+    expect(member.saidTo(1).at(-1)).toMatchObject({ type: 'Vote', vote: false });
+  });
+});
+
+describe('a returning member', () => {
+  it('makes neither a leader nor a follower leave its term', () => {
+    for (const member of [new LoneMember().winElection(OWN_VERSION), new LoneMember().step(newLeadershipTerm)]) {
+      member.step(requestVote({ candidateTermId: 9, candidateMemberId: 2 }));
+      expect(member.rules.leaderMemberId).not.toBe(-1);
+    }
+  });
+
+  it('does not campaign with the support of a member that has stopped canvassing', () => {
+    const member = new LoneMember().step(canvass({})).step({ type: 'tick' }, SETTINGS.startupCanvassTimeoutMs);
+    expect(member.rules.electionState).toBe('CANVASS');
+    expect(member.step(canvass({})).step({ type: 'tick' }).rules.electionState).toBe('NOMINATE');
+  });
+});
+
+it.each([
+  { when: 'normally', gapsMs: [200], isFromReference: false, expectedMs: 1500 },
+  { when: 'after late heartbeats', gapsMs: [1000, 200], isFromReference: false, expectedMs: 3000 },
+  { when: 'long after them', gapsMs: [1000, ...Array(200).fill(200)], isFromReference: false, expectedMs: 1500 },
+  { when: 'if it is of the reference', gapsMs: [200], isFromReference: true, expectedMs: 10_000 },
+])('gives up a silent leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromReference }) => {
+  const member = new LoneMember(RECOVERED, { ...SETTINGS, shortestLeaderTimeoutMs: 1500 });
+  member.step({ ...newLeadershipTerm, isFromReference }).step({ type: 'logJoined' });
+  for (const gapMs of gapsMs) {
+    member.step(newLeadershipTerm, gapMs);
+  }
+  expect(member.step({ type: 'tick' }, expectedMs - 1).rules.electionState).toBe('CLOSED');
+  expect(member.step({ type: 'tick' }, 1).rules.electionState).toBe('CANVASS');
+});
+
+it('ends if its adapter applies an entry that is not committed', () => {
+  const member = new LoneMember().step(newLeadershipTerm).step({ type: 'logJoined' });
+  const progress = { type: 'logProgress', recordedPosition: 1024, polledPosition: 1024 } as const;
+  expect(() => member.step(progress)).toThrow('only committed entries are applied');
 });

@@ -17,10 +17,13 @@ import {
   FOLLOWER_REPLAY,
 } from './election/follower-states.ts';
 import { FOLLOWING } from './election/following.ts';
+import { problemOf } from './election/give-way.ts';
 import { handOverRules } from './election/hand-over.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './election/leader-states.ts';
 import { LEADING } from './election/leading.ts';
-import type { Input } from './inputs.ts';
+import { identifyPeer } from './election/reference-peers.ts';
+import type { Input, LogProgress } from './inputs.ts';
+import { checkInvariants } from './invariants.ts';
 import type { LogTerm } from './log-terms.ts';
 import { Member } from './member.ts';
 import { NULL_VALUE } from './messages.ts';
@@ -39,6 +42,8 @@ export interface ConsensusSettings {
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
+  /** Among our own members, a leader is given up this early while nothing is slow. Unset: the timeout is fixed. */
+  readonly shortestLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
   /** How long the services may take to join a log. */
@@ -80,6 +85,8 @@ export interface ConsensusView {
   readonly pollLimit: number;
   /** Whether clients' requests, timers and service messages may be appended to the log. */
   readonly isAppending: boolean;
+  /** Why the member is not ready, apart from its election state. */
+  readonly problem: string | undefined;
   /** Valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
 }
@@ -109,15 +116,21 @@ export function createConsensusRules(settings: ConsensusSettings, recovered: Rec
   return new ConsensusRules(new Member(settings, recovered));
 }
 
-class ConsensusRules implements ConsensusView {
+export class ConsensusRules implements ConsensusView {
   readonly #member: Member;
+  /** The last report since the log was opened. */
+  #progress: LogProgress | undefined;
 
   constructor(member: Member) {
     this.#member = member;
   }
 
   get role(): Role {
-    return this.#member.role;
+    const { electionState, role } = this.#member;
+    if (role.name === 'ELECTOR') {
+      return electionState === 'CANDIDATE_BALLOT' ? 'CANDIDATE' : 'FOLLOWER';
+    }
+    return role.name;
   }
 
   get electionState(): ElectionState {
@@ -129,8 +142,11 @@ class ConsensusRules implements ConsensusView {
   }
 
   get leaderMemberId(): number {
-    const { leader, memberId, role } = this.#member;
-    return role === 'LEADER' ? memberId : (leader?.memberId ?? NULL_VALUE);
+    const { memberId, role } = this.#member;
+    if (role.name === 'ELECTOR') {
+      return NULL_VALUE;
+    }
+    return role.name === 'LEADER' ? memberId : role.leader.leaderMemberId;
   }
 
   get leadershipTermId(): number {
@@ -138,66 +154,73 @@ class ConsensusRules implements ConsensusView {
   }
 
   get commitPosition(): number {
-    return this.#member.commitPosition;
+    return this.#member.log.commitPosition;
   }
 
   get recordedPosition(): number {
-    return this.#member.appendPosition;
+    return this.#member.log.appendPosition;
   }
 
   get leaderPosition(): number | undefined {
-    const { appendPosition, leader, role } = this.#member;
-    return role === 'LEADER' ? appendPosition : leader?.logPosition;
+    const { log, role } = this.#member;
+    if (role.name === 'ELECTOR') {
+      return undefined;
+    }
+    return role.name === 'LEADER' ? log.appendPosition : role.leaderPosition;
   }
 
   get pollLimit(): number {
-    const { appendPosition, commitPosition, leader, module, quorumCommitPosition, role } = this.#member;
-    const committed = role === 'LEADER' ? quorumCommitPosition : (leader?.commitPosition ?? commitPosition);
-    return module.isReading ? Math.max(commitPosition, Math.min(appendPosition, committed)) : commitPosition;
+    const { log, module, role } = this.#member;
+    return module.isReading && role.name !== 'ELECTOR' ? log.quorumPosition : log.commitPosition;
   }
 
   get isAppending(): boolean {
     const { electionState, module, role } = this.#member;
     return (
       electionState === 'CLOSED' &&
-      role === 'LEADER' &&
+      role.name === 'LEADER' &&
       module.state === 'ACTIVE' &&
-      this.#member.resignation === undefined
+      role.resignation === undefined
     );
+  }
+
+  get problem(): string | undefined {
+    return problemOf(this.#member);
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {
     const member = this.#member;
-    const { effects, module } = member;
-    effects.length = 0;
-    if (module.state === 'CLOSED') {
-      return effects;
+    member.beginStep(nowMs);
+    if (member.module.state === 'CLOSED') {
+      return member.effects;
     }
-    if (module.state === 'INIT') {
-      member.stateEnteredMs = nowMs;
-      module.change('ACTIVE', 'started');
+    if (input.type === 'logProgress') {
+      this.#progress = { ...input };
+    } else if (input.type === 'logClosed') {
+      this.#progress = undefined;
     }
-    member.nowMs = nowMs;
+    let { stateCount } = member;
     hear(member, input);
     handle(rulesOf(member), member, input);
     handle(handOverRules, member, input);
-    while (member.hasEntered) {
-      member.hasEntered = false;
+    while (member.stateCount !== stateCount) {
+      stateCount = member.stateCount;
       const rules = rulesOf(member);
       rules.enter?.(member);
-      if (!member.hasEntered && member.progress !== undefined) {
+      if (member.stateCount === stateCount && this.#progress !== undefined) {
         // The adapter reports progress once, and the state before may have had no use for it.
-        rules.logProgress?.(member, member.progress);
+        rules.logProgress?.(member, this.#progress);
       }
     }
     handle(moduleRules, member, input);
-    return effects;
+    checkInvariants(member);
+    return member.effects;
   }
 }
 
 function rulesOf({ electionState, role }: Member): StateRules {
   if (electionState === 'CLOSED') {
-    return role === 'LEADER' ? LEADING : FOLLOWING;
+    return role.name === 'LEADER' ? LEADING : FOLLOWING;
   }
   return ELECTION_RULES[electionState];
 }
@@ -208,37 +231,37 @@ function handle(rules: Handlers, member: Member, input: Input): void {
   handler?.(member, input);
 }
 
-/** Takes note of what matters in every state: whoever sends something is alive. */
+/** Takes note of what matters in every state: who is alive, and which terms exist. */
 function hear(member: Member, input: Input): void {
+  const { nowMs, peers, votes } = member;
+  identifyPeer(member, input);
   switch (input.type) {
-    case 'logProgress':
-      member.progress = { ...input };
+    case 'localStatus':
+      member.onLocalStatus(input);
       break;
     case 'CanvassPosition':
     case 'AppendPosition':
     case 'CatchupPosition':
+      peers.get(input.followerMemberId).lastHeardMs = nowMs;
+      break;
     case 'Vote':
-      hearPeer(member, input.followerMemberId);
+      peers.get(input.followerMemberId).lastHeardMs = nowMs;
+      votes.observe(input.candidateTermId);
       break;
     case 'RequestVote':
-      hearPeer(member, input.candidateMemberId);
+      peers.get(input.candidateMemberId).lastHeardMs = nowMs;
+      votes.observe(input.candidateTermId);
       break;
     case 'TerminationAck':
-      hearPeer(member, input.memberId);
+      peers.get(input.memberId).lastHeardMs = nowMs;
       break;
     case 'NewLeadershipTerm':
     case 'CommitPosition':
     case 'TerminationPosition':
+      votes.observe(input.leadershipTermId);
       if (input.leadershipTermId >= member.leadershipTermId) {
-        member.lastLeaderMs = member.nowMs;
+        member.detector.onLeaderHeard(nowMs, input.leadershipTermId);
       }
       break;
-  }
-}
-
-function hearPeer(member: Member, memberId: number): void {
-  const peer = member.peers.get(memberId);
-  if (peer !== undefined) {
-    peer.lastHeardMs = member.nowMs;
   }
 }

@@ -202,7 +202,14 @@ export interface StepDownFailed {
   readonly reason: string;
 }
 
+/** An alarm: the leader lacks entries that this member knows to be committed. The member keeps them and stays out. */
+export interface TruncationRefused {
+  readonly type: 'truncationRefused';
+  readonly reason: string;
+}
+
 export type Effect =
+  | TruncationRefused
   | StepDownFailed
   | Send
   | StoreCandidateTerm

@@ -24,6 +24,19 @@ export interface LogProgress {
   readonly polledPosition: number;
 }
 
+/** How the member's own parts are doing. The adapter sends it every few milliseconds. */
+export interface LocalStatus {
+  readonly type: 'localStatus';
+  /** Real time since the last status. It is long if the member has waited for a processor or a disk. */
+  readonly intervalMs: number;
+  /** The free disk space is below the reserve. */
+  readonly isStorageLow: boolean;
+  /** End of what a leader has appended. Its archive may not have all of it yet. */
+  readonly publishedPosition: number;
+  /** A follower that catches up receives the live log as well as the replay. */
+  readonly receivesLiveLog: boolean;
+}
+
 /** `closeLog` is done: nothing writes to the recording of the log any more, and it ends at `appendPosition`. */
 export interface LogClosed {
   readonly type: 'logClosed';
@@ -140,6 +153,7 @@ export interface StepDown {
 export type LocalInput =
   | StepDown
   | Tick
+  | LocalStatus
   | LogProgress
   | LogClosed
   | LogPublicationOpened

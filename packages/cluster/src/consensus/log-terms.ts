@@ -9,9 +9,32 @@ export interface LogTerm {
   readonly termBaseLogPosition: number;
 }
 
+export type ReadonlyLogTerms = Omit<LogTerms, 'add' | 'removeAfter'>;
+
 /**
- * The terms of a log, in order. A term without entries counts only while it is the last one. That leaves out the empty terms with which recording.log is
- * filled up.
+ * Leaves out the fillers of recording.log, which stand for terms that the member never had. Both implementations write
+ * them together with the next real term, so they have its position and its timestamp.
+ *
+ * @param terms in order.
+ */
+export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
+  return terms
+    .filter(({ termBaseLogPosition, timestamp }, index) => {
+      const next = terms[index + 1];
+      return next?.termBaseLogPosition !== termBaseLogPosition || next.timestamp !== timestamp;
+    })
+    .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
+}
+
+/** The timestamp for a new term. It differs from that of the last term, which would otherwise look like a filler. */
+export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
+  // Adding 1 would not change a time in nanoseconds, which is beyond 2^53.
+  return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
+}
+
+/**
+ * The terms of a log, in order. A stored term is Raft's no-op entry of a new leader: it commits the entries before it.
+ * So a term stays in the log even if it is empty.
  */
 export class LogTerms {
   readonly #terms: LogTerm[] = [];
@@ -27,6 +50,10 @@ export class LogTerms {
     return this.#terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
   }
 
+  get lastBasePosition(): number {
+    return this.#terms.at(-1)?.termBaseLogPosition ?? 0;
+  }
+
   add({ leadershipTermId, termBaseLogPosition }: LogTerm): void {
     const last = this.#terms.at(-1);
     assert(
@@ -35,9 +62,6 @@ export class LogTerms {
       `terms out of order: leadershipTermId=${leadershipTermId} termBaseLogPosition=${termBaseLogPosition} after ` +
         `leadershipTermId=${last?.leadershipTermId} termBaseLogPosition=${last?.termBaseLogPosition}`,
     );
-    if (last?.termBaseLogPosition === termBaseLogPosition) {
-      this.#terms.pop();
-    }
     this.#terms.push({ leadershipTermId, termBaseLogPosition });
   }
 

@@ -13,6 +13,12 @@ export const APPEND_POSITION_CATCHUP = 1;
 /** Flag of an AppendPosition: the member has the log before the term, and the term, but doesn't read its live log yet. The reference ignores it. */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
+/** Flag of an AppendPosition: the member waits for its own services, so the leader is not why it stands still. */
+export const APPEND_POSITION_BUSY = 4;
+
+/** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */
+export const APPEND_POSITION_UNFIT = 8;
+
 /** "This is how far my log goes." Sent while there is no leader, and by a member that looks for one. */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';
@@ -71,6 +77,8 @@ export interface NewLeadershipTerm {
   /** Filled in by the adapter. */
   readonly appVersion: number;
   readonly isStartup: boolean;
+  /** Not on the wire. The receiving adapter sets it if the message has no cluster stamp. */
+  readonly isFromReference?: boolean;
 }
 
 /** "My archive has recorded the log of this term up to here." */
@@ -88,6 +96,8 @@ export interface CommitPosition {
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly leaderMemberId: number;
+  /** See `NewLeadershipTerm`. */
+  readonly isFromReference?: boolean;
 }
 
 /** "Replay the log to me, from this position." */

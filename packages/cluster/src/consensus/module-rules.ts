@@ -48,17 +48,17 @@ export const moduleRules: Handlers = {
 };
 
 function isLeading(member: Member): boolean {
-  return member.electionState === 'CLOSED' && member.role === 'LEADER';
+  return member.electionState === 'CLOSED' && member.role.name === 'LEADER';
 }
 
 function control(member: Member, { action }: Control): void {
   const { module } = member;
-  if (!isLeading(member) || member.resignation !== undefined) {
+  if (!isLeading(member) || member.asLeader.resignation !== undefined) {
     return;
   }
   if (action === 'ABORT') {
     if (module.state === 'ACTIVE') {
-      module.terminationPosition = member.appendPosition;
+      module.terminationPosition = member.log.appendPosition;
       announceTermination(member);
       terminate(member, 'abort');
     }
@@ -77,7 +77,7 @@ function clusterActionLogged(member: Member, input: ClusterActionLogged): void {
   const { action, logPosition } = input;
   const isLeader = isLeading(member);
   if (!isLeader) {
-    member.commitPosition = Math.max(member.commitPosition, logPosition);
+    member.log.commitTo(logPosition);
   }
   if (input.flags === STANDBY_SNAPSHOT_FLAG) {
     resetControl(member);
@@ -136,7 +136,7 @@ function resetControl(member: Member): void {
 }
 
 function onTerminationPosition(member: Member, { leadershipTermId, logPosition }: TerminationPosition): void {
-  const isFollowing = member.electionState === 'CLOSED' && member.role === 'FOLLOWER';
+  const isFollowing = member.electionState === 'CLOSED' && member.role.name === 'FOLLOWER';
   if (isFollowing && leadershipTermId === member.leadershipTermId && !member.module.isEnding) {
     member.module.terminationPosition = logPosition;
     checkTermination(member);
@@ -144,8 +144,8 @@ function onTerminationPosition(member: Member, { leadershipTermId, logPosition }
 }
 
 function onTerminationAck(member: Member, { leadershipTermId, memberId }: TerminationAck): void {
-  const peer = member.peers.get(memberId);
-  if (isLeading(member) && leadershipTermId === member.leadershipTermId && peer !== undefined) {
+  const peer = isLeading(member) ? member.asLeader.follower(memberId) : undefined;
+  if (leadershipTermId === member.leadershipTermId && peer !== undefined) {
     peer.hasTerminated = true;
     checkTermination(member);
   }
@@ -161,8 +161,8 @@ function terminate(member: Member, reason: string): void {
 
 /** Repeated with the heartbeats until a member confirms: a follower that does not hear it would start an election. */
 export function announceTermination(member: Member): void {
-  const { leadershipTermId, module, peers } = member;
-  for (const { memberId, hasTerminated } of peers.all) {
+  const { leadershipTermId, module } = member;
+  for (const { memberId, hasTerminated } of member.asLeader.followers) {
     if (!hasTerminated) {
       member.send(memberId, { type: 'TerminationPosition', leadershipTermId, logPosition: module.terminationPosition });
     }
@@ -170,29 +170,34 @@ export function announceTermination(member: Member): void {
 }
 
 function checkTermination(member: Member): void {
-  const { module, peers } = member;
+  const { module } = member;
   if (module.terminationPosition === NULL_VALUE || module.state === 'CLOSED') {
     return;
   }
-  const isLeader = member.role === 'LEADER';
+  const isLeader = member.role.name === 'LEADER';
   if (module.state !== 'TERMINATING') {
-    if (!isLeader && module.isReading && member.commitPosition >= module.terminationPosition) {
+    if (!isLeader && module.isReading && member.log.commitPosition >= module.terminationPosition) {
       terminate(member, 'the leader ends the cluster');
     }
     return;
   }
   const isLate = member.nowMs >= module.terminationDeadlineMs;
-  const havePeersEnded = !isLeader || peers.all.every((peer) => peer.hasTerminated);
+  const havePeersEnded = !isLeader || member.asLeader.followers.every((peer) => peer.hasTerminated);
   if (isLate || (module.haveServicesTerminated && havePeersEnded)) {
     end(member);
   }
 }
 
 function end(member: Member): void {
-  const { leader, leadershipTermId, module } = member;
+  const { leadershipTermId, module, role } = member;
   const logPosition = module.terminationPosition;
-  if (member.role === 'FOLLOWER' && leader !== undefined) {
-    member.send(leader.memberId, { type: 'TerminationAck', leadershipTermId, logPosition, memberId: member.memberId });
+  if (role.name === 'FOLLOWER') {
+    member.send(role.leader.leaderMemberId, {
+      type: 'TerminationAck',
+      leadershipTermId,
+      logPosition,
+      memberId: member.memberId,
+    });
   }
   module.change('CLOSED', 'terminated');
   member.effects.push({ type: 'terminate', leadershipTermId, logPosition });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { termTimestamp } from './log-terms.ts';
 import { planRecovery, type RecoveryEntry } from './plan-recovery.ts';
 
 const LOG_RECORDING_ID = 1;
@@ -8,6 +9,7 @@ const term = (leadershipTermId: number, termBaseLogPosition: number, logPosition
   leadershipTermId,
   termBaseLogPosition,
   logPosition,
+  timestamp: 0,
   serviceId: -1,
   isValid: true,
 });
@@ -17,12 +19,20 @@ const snapshot = (recordingId: number, serviceId: number, logPosition: number, i
   leadershipTermId: 0,
   termBaseLogPosition: 0,
   logPosition,
+  timestamp: 0,
   serviceId,
   isValid,
 });
 const LOG = { startPosition: 0, stopPosition: 900 };
 
 describe('recovery', () => {
+  it.each([5, 1.8e18])('keeps an empty term, but no filler, while the clock stands at %d', (time) => {
+    const next = termTimestamp(time, time);
+    const entries = [time, next, next].map((timestamp, id) => ({ ...term(id, 0), timestamp }));
+    const { terms } = planRecovery(entries, LOG, 1, 2).recovered;
+    expect(terms.map(({ leadershipTermId }) => leadershipTermId)).toEqual([0, 2]);
+  });
+
   it('of a new member loads and replays nothing', () => {
     expect(planRecovery([], undefined, 1, -1)).toEqual({
       snapshots: undefined,

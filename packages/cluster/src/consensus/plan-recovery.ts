@@ -2,6 +2,7 @@
 /** What a member loads and replays when it starts, from what recording.log and the archive have. */
 import { AeronError } from '@aeron/core/internal';
 import type { RecoveredState } from './consensus-rules.ts';
+import { withoutFillers } from './log-terms.ts';
 import { NULL_VALUE } from './messages.ts';
 
 /** An entry of recording.log, as far as it matters here. */
@@ -11,6 +12,7 @@ export interface RecoveryEntry {
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
   readonly logPosition: number;
+  readonly timestamp: number;
   /** -1: the consensus module. */
   readonly serviceId: number;
   readonly isValid: boolean;
@@ -69,10 +71,11 @@ export function planRecovery(
   }
   const commitPosition = snapshots?.logPosition ?? 0;
   const appendPosition = log?.stopPosition ?? commitPosition;
-  const terms = valid
-    .filter(({ termBaseLogPosition, type }) => type === 'TERM' && termBaseLogPosition <= appendPosition)
-    .sort((left, right) => left.leadershipTermId - right.leadershipTermId)
-    .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
+  const terms = withoutFillers(
+    valid
+      .filter(({ termBaseLogPosition, type }) => type === 'TERM' && termBaseLogPosition <= appendPosition)
+      .sort((left, right) => left.leadershipTermId - right.leadershipTermId),
+  );
   if (terms.length === 0 && snapshots !== undefined) {
     // The snapshots came without a log, and stand for it.
     terms.push({ leadershipTermId: snapshots.leadershipTermId, termBaseLogPosition: commitPosition });

@@ -3,8 +3,9 @@
  * How a member with an empty disk begins. It can't tell a new cluster from a lost disk. In the second case it has forgotten its votes and the entries
  * that it confirmed, so it learns from the others what it may have promised. See ADR 63.
  */
+
+import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
 import type { ConsensusSettings } from './consensus-rules.ts';
-import { MOST_BALLOT_DOUBLINGS } from './election/electing.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import { coveredPosition } from './plan-retention.ts';
 import { quorumSize } from './quorum.ts';

@@ -248,7 +248,9 @@ export class ActiveMember {
       this.#clients.pollSessions(nowNs);
     }
     this.#context.extension?.slowWork(nowNs);
+    this.submit(this.#watch.status(nowNs, this.#reserve.isReached));
     this.#status.showStates();
+    this.#status.showProblem();
     this.#status.showSessionCount(this.#parts.state.sessions.size);
   }
 

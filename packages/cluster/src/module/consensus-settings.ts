@@ -20,6 +20,7 @@ export function consensusSettings(
     electionTimeoutMs: config.electionTimeoutNs / NS_PER_MS,
     electionStatusIntervalMs: config.electionStatusIntervalNs / NS_PER_MS,
     leaderHeartbeatTimeoutMs: config.leaderHeartbeatTimeoutNs / NS_PER_MS,
+    shortestLeaderTimeoutMs: config.shortestLeaderTimeoutNs / NS_PER_MS,
     leaderHeartbeatIntervalMs: config.leaderHeartbeatIntervalNs / NS_PER_MS,
     terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
     serviceJoinTimeoutMs: config.serviceJoinTimeoutNs / NS_PER_MS,

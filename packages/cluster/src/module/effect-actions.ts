@@ -5,6 +5,7 @@ import { AgentTerminationError } from '@aeron/core';
 import { AeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
 import type { AppendClusterAction, Effect, ElectionCompleted, TakeSnapshot, Terminate } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
+import { termTimestamp } from '../consensus/log-terms.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ControlToggle } from './control-toggle.ts';
@@ -19,6 +20,8 @@ import { repairServiceMessages } from './services/repair-service-messages.ts';
 import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
+
+const REFUSAL_ADVICE = 'copy its directories before you restart it, because they may hold the last copy';
 
 export interface EffectTargets {
   readonly state: ReplicatedState;
@@ -79,7 +82,8 @@ export class EffectActions {
         const { leadershipTermId, termBaseLogPosition } = effect;
         const { clusterClock, recordingLog } = this.#context;
         const { recordingId } = recording;
-        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp: clusterClock.time() });
+        const timestamp = termTimestamp(clusterClock.time(), recordingLog.terms.at(-1)?.timestamp);
+        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
         break;
       }
       case 'addLiveLog':
@@ -117,6 +121,9 @@ export class EffectActions {
         break;
       case 'stepDownFailed':
         this.#targets.maintenance.onStepDownFailed(effect.reason);
+        break;
+      case 'truncationRefused':
+        this.#context.onError(new AeronError('CLUSTER', `${effect.reason}; ${REFUSAL_ADVICE}`));
         break;
       case 'resetControl':
         toggle.reset();
@@ -176,6 +183,7 @@ export class EffectActions {
       }
     } catch (error) {
       onError(toError(error));
+      this.#tasks.delete('addLiveLog'); // the log is closed next, and a running task can't be cancelled
       submit({ type: 'logFailed', reason: toError(error).message, isEndOfStream: false });
     }
   }

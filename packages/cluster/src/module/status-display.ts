@@ -30,6 +30,15 @@ export class StatusDisplay {
     this.#showCatchup();
   }
 
+  showProblem(): void {
+    const { problem } = this.#view;
+    if (problem === undefined) {
+      this.#services.readiness.clear('consensus');
+    } else {
+      this.#services.readiness.report('consensus', problem);
+    }
+  }
+
   showSessionCount(sessionCount: number): void {
     const { config, counters, onError } = this.#services;
     const share = sessionCount / config.maxConcurrentSessions;
@@ -62,7 +71,7 @@ export class StatusDisplay {
       if (effect.isPlanned === true) {
         notice(`member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
       } else {
-        onError(new AeronError('AERON', `the member looks for a leader: ${effect.reason}`, { category: 'WARN' }));
+        onError(new AeronError('AERON', `election started: ${effect.reason}`, { category: 'WARN' }));
       }
       return;
     }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While there is no leader: members compare their logs (CANVASS), a good one stands after a random delay (NOMINATE, CANDIDATE_BALLOT), and others
+ * While there is no leader: members compare their logs (CANVASS), a good one campaigns after a random delay (NOMINATE, CANDIDATE_BALLOT), and others
  * vote for it (FOLLOWER_BALLOT).
  */
+
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { Member } from '../member.ts';
 import { type CanvassPosition, NULL_VALUE, type RequestVote, type Vote } from '../messages.ts';
+import type { Peer } from '../peers.ts';
 import { compareLogs, type LogEnd } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
+import { defersToOthers } from './give-way.ts';
 import { announceHandOver, holdsBack, statusIntervalMs, successorId } from './hand-over.ts';
-import { meetLeader } from './meet-leader.ts';
-
-export const MOST_BALLOT_DOUBLINGS = 3;
+import { hearHeartbeat, meetLeader } from './meet-leader.ts';
 
 const comparing: StateRules = {
   CanvassPosition: onCanvassPosition,
@@ -21,27 +22,23 @@ const comparing: StateRules = {
 
 export const INIT: StateRules = {
   tick: (member) => {
-    if (!member.isClosingLog) {
+    if (!member.log.isClosing) {
       begin(member);
     }
   },
   logClosed: (member, { appendPosition }) => {
-    member.isClosingLog = false;
-    member.appendPosition = appendPosition;
+    member.log.onClosed(appendPosition);
     begin(member);
   },
 };
 
 export const CANVASS: StateRules = {
   ...comparing,
-  enter: (member) => {
-    member.role = 'FOLLOWER';
-    member.leader = undefined;
-    member.peers.forgetLogs();
-  },
+  enter: (member) => member.peers.forgetElection(),
+  CommitPosition: hearHeartbeat,
   tick: (member) => {
     canvass(member);
-    if (!member.isPaused && mayStand(member)) {
+    if (!member.isPaused && canCampaign(member)) {
       member.enter('NOMINATE', 'has a log that others would vote for');
     }
   },
@@ -50,11 +47,13 @@ export const CANVASS: StateRules = {
 export const NOMINATE: StateRules = {
   ...comparing,
   enter: (member) => {
-    member.nominationDelayMs = (member.settings.random() * ballotTimeoutMs(member)) / 2;
+    member.asElector.nominationDelayMs = (member.settings.random() * member.backoff.ballotTimeoutMs) / 2;
   },
   tick: (member) => {
-    if (
-      (member.hasBeenInStateFor(member.nominationDelayMs) && !holdsBack(member)) ||
+    if (!hasPreVotes(member)) {
+      member.enter('CANVASS', 'has lost its support');
+    } else if (
+      (member.hasBeenInStateFor(member.asElector.nominationDelayMs) && !holdsBack(member)) ||
       successorId(member) === member.memberId
     ) {
       member.enter('CANDIDATE_BALLOT', 'nobody else stood');
@@ -67,15 +66,13 @@ export const NOMINATE: StateRules = {
 export const CANDIDATE_BALLOT: StateRules = {
   ...comparing,
   enter: (member) => {
-    member.role = 'CANDIDATE';
-    member.peers.forgetVotes();
-    member.storeVote(member.latestTermId + 1, member.memberId);
+    member.campaign();
     requestVotes(member);
   },
   Vote: onVote,
   tick: (member) => {
-    if (member.hasBeenInStateFor(ballotTimeoutMs(member))) {
-      member.expiredBallotCount++;
+    if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
+      member.backoff.onBallotExpired();
       member.enter('CANVASS', 'not enough votes');
     } else {
       requestVotes(member);
@@ -85,78 +82,81 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...comparing,
-  enter: (member) => {
-    member.role = 'FOLLOWER';
-  },
+  // Its failures may have been those of the last leader, and the next one needs its voters.
+  enter: (member) => member.backoff.endPause(),
   tick: (member) => {
-    if (member.hasBeenInStateFor(ballotTimeoutMs(member))) {
-      member.expiredBallotCount++;
+    if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
+      member.backoff.onBallotExpired();
       member.enter('CANVASS', 'the candidate was not elected');
     }
   },
 };
 
-/**
- * A ballot takes several writes to disks, one after the other. If those are slower than a fixed timeout, no ballot ever succeeds. So the timeout
- * doubles when ballots keep expiring. The first one does not count, because it is usually a split vote.
- */
-function ballotTimeoutMs({ expiredBallotCount, settings }: Member): number {
-  return settings.electionTimeoutMs * 2 ** Math.min(Math.max(expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
-}
-
 function begin(member: Member): void {
   if (member.peers.all.length > 0) {
     member.enter('CANVASS');
   } else if (!member.isPaused) {
-    member.storeVote(member.latestTermId + 1, member.memberId);
-    member.enter('LEADER_LOG_REPLICATION', 'the only member');
+    member.campaign();
+    member.lead('the only member');
   }
 }
 
 function canvass(member: Member): void {
   if (member.isSendDue(statusIntervalMs(member))) {
     announceHandOver(member);
-    member.sendCanvassPosition();
+    member.sendToAll(member.canvassPosition());
   }
 }
 
 function onCanvassPosition(member: Member, message: CanvassPosition): void {
-  const peer = member.peers.get(message.followerMemberId);
-  if (peer !== undefined) {
-    const { logLeadershipTermId, logPosition } = message;
-    peer.log = { logLeadershipTermId, logPosition };
-    peer.lastLog = peer.log;
-    peer.storesTerms = message.protocolVersion >= MEMBER_PROTOCOL_VERSION;
-  }
+  const { followerMemberId, logLeadershipTermId, logPosition } = message;
+  const peer = member.peers.get(followerMemberId);
+  peer.log = { logLeadershipTermId, logPosition };
+  peer.lastLog = peer.log;
 }
 
 /**
- * At once if all members would vote for it. If some are silent they get some time, because one of them may have a leader or a newer log: when a
- * cluster starts, `startupCanvassTimeoutMs`, later as long as a leader may be silent.
+ * At once if all members would vote for it. Silent ones get some time, because they may have a leader or a newer log:
+ * `startupCanvassTimeoutMs` when a cluster starts, later as long as a leader may be silent.
  */
-function mayStand(member: Member): boolean {
-  const { appointedLeaderId, leaderHeartbeatTimeoutMs, memberId, startupCanvassTimeoutMs } = member.settings;
+function canCampaign(member: Member): boolean {
+  const { asElector, detector, log, nowMs, peers } = member;
+  const { appointedLeaderId, memberId, startupCanvassTimeoutMs } = member.settings;
   if (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId) {
     return false;
   }
-  const { all } = member.peers;
-  const own = member.logEnd;
-  const supporters = all.filter(({ log }) => log !== undefined && compareLogs(log, own) <= 0);
-  if (supporters.length + 1 < member.quorum || holdsBack(member) || !mayVoteFor(member, own)) {
+  if (!hasPreVotes(member) || holdsBack(member) || !canVoteFor(member, log.end)) {
     return false;
   }
-  const awaited = all.filter((peer) => peer.memberId !== member.departedLeaderId || peer.log !== undefined);
-  const isUnanimous = awaited.every((peer) => supporters.includes(peer));
+  const isUnanimous = peers.all.every((peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer));
   const hasWaited = member.isFirstCanvass
     ? member.hasBeenInStateFor(startupCanvassTimeoutMs)
-    : member.nowMs - member.lastLeaderMs >= leaderHeartbeatTimeoutMs;
-  return isUnanimous || hasWaited || successorId(member) === memberId;
+    : detector.isLeaderSilent(nowMs);
+  return successorId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
 }
 
-/** A member that has lost its disk can't judge by its own log. It votes only for a log that is as new as those of all other members. */
-function mayVoteFor({ isRejoining, logEnd, peers }: Member, log: LogEnd): boolean {
-  const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, log) <= 0;
-  return isCovered(logEnd) && (!isRejoining || peers.all.every(({ lastLog }) => isCovered(lastLog)));
+/** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
+function hasPreVotes(member: Member): boolean {
+  return member.peers.all.filter((peer) => supports(member, peer)).length + 1 >= member.quorum;
+}
+
+/** A peer stops canvassing when it has found a leader, so its support expires. */
+function supports({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
+  const isRecent = nowMs - peer.lastHeardMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
+  return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
+}
+
+/**
+ * A member that has lost data can't judge by its own log. It votes only for a log that is as new as those of all other
+ * members. A log that ends before a committed position is damaged, whatever its term.
+ */
+function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
+  const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
+  return (
+    isCovered(log.end) &&
+    end.logPosition >= log.quorumPosition &&
+    (!isRejoining || peers.all.every(({ lastLog }) => isCovered(lastLog)))
+  );
 }
 
 function requestVotes(member: Member): void {
@@ -167,8 +167,8 @@ function requestVotes(member: Member): void {
     if (vote === undefined) {
       member.send(memberId, {
         type: 'RequestVote',
-        ...member.logEnd,
-        candidateTermId: member.votedTermId,
+        ...member.log.end,
+        candidateTermId: member.votes.termId,
         candidateMemberId: member.memberId,
         protocolVersion: MEMBER_PROTOCOL_VERSION,
       });
@@ -178,8 +178,8 @@ function requestVotes(member: Member): void {
 
 function onVote(member: Member, message: Vote): void {
   const peer = member.peers.get(message.followerMemberId);
-  const isForThis = message.candidateTermId === member.votedTermId && message.candidateMemberId === member.memberId;
-  if (peer === undefined || !isForThis) {
+  const isForThis = message.candidateTermId === member.votes.termId && message.candidateMemberId === member.memberId;
+  if (!isForThis) {
     return;
   }
   // Members of the reference implementation refuse a repeated request, also if they have agreed to the first.
@@ -187,27 +187,26 @@ function onVote(member: Member, message: Vote): void {
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
   const votes =
-    member.peers.all.filter(({ vote }) => vote === true).length + (mayVoteFor(member, member.logEnd) ? 1 : 0);
+    member.peers.all.filter(({ vote }) => vote === true).length + (canVoteFor(member, member.log.end) ? 1 : 0);
   if (votes >= member.quorum) {
-    member.enter('LEADER_LOG_REPLICATION', `${votes} votes`);
+    member.lead(`${votes} votes`);
   }
 }
 
 /** One vote per term, and none for a log that lacks something of this one: a quorum may have committed it. */
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
-  const isRepeated = candidateTermId === member.votedTermId && candidateMemberId === member.votedMemberId;
-  const isFree = candidateTermId > member.votedTermId && candidateTermId > member.terms.lastTermId;
-  const vote = isRepeated || (isFree && mayVoteFor(member, request));
-  member.latestTermId = Math.max(member.latestTermId, candidateTermId);
+  const isRepeated = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
+  const isFree = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
+  const vote = isRepeated || (isFree && canVoteFor(member, request));
   if (vote && !isRepeated) {
-    member.storeVote(candidateTermId, candidateMemberId);
-    member.promisedTermId = candidateTermId;
+    member.votes.cast(candidateTermId, candidateMemberId, member.log.appendPosition);
+    member.votes.promise();
   }
   member.send(candidateMemberId, {
     type: 'Vote',
     candidateTermId,
-    ...member.logEnd,
+    ...member.log.end,
     candidateMemberId,
     followerMemberId: member.memberId,
     vote,

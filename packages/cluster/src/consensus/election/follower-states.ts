@@ -10,30 +10,33 @@
 import type { Member } from '../member.ts';
 import { APPEND_POSITION_CATCHUP, APPEND_POSITION_NOT_JOINED } from '../messages.ts';
 import type { StateRules } from '../state-rules.ts';
-import { completeElection } from './complete-election.ts';
-import { checkLeader, following, reportPosition } from './following.ts';
+import { checkLeader, following, onRecorded, reportPosition } from './following.ts';
 import { failElection } from './start-election.ts';
 
 export const FOLLOWER_LOG_REPLICATION: StateRules = {
   ...following,
   enter: (member) => {
-    const { copyStopPosition: stopPosition, effects, leader } = member;
-    if (leader === undefined || member.appendPosition >= stopPosition) {
+    const { copyStopPosition: stopPosition, leader } = member.asFollower;
+    if (member.log.appendPosition >= stopPosition) {
       member.enter('CANVASS', 'nothing to copy');
       return;
     }
-    const { memberId: leaderMemberId, recordingId: leaderRecordingId } = leader;
-    effects.push({ type: 'replicateLog', leaderMemberId, leaderRecordingId, stopPosition });
+    const { leaderMemberId, leaderRecordingId } = leader;
+    member.effects.push({ type: 'replicateLog', leaderMemberId, leaderRecordingId, stopPosition });
   },
-  replicationProgress: (member, { position }) => onRecorded(member, position),
+  replicationProgress: (member, { position }) => {
+    if (member.log.recordTo(position)) {
+      member.onProgress();
+    }
+  },
   replicationEnded: (member, { position }) => {
-    onRecorded(member, position);
+    member.log.recordTo(position);
     member.enter('CANVASS', `copied up to ${position}`);
   },
   tick: (member) => {
     if (checkLeader(member)) {
-      checkProgress(member, 'the copy of the log makes no progress');
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
+      checkProgress(member, 'the copy of the log makes no progress');
     }
   },
 };
@@ -41,7 +44,6 @@ export const FOLLOWER_LOG_REPLICATION: StateRules = {
 export const FOLLOWER_REPLAY: StateRules = {
   ...following,
   enter: (member) => {
-    member.isReplaying = false;
     reportPosition(member, APPEND_POSITION_NOT_JOINED);
     replay(member);
   },
@@ -51,10 +53,10 @@ export const FOLLOWER_REPLAY: StateRules = {
       replay(member);
     }
   },
-  logProgress: (member, { polledPosition }) => onApplied(member, polledPosition),
+  logProgress: (member, { polledPosition }) => member.log.commitTo(polledPosition),
   replayEnded: (member, { position }) => {
-    onApplied(member, position);
-    member.isReplaying = false;
+    member.log.commitTo(position);
+    member.asFollower.isReplaying = false;
     replay(member);
   },
 };
@@ -63,7 +65,7 @@ export const FOLLOWER_CATCHUP_INIT: StateRules = {
   ...following,
   enter: (member) => joinLog(member, true),
   catchupEndpointReady: (member, { catchupEndpoint }) => {
-    member.catchupEndpoint = catchupEndpoint;
+    member.asFollower.catchupEndpoint = catchupEndpoint;
     member.enter('FOLLOWER_CATCHUP_AWAIT', `listens at ${catchupEndpoint}`);
   },
   tick: (member) => {
@@ -88,20 +90,20 @@ export const FOLLOWER_CATCHUP_AWAIT: StateRules = {
 
 export const FOLLOWER_CATCHUP: StateRules = {
   ...following,
-  enter: (member) => {
-    member.hasLiveLog = false;
-    member.isStartup = false; // the cluster runs: if this member leads next, the sessions stay
-  },
   logProgress: (member, { recordedPosition, polledPosition }) => {
-    onRecorded(member, recordedPosition);
-    onApplied(member, polledPosition);
+    member.log.commitTo(polledPosition);
+    onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
-    reportPosition(member, APPEND_POSITION_CATCHUP);
+  },
+  // Under load no report ever equals the leader's end, so no StopCatchup comes.
+  localStatus: (member, { receivesLiveLog }) => {
+    if (receivesLiveLog && isNearLeader(member)) {
+      finishCatchup(member);
+    }
   },
   StopCatchup: (member, { followerMemberId, leadershipTermId }) => {
-    if (followerMemberId === member.memberId && leadershipTermId === member.leadershipTermId && member.hasLiveLog) {
-      member.effects.push({ type: 'removeCatchup' });
-      member.enter('FOLLOWER_READY', 'has caught up');
+    if (followerMemberId === member.memberId && leadershipTermId === member.leadershipTermId) {
+      finishCatchup(member);
     }
   },
   tick: (member) => {
@@ -125,7 +127,7 @@ export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
   logFailed: (member, { reason }) => {
-    member.hasMissedLiveLog = true;
+    member.missedLiveLogTermId = member.leadershipTermId;
     failElection(member, reason);
   },
   tick: (member) => {
@@ -140,71 +142,64 @@ export const FOLLOWER_READY: StateRules = {
   ...following,
   enter: (member) => {
     reportPosition(member, 0);
-    completeElection(member, member.leader?.memberId ?? -1, member.commitPosition);
+    member.completeElection();
   },
 };
 
-function onRecorded(member: Member, position: number): void {
-  if (position > member.appendPosition) {
-    member.appendPosition = position;
-    member.lastProgressMs = member.nowMs;
-  }
-}
-
-function onApplied(member: Member, position: number): void {
-  member.commitPosition = Math.max(member.commitPosition, position);
-}
-
 /** The services must have applied all of the local log before they join the leader's: it begins where the local one ends. */
 function replay(member: Member): void {
-  const { appendPosition, commitPosition, effects, leader, module } = member;
-  if (leader === undefined || member.isReplaying || !module.isReading) {
+  const { asFollower: follower, effects, log, module } = member;
+  if (follower.isReplaying || !module.isReading) {
     return;
   }
-  if (commitPosition >= appendPosition) {
-    const hasGoneOn = member.hasMissedLiveLog || Math.max(leader.logPosition, leader.commitPosition) > appendPosition;
-    member.enter(hasGoneOn ? 'FOLLOWER_CATCHUP_INIT' : 'FOLLOWER_LOG_INIT', 'has applied its log');
-    return;
-  }
-  const stopPosition = Math.min(appendPosition, leader.commitPosition);
-  if (stopPosition > commitPosition) {
-    member.isReplaying = true;
-    effects.push({ type: 'replayLog', position: commitPosition, stopPosition });
+  if (log.commitPosition >= log.appendPosition) {
+    const isLeaderAhead =
+      member.missedLiveLogTermId === member.leadershipTermId || follower.leaderPosition > log.appendPosition;
+    member.enter(isLeaderAhead ? 'FOLLOWER_CATCHUP_INIT' : 'FOLLOWER_LOG_INIT', 'has applied its log');
+  } else if (log.quorumPosition > log.commitPosition) {
+    follower.isReplaying = true;
+    effects.push({ type: 'replayLog', position: log.commitPosition, stopPosition: log.quorumPosition });
   }
 }
 
-function joinLog({ appendPosition, effects, leader }: Member, isCatchup: boolean): void {
-  if (leader !== undefined) {
-    effects.push({
-      type: 'joinLogAsFollower',
-      leaderMemberId: leader.memberId,
-      logSessionId: leader.logSessionId,
-      position: appendPosition,
-      isCatchup,
-      isStartup: leader.isStartup,
-    });
-  }
+function joinLog({ asFollower, effects, log }: Member, isCatchup: boolean): void {
+  const { isStartup, leaderMemberId, logSessionId } = asFollower.leader;
+  const position = log.appendPosition;
+  effects.push({ type: 'joinLogAsFollower', leaderMemberId, logSessionId, position, isCatchup, isStartup });
 }
 
 function requestCatchup(member: Member): void {
-  const { appendPosition, catchupEndpoint, leader, leadershipTermId, memberId, settings } = member;
-  if (leader !== undefined && member.isSendDue(settings.leaderHeartbeatIntervalMs)) {
-    member.send(leader.memberId, {
+  const { asFollower: follower, leadershipTermId, log, memberId, settings } = member;
+  if (member.isSendDue(settings.leaderHeartbeatIntervalMs)) {
+    member.send(follower.leader.leaderMemberId, {
       type: 'CatchupPosition',
       leadershipTermId,
-      logPosition: appendPosition,
+      logPosition: log.appendPosition,
       followerMemberId: memberId,
-      catchupEndpoint,
+      catchupEndpoint: follower.catchupEndpoint,
     });
   }
 }
 
+/** Within this distance the live log can retransmit what is missing. */
+function isNearLeader({ asFollower, log, settings }: Member): boolean {
+  return log.appendPosition >= asFollower.leaderPosition - settings.liveLogWindow;
+}
+
 function addLiveLog(member: Member): void {
-  const { appendPosition, effects, leader, settings } = member;
-  const target = Math.max(leader?.logPosition ?? 0, leader?.commitPosition ?? 0);
-  if (!member.hasLiveLog && appendPosition >= target - settings.liveLogWindow) {
-    member.hasLiveLog = true;
+  const { asFollower: follower, effects } = member;
+  if (follower.mergePosition === undefined && isNearLeader(member)) {
+    follower.mergePosition = follower.leaderPosition;
     effects.push({ type: 'addLiveLog' });
+  }
+}
+
+/** At the merge position, a rejoining member has everything again that was committed with its help. */
+function finishCatchup(member: Member): void {
+  const { mergePosition } = member.asFollower;
+  if (mergePosition !== undefined && member.log.appendPosition >= mergePosition) {
+    member.effects.push({ type: 'removeCatchup' });
+    member.enter('FOLLOWER_READY', 'has caught up');
   }
 }
 
@@ -217,7 +212,7 @@ function checkJoining(member: Member): void {
 
 function checkProgress(member: Member, reason: string): void {
   const { leaderHeartbeatTimeoutMs } = member.settings;
-  if (member.module.isReading && member.nowMs - member.lastProgressMs >= leaderHeartbeatTimeoutMs) {
+  if (member.module.isReading && member.stalledMs >= leaderHeartbeatTimeoutMs) {
     failElection(member, reason);
   }
 }

@@ -1,24 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a follower does from the first word of its leader to the last: it reports how far its log goes, and watches that the leader is there. */
 import type { Member } from '../member.ts';
-import { APPEND_POSITION_NOT_JOINED, type CommitPosition, type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';
+import {
+  APPEND_POSITION_BUSY,
+  APPEND_POSITION_NOT_JOINED,
+  APPEND_POSITION_UNFIT,
+  type CommitPosition,
+  type HandOver,
+  type NewLeadershipTerm,
+} from '../messages.ts';
 import type { StateRules } from '../state-rules.ts';
-import { failElection, startElection } from './start-election.ts';
+import { joinMixedBallot, termToReport } from './reference-peers.ts';
+import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 
 export const following: StateRules = {
-  NewLeadershipTerm: onNewLeadershipTerm,
-  CommitPosition: onCommitPosition,
-  RequestVote: (member, { candidateMemberId, candidateTermId }) =>
-    checkTerm(member, candidateTermId, `member ${candidateMemberId} stands for`),
+  NewLeadershipTerm: (member, message) => onLeaderPosition(member, message, message.commitPosition),
+  CommitPosition: (member, message) => onLeaderPosition(member, message, message.logPosition),
+  HandOver: (member, message) => onLeaderPosition(member, message, message.logPosition),
+  RequestVote: joinMixedBallot,
   CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
-    const { leader } = member;
-    if (followerMemberId === leader?.memberId && logLeadershipTermId >= leader.leadershipTermId) {
-      startElection(member, `member ${followerMemberId} has given up its leadership`);
+    const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
+    if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId) {
+      startElection(member, `member ${leaderMemberId} has given up its leadership`);
+      onDeparted(member, leaderMemberId);
     }
   },
   logFailed: (member, { isEndOfStream, reason }) => {
-    member.departedLeaderId = isEndOfStream ? (member.leader?.memberId ?? NULL_VALUE) : NULL_VALUE;
+    const { leaderMemberId } = member.asFollower.leader;
     failElection(member, reason);
+    if (isEndOfStream) {
+      onDeparted(member, leaderMemberId);
+    }
   },
 };
 
@@ -26,68 +38,78 @@ export const following: StateRules = {
 export const FOLLOWING: StateRules = {
   ...following,
   tick: (member) => {
+    if (member.log.appendPosition >= member.asFollower.leaderPosition || !member.module.isReading) {
+      member.onProgress();
+    }
     if (checkLeader(member)) {
       reportPosition(member, 0);
     }
   },
   logProgress: (member, { polledPosition, recordedPosition }) => {
-    member.commitPosition = Math.max(member.commitPosition, polledPosition);
-    if (recordedPosition > member.appendPosition) {
-      member.appendPosition = recordedPosition;
-      reportPosition(member, 0, true);
-    }
+    member.log.commitTo(polledPosition);
+    onRecorded(member, recordedPosition, 0);
   },
 };
 
 /** @returns whether there still is a leader. */
 export function checkLeader(member: Member): boolean {
-  const { leaderHeartbeatTimeoutMs } = member.settings;
-  if (member.nowMs - member.lastLeaderMs < leaderHeartbeatTimeoutMs) {
+  const { detector, nowMs } = member;
+  if (!detector.isLeaderSilent(nowMs)) {
     return true;
   }
-  startElection(member, `the leader was silent for ${leaderHeartbeatTimeoutMs} ms`);
+  startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs)} ms`);
   return false;
 }
 
-/**
- * Reports how far the log is recorded, in the last term that is stored: the leader counts nothing else.
- *
- * Leaders of the reference implementation append the first entry of their term when a quorum has reported a position in it, and whoever has not joined the
- * log by then misses it. Until it has joined, a member tells them its position as one of an earlier term.
- */
-export function reportPosition(member: Member, flags: number, isNow = false): void {
-  const { appendPosition, leader, memberId, peers, settings, terms } = member;
-  if (leader === undefined || !(member.isSendDue(settings.leaderHeartbeatIntervalMs) || isNow)) {
+/** Reports an advance in the leader's term at once, because a commit may wait for it. */
+export function onRecorded(member: Member, position: number, flags: number): void {
+  if (member.log.recordTo(position)) {
+    member.log.confirmTo(member.asFollower.leaderCommitPosition);
+    member.onProgress();
+    reportPosition(member, flags, 0);
+  }
+}
+
+/** Reports how far the log is recorded, in the last term that is stored: the leader counts nothing else. */
+export function reportPosition(
+  member: Member,
+  flags: number,
+  intervalMs = member.settings.leaderHeartbeatIntervalMs,
+): void {
+  if (!member.isSendDue(intervalMs)) {
     return;
   }
-  member.lastSentMs = member.nowMs;
-  const isTooEarly = flags === APPEND_POSITION_NOT_JOINED && peers.get(leader.memberId)?.storesTerms === false;
-  member.send(leader.memberId, {
+  const { isReplaying, leader } = member.asFollower;
+  const isBusy = isReplaying || !member.module.isReading;
+  member.send(leader.leaderMemberId, {
     type: 'AppendPosition',
-    leadershipTermId: isTooEarly ? terms.lastTermId - 1 : terms.lastTermId,
-    logPosition: appendPosition,
-    followerMemberId: memberId,
-    flags,
+    leadershipTermId: termToReport(member, flags !== APPEND_POSITION_NOT_JOINED),
+    logPosition: member.log.appendPosition,
+    followerMemberId: member.memberId,
+    flags: flags | (isBusy ? APPEND_POSITION_BUSY : 0) | (member.isUnfit ? APPEND_POSITION_UNFIT : 0),
   });
 }
 
-function onNewLeadershipTerm(member: Member, message: NewLeadershipTerm): void {
-  const { commitPosition, leaderMemberId, leadershipTermId, logPosition } = message;
-  if (!member.heardFromLeader(leadershipTermId, leaderMemberId, commitPosition, logPosition)) {
-    checkTerm(member, leadershipTermId, `member ${leaderMemberId} leads`);
+function onLeaderPosition(
+  member: Member,
+  message: CommitPosition | HandOver | NewLeadershipTerm,
+  commitPosition: number,
+): void {
+  const { leaderMemberId, leadershipTermId, logPosition } = message;
+  const { asFollower: follower, log } = member;
+  if (leadershipTermId !== follower.leader.leadershipTermId || leaderMemberId !== follower.leader.leaderMemberId) {
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`);
+    return;
+  }
+  follower.leaderCommitPosition = Math.max(follower.leaderCommitPosition, commitPosition);
+  follower.leaderPosition = Math.max(follower.leaderPosition, logPosition, commitPosition);
+  if (log.terms.lastTermId === leadershipTermId) {
+    log.confirmTo(commitPosition);
   }
 }
 
-function onCommitPosition(member: Member, { leaderMemberId, leadershipTermId, logPosition }: CommitPosition): void {
-  if (!member.heardFromLeader(leadershipTermId, leaderMemberId, logPosition, logPosition)) {
-    checkTerm(member, leadershipTermId, `member ${leaderMemberId} leads`);
-  }
-}
-
-function checkTerm(member: Member, leadershipTermId: number, reason: string): void {
-  const followed = member.leader?.leadershipTermId ?? member.leadershipTermId;
-  member.latestTermId = Math.max(member.latestTermId, leadershipTermId);
-  if (leadershipTermId > followed) {
-    startElection(member, `${reason} the later term ${leadershipTermId}`);
+function onDeparted({ role }: Member, leaderMemberId: number): void {
+  if (role.name === 'ELECTOR') {
+    role.departedLeaderId = leaderMemberId;
   }
 }

@@ -9,7 +9,7 @@
 import type { StepDown } from '../inputs.ts';
 import type { Member } from '../member.ts';
 import { type HandOver, NULL_VALUE } from '../messages.ts';
-import type { Peer } from '../peers.ts';
+import type { Progress } from '../roles.ts';
 import type { Handlers } from '../state-rules.ts';
 import { startElection } from './start-election.ts';
 
@@ -35,9 +35,9 @@ export function successorId({ nowMs, succession }: Member): number {
 
 /** The former leader holds back longer than the others: they may have to wait for a silent member before they stand. */
 export function holdsBack(member: Member): boolean {
-  const { memberId, nowMs, settings, succession } = member;
+  const { detector, memberId, nowMs, succession } = member;
   if (succession?.handOver.leaderMemberId === memberId) {
-    return nowMs < succession.deadlineMs + settings.leaderHeartbeatTimeoutMs;
+    return nowMs < succession.deadlineMs + detector.timeoutMs;
   }
   const id = successorId(member);
   return id !== NULL_VALUE && id !== memberId;
@@ -59,17 +59,25 @@ export function announceHandOver(member: Member): void {
   }
 }
 
+/** No-op unless the leader can hand over now, and a follower would do better. */
+export function handOverToFitFollower(member: Member, logPosition: number): void {
+  const request = { type: 'stepDown', successorId: NULL_VALUE, logPosition } as const;
+  if (refusal(member, request) === undefined && candidates(member, request).some(({ isUnfit }) => !isUnfit)) {
+    stepDown(member, request);
+  }
+}
+
 function stepDown(member: Member, request: StepDown): void {
   const reason = refusal(member, request);
   if (reason === undefined) {
-    member.resignation ??= { ...request, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
+    member.asLeader.resignation ??= { ...request, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
   } else {
     member.effects.push({ type: 'stepDownFailed', reason });
   }
 }
 
 function refusal(member: Member, request: StepDown): string | undefined {
-  if (member.role !== 'LEADER' || member.electionState !== 'CLOSED') {
+  if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
     return 'this member does not lead';
   }
   if (member.settings.appointedLeaderId !== NULL_VALUE) {
@@ -86,28 +94,30 @@ function refusal(member: Member, request: StepDown): string | undefined {
     : `the successor is not an active follower: memberId=${request.successorId}`;
 }
 
-/** Members of the reference ignore a HandOver, and stand after their usual delay. They are the second choice. */
-function candidates({ nowMs, peers, settings }: Member, request: StepDown): Peer[] {
-  const active = peers.all.filter(
-    ({ hasJoined, lastHeardMs, memberId }) =>
+/** Unfit members are the last choice. Those of the reference are the second, because they ignore a HandOver. */
+function candidates({ asLeader, nowMs, peers, settings }: Member, request: StepDown): Progress[] {
+  const active = asLeader.followers.filter(
+    ({ hasJoined, memberId }) =>
       hasJoined &&
-      nowMs - lastHeardMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs &&
+      nowMs - peers.get(memberId).lastHeardMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs &&
       (request.successorId === NULL_VALUE || request.successorId === memberId),
   );
-  const own = active.filter(({ storesTerms }) => storesTerms);
-  return own.length > 0 ? own : active;
+  const fit = active.filter(({ isUnfit }) => !isUnfit);
+  const own = fit.filter(({ memberId }) => !peers.get(memberId).isReference);
+  return [own, fit].find(({ length }) => length > 0) ?? active;
 }
 
 function awaitSuccessor(member: Member): void {
-  const { leadershipTermId, memberId: leaderMemberId, resignation } = member;
-  if (resignation === undefined) {
+  const { leadershipTermId, memberId: leaderMemberId, peers, role } = member;
+  if (role.name !== 'LEADER' || role.resignation === undefined) {
     return;
   }
+  const { resignation } = role;
   const { logPosition } = resignation;
   const [successor] = candidates(member, resignation)
     .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
-    .sort((left, right) => right.lastHeardMs - left.lastHeardMs);
-  if (successor !== undefined && member.commitPosition >= logPosition) {
+    .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
+  if (successor !== undefined && member.log.commitPosition >= logPosition) {
     onHandOver(member, {
       type: 'HandOver',
       leadershipTermId,
@@ -118,7 +128,7 @@ function awaitSuccessor(member: Member): void {
     announceHandOver(member);
     startElection(member, `hands over to member ${successor.memberId}`);
   } else if (member.nowMs >= resignation.deadlineMs) {
-    member.resignation = undefined;
+    role.resignation = undefined;
     member.effects.push({
       type: 'stepDownFailed',
       reason: `no successor has caught up in time: logPosition=${logPosition}`,
@@ -127,14 +137,12 @@ function awaitSuccessor(member: Member): void {
 }
 
 function onHandOver(member: Member, handOver: HandOver): void {
-  const { leaderMemberId, leadershipTermId, logPosition } = handOver;
+  const { leadershipTermId } = handOver;
   if (
     leadershipTermId === member.leadershipTermId &&
     leadershipTermId !== member.succession?.handOver.leadershipTermId
   ) {
-    member.heardFromLeader(leadershipTermId, leaderMemberId, logPosition, logPosition);
-    member.failureCount = 0; // the end of the log that comes with it is no failure
-    member.pausedUntilMs = Number.NEGATIVE_INFINITY;
+    member.backoff.forgetFailures(); // the end of the log that comes with it is no failure
     member.succession = { handOver: { ...handOver }, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
   }
 }
@@ -144,8 +152,9 @@ function leaveEndedTerm(member: Member): void {
   const handOver = member.succession?.handOver;
   if (
     handOver !== undefined &&
-    handOver.leadershipTermId === member.leader?.leadershipTermId &&
-    member.commitPosition >= handOver.logPosition
+    member.role.name === 'FOLLOWER' &&
+    handOver.leadershipTermId === member.role.leader.leadershipTermId &&
+    member.log.commitPosition >= handOver.logPosition
   ) {
     startElection(member, `member ${handOver.leaderMemberId} hands over to member ${handOver.successorMemberId}`);
   }

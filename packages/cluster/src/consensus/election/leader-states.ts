@@ -9,37 +9,31 @@
  */
 import type { Member } from '../member.ts';
 import type { StateRules } from '../state-rules.ts';
-import { completeElection } from './complete-election.ts';
-import { announceTerm, confirmedByQuorum, countLog, hasActiveQuorum, leading } from './leading.ts';
-import { failElection, startElection } from './start-election.ts';
+import { giveWayIfStalled } from './give-way.ts';
+import { announceTerm, checkQuorum, confirmedByQuorum, countLog, leading } from './leading.ts';
+import { failElection } from './start-election.ts';
 
 export const LEADER_LOG_REPLICATION: StateRules = {
   ...leading,
   enter: (member) => {
-    const { appendPosition } = member;
-    member.role = 'LEADER';
-    member.leadershipTermId = member.votedTermId;
-    member.termBaseLogPosition = appendPosition;
-    member.quorumCommitPosition = member.commitPosition;
-    member.isStartupTerm = member.isStartup;
-    member.storeTerm({ leadershipTermId: member.leadershipTermId, termBaseLogPosition: appendPosition });
-    member.peers.forgetPositions();
-    for (const peer of member.peers.all) {
-      countLog(member, peer);
+    for (const follower of member.asLeader.followers) {
+      countLog(member, follower);
     }
-    member.effects.push({ type: 'openLogPublication', position: appendPosition });
+    member.effects.push({ type: 'openLogPublication', position: member.log.appendPosition });
   },
   logPublicationOpened: (member, { logSessionId }) => {
-    member.logSessionId = logSessionId;
+    member.asLeader.logSessionId = logSessionId;
     announceTerm(member);
   },
   tick: (member) => {
-    if (!keepLeading(member) || member.logSessionId === undefined) {
+    if (!keepLeading(member) || member.asLeader.logSessionId === undefined) {
       return;
     }
-    if (confirmedByQuorum(member) >= member.termBaseLogPosition) {
-      member.quorumCommitPosition = member.termBaseLogPosition;
+    if (confirmedByQuorum(member) >= member.asLeader.termBaseLogPosition) {
+      member.log.confirmTo(member.asLeader.termBaseLogPosition);
       member.enter('LEADER_REPLAY', 'a quorum has the log');
+    } else {
+      giveWayIfStalled(member);
     }
   },
 };
@@ -47,7 +41,6 @@ export const LEADER_LOG_REPLICATION: StateRules = {
 export const LEADER_REPLAY: StateRules = {
   ...leading,
   enter: (member) => {
-    member.isReplaying = false;
     announceTerm(member);
     replay(member);
   },
@@ -57,24 +50,19 @@ export const LEADER_REPLAY: StateRules = {
     }
   },
   logProgress: (member, { polledPosition }) => {
-    member.commitPosition = Math.max(member.commitPosition, polledPosition);
+    member.log.commitTo(polledPosition);
   },
   replayEnded: (member, { position }) => {
-    member.commitPosition = Math.max(member.commitPosition, position);
-    member.isReplaying = false;
+    member.log.commitTo(position);
+    member.asLeader.isReplaying = false;
     replay(member);
   },
 };
 
 export const LEADER_INIT: StateRules = {
   ...leading,
-  enter: ({ effects, isStartupTerm, leadershipTermId, termBaseLogPosition }) => {
-    effects.push({
-      type: 'joinLogAsLeader',
-      leadershipTermId,
-      position: termBaseLogPosition,
-      isStartup: isStartupTerm,
-    });
+  enter: ({ asLeader: { isStartup, termBaseLogPosition }, effects, leadershipTermId }) => {
+    effects.push({ type: 'joinLogAsLeader', leadershipTermId, position: termBaseLogPosition, isStartup });
   },
   tick: (member) => {
     if (keepLeading(member) && member.hasBeenInStateFor(member.settings.serviceJoinTimeoutMs)) {
@@ -86,22 +74,19 @@ export const LEADER_INIT: StateRules = {
 
 export const LEADER_READY: StateRules = {
   ...leading,
-  enter: (member) => {
-    member.isAppendingTerm = false;
-    appendTermEvent(member);
-  },
+  enter: appendTermEvent,
   tick: (member) => {
     if (keepLeading(member)) {
       appendTermEvent(member);
+      giveWayIfStalled(member);
     }
   },
-  termEventAppended: (member) => completeElection(member, member.memberId, member.termBaseLogPosition),
+  termEventAppended: (member) => member.completeElection(),
 };
 
 /** Heartbeats go on while the leader waits, or the others would elect again. @returns whether it still leads. */
 function keepLeading(member: Member): boolean {
-  if (!hasActiveQuorum(member)) {
-    startElection(member, 'too few followers were heard of');
+  if (!checkQuorum(member, member.settings.leaderHeartbeatTimeoutMs)) {
     return false;
   }
   if (member.isSendDue(member.settings.leaderHeartbeatIntervalMs)) {
@@ -111,15 +96,17 @@ function keepLeading(member: Member): boolean {
 }
 
 function replay(member: Member): void {
-  const { commitPosition, effects, module, termBaseLogPosition } = member;
-  if (member.isReplaying || !module.isReading) {
+  const { effects, module } = member;
+  const { commitPosition } = member.log;
+  const { termBaseLogPosition } = member.asLeader;
+  if (member.asLeader.isReplaying || !module.isReading) {
     return;
   }
   if (commitPosition >= termBaseLogPosition) {
     member.enter('LEADER_INIT', 'everything before the term is applied');
     return;
   }
-  member.isReplaying = true;
+  member.asLeader.isReplaying = true;
   effects.push({ type: 'replayLog', position: commitPosition, stopPosition: termBaseLogPosition });
 }
 
@@ -129,15 +116,16 @@ function replay(member: Member): void {
  */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;
-  if (member.isAppendingTerm) {
+  const { followers, termBaseLogPosition } = member.asLeader;
+  if (member.asLeader.isAppendingTerm) {
     return;
   }
-  const following = member.peers.all.filter(({ confirmedPosition }) => confirmedPosition >= member.termBaseLogPosition);
+  const following = followers.filter(({ confirmedPosition }) => confirmedPosition >= termBaseLogPosition);
   const joinedCount = following.filter(({ hasJoined }) => hasJoined).length;
   const hasQuorum = joinedCount + 1 >= member.quorum && member.hasBeenInStateFor(electionStatusIntervalMs);
   if (joinedCount === following.length || hasQuorum || member.hasBeenInStateFor(electionTimeoutMs)) {
-    const { leadershipTermId, termBaseLogPosition } = member;
-    member.isAppendingTerm = true;
+    const { leadershipTermId } = member;
+    member.asLeader.isAppendingTerm = true;
     member.effects.push({ type: 'appendTermEvent', leadershipTermId, termBaseLogPosition });
   }
 }

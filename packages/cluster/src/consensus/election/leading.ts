@@ -4,11 +4,12 @@
  * follow, counts what they have, and steps down when a later term appears or a quorum is silent.
  */
 
-import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { Member } from '../member.ts';
 import {
+  APPEND_POSITION_BUSY,
   APPEND_POSITION_CATCHUP,
   APPEND_POSITION_NOT_JOINED,
+  APPEND_POSITION_UNFIT,
   type AppendPosition,
   type CanvassPosition,
   type CatchupPosition,
@@ -18,23 +19,28 @@ import {
 import { announceTermination } from '../module-rules.ts';
 import type { Peer } from '../peers.ts';
 import { quorumPosition } from '../quorum.ts';
+import type { Progress } from '../roles.ts';
 import type { StateRules } from '../state-rules.ts';
-import { failElection, startElection } from './start-election.ts';
+import { onFollowerPosition, watchLeadership } from './give-way.ts';
+import { countsForQuorum, joinMixedBallot, termsToName } from './reference-peers.ts';
+import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 
 export const leading: StateRules = {
   CanvassPosition: onCanvassPosition,
   AppendPosition: onAppendPosition,
   CatchupPosition: onCatchupPosition,
   RequestVote: onRequestVote,
+  Vote: (member, { candidateTermId, followerMemberId }) =>
+    leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} has voted in`),
   NewLeadershipTerm: (member, { leadershipTermId, leaderMemberId }) =>
-    checkTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
   CommitPosition: (member, { leadershipTermId, leaderMemberId }) =>
-    checkTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
   logFailed: (member, { reason }) => failElection(member, reason),
   catchupReplayFailed: (member, { memberId }) => {
-    const peer = member.peers.get(memberId);
-    if (peer !== undefined) {
-      peer.catchupEndpoint = '';
+    const follower = member.asLeader.follower(memberId);
+    if (follower !== undefined) {
+      follower.catchup = undefined;
     }
   },
 };
@@ -43,17 +49,19 @@ export const leading: StateRules = {
 export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
-    if (!hasActiveQuorum(member)) {
-      startElection(member, 'too few followers were heard of');
-    } else if (member.isSendDue(member.settings.leaderHeartbeatIntervalMs)) {
+    const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
+    // A leader is more patient than its followers: they replace it without its help, unless they still hear it.
+    const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
+    if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
       if (member.module.terminationPosition !== NULL_VALUE) {
         announceTermination(member);
       }
     }
   },
+  localStatus: watchLeadership,
   logProgress: (member, { recordedPosition }) => {
-    member.appendPosition = Math.max(member.appendPosition, recordedPosition);
+    member.log.recordTo(recordedPosition);
     advanceCommit(member);
   },
   AppendPosition: (member, message) => {
@@ -69,43 +77,52 @@ export function announceTerm(member: Member): void {
   }
 }
 
-export function hasActiveQuorum({ nowMs, peers, quorum, settings, stateEnteredMs }: Member): boolean {
-  const isActive = ({ lastHeardMs }: Peer) =>
-    nowMs - Math.max(lastHeardMs, stateEnteredMs) < settings.leaderHeartbeatTimeoutMs;
-  return peers.all.filter(isActive).length + 1 >= quorum;
+/** @returns whether a quorum was heard in time. If not, the member steps down. */
+export function checkQuorum(member: Member, timeoutMs: number): boolean {
+  const { nowMs, peers, quorum } = member;
+  if (!member.hasBeenInStateFor(timeoutMs) || peers.countHeardAfter(nowMs - timeoutMs) + 1 >= quorum) {
+    return true;
+  }
+  startElection(member, 'lost contact with the quorum');
+  return false;
 }
 
 /** Position that a quorum has confirmed in this term, and this member's own archive has too; -1 if there is none. */
-export function confirmedByQuorum({ appendPosition, peers }: Member): number {
-  return Math.min(appendPosition, quorumPosition(peers.confirmedPositions(appendPosition)));
+export function confirmedByQuorum({ asLeader, log }: Member): number {
+  const positions = [log.appendPosition];
+  for (const { confirmedPosition } of asLeader.followers) {
+    positions.push(confirmedPosition);
+  }
+  return Math.min(log.appendPosition, quorumPosition(positions));
 }
 
 function advanceCommit(member: Member): void {
+  const { log, module } = member;
   const position = confirmedByQuorum(member);
-  if (position > member.commitPosition) {
-    member.commitPosition = position;
-    member.quorumCommitPosition = position;
-    member.module.onCommit(position);
-    member.lastSentMs = member.nowMs;
+  if (position > log.commitPosition) {
+    log.confirmTo(position);
+    log.commitTo(position);
+    module.onCommit(position);
+    member.onProgress();
+    member.onSent();
     sendCommitPosition(member);
   }
 }
 
 function sendCommitPosition(member: Member): void {
-  const { leadershipTermId, memberId, quorumCommitPosition: logPosition } = member;
-  member.sendToAll({ type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId: memberId });
+  const { leadershipTermId, log, memberId: leaderMemberId } = member;
+  member.sendToAll({ type: 'CommitPosition', leadershipTermId, logPosition: log.quorumPosition, leaderMemberId });
 }
 
 function sendNewLeadershipTerm(member: Member, peer: Peer): void {
-  const { appendPosition, leadershipTermId, logSessionId, terms } = member;
+  const { leadershipTermId, log } = member;
+  const { isStartup, logSessionId, termBaseLogPosition } = member.asLeader;
   if (logSessionId === undefined) {
     return;
   }
-  const peerTermId = peer.log?.logLeadershipTermId ?? terms.lastUpTo(leadershipTermId - 1);
-  // Members of the reference implementation only understand an answer about the last term of their own log.
-  const logLeadershipTermId = peer.storesTerms ? terms.lastUpTo(peerTermId) : peerTermId;
-  const next = terms.next(logLeadershipTermId);
-  const afterNext = next && terms.next(next.leadershipTermId);
+  const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
+  const [logLeadershipTermId, next] = termsToName(log.terms, peer, peerTermId);
+  const afterNext = next && log.terms.next(next.leadershipTermId);
   member.send(peer.memberId, {
     type: 'NewLeadershipTerm',
     logLeadershipTermId,
@@ -113,106 +130,86 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
     nextTermBaseLogPosition: next?.termBaseLogPosition ?? NULL_VALUE,
     nextLogPosition: afterNext?.termBaseLogPosition ?? NULL_VALUE,
     leadershipTermId,
-    termBaseLogPosition: member.termBaseLogPosition,
-    logPosition: appendPosition,
-    commitPosition: member.quorumCommitPosition,
+    termBaseLogPosition,
+    logPosition: log.appendPosition,
+    commitPosition: log.quorumPosition,
     leaderRecordingId: NULL_VALUE,
     timestamp: 0,
     leaderMemberId: member.memberId,
     logSessionId,
     appVersion: 0,
-    isStartup: member.isStartupTerm,
+    isStartup,
   });
 }
 
-function checkTerm(member: Member, leadershipTermId: number, reason: string): void {
-  member.latestTermId = Math.max(member.latestTermId, leadershipTermId);
-  if (leadershipTermId > member.leadershipTermId) {
-    startElection(member, `${reason} the later term ${leadershipTermId}`);
-  }
-}
-
-function onRequestVote(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
-  const peer = member.peers.get(candidateMemberId);
-  checkTerm(member, candidateTermId, `member ${candidateMemberId} stands for`);
-  if (member.role === 'LEADER' && peer !== undefined) {
-    sendNewLeadershipTerm(member, peer);
+function onRequestVote(member: Member, request: RequestVote): void {
+  joinMixedBallot(member, request);
+  if (member.role.name === 'LEADER') {
+    sendNewLeadershipTerm(member, member.peers.get(request.candidateMemberId));
   }
 }
 
 function onCanvassPosition(member: Member, message: CanvassPosition): void {
   const { followerMemberId, logLeadershipTermId, logPosition } = message;
-  const peer = member.peers.get(followerMemberId);
-  if (peer === undefined) {
-    return;
-  }
+  const follower = member.asLeader.follower(followerMemberId);
   if (logLeadershipTermId > member.leadershipTermId) {
-    checkTerm(member, logLeadershipTermId, `member ${followerMemberId} has`);
-    return;
+    leaveForLaterTerm(member, logLeadershipTermId, `member ${followerMemberId} has`);
+  } else if (follower !== undefined) {
+    const peer = member.peers.get(followerMemberId);
+    onFollowerPosition(member, follower, logPosition, false);
+    peer.log = { logLeadershipTermId, logPosition };
+    follower.hasJoined = false;
+    stopCatchup(member, follower);
+    countLog(member, follower);
+    sendNewLeadershipTerm(member, peer);
   }
-  peer.log = { logLeadershipTermId, logPosition };
-  peer.storesTerms = message.protocolVersion >= MEMBER_PROTOCOL_VERSION;
-  peer.hasJoined = false;
-  stopCatchup(member, peer);
-  countLog(member, peer);
-  sendNewLeadershipTerm(member, peer);
 }
 
-/**
- * A log that ends in the leader's own term is a part of the leader's log. Members of the reference implementation store a term only after they have
- * joined its log, so from them any log counts that the leader itself can compare.
- */
-export function countLog({ appendPosition, leadershipTermId, terms }: Member, peer: Peer): void {
-  const { log, storesTerms } = peer;
-  // What it confirmed before may be gone with its disk.
-  peer.confirmedPosition = NULL_VALUE;
-  if (log === undefined || (storesTerms && log.logLeadershipTermId !== leadershipTermId)) {
-    return;
-  }
-  const end = terms.next(log.logLeadershipTermId)?.termBaseLogPosition ?? appendPosition;
-  if (terms.has(log.logLeadershipTermId) && (storesTerms || log.logPosition <= end)) {
-    peer.confirmedPosition = log.logPosition;
-  }
+/** Counts the log that a member has named in the election. What it confirmed before may be gone with its disk. */
+export function countLog(member: Member, follower: Progress): void {
+  const peer = member.peers.get(follower.memberId);
+  const { log } = peer;
+  follower.confirmedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
 /** A position counts only in the term for which it was reported: only then it is about the leader's own log. */
 function onAppendPosition(member: Member, { flags, followerMemberId, leadershipTermId, logPosition }: AppendPosition) {
-  const peer = member.peers.get(followerMemberId);
-  if (peer === undefined || leadershipTermId !== member.leadershipTermId) {
+  const follower = member.asLeader.follower(followerMemberId);
+  if (follower === undefined) {
     return;
   }
-  peer.confirmedPosition = logPosition;
-  peer.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
-  const isCatchingUp = peer.catchupEndpoint !== '' || (flags & APPEND_POSITION_CATCHUP) !== 0;
-  if (isCatchingUp && logPosition >= member.appendPosition) {
-    stopCatchup(member, peer);
+  onFollowerPosition(member, follower, logPosition, (flags & APPEND_POSITION_BUSY) !== 0);
+  if (leadershipTermId !== member.leadershipTermId) {
+    return;
+  }
+  follower.confirmedPosition = logPosition;
+  follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
+  follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
+  const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
+  if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
+    stopCatchup(member, follower);
     member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });
+  } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isReference) {
+    stopCatchup(member, follower); // it has merged with the live log
   }
 }
 
 function onCatchupPosition(member: Member, message: CatchupPosition): void {
-  const { catchupEndpoint, followerMemberId, leadershipTermId, logPosition } = message;
-  const peer = member.peers.get(followerMemberId);
-  if (peer === undefined || leadershipTermId !== member.leadershipTermId) {
+  const { catchupEndpoint, followerMemberId: memberId, leadershipTermId, logPosition: position } = message;
+  const follower = member.asLeader.follower(memberId);
+  if (follower === undefined || leadershipTermId !== member.leadershipTermId) {
     return;
   }
   // A follower repeats its request until it receives something.
-  if (peer.catchupEndpoint === catchupEndpoint && peer.catchupPosition === logPosition) {
-    return;
+  if (follower.catchup?.endpoint !== catchupEndpoint || follower.catchup.position !== position) {
+    follower.catchup = { endpoint: catchupEndpoint, position };
+    member.effects.push({ type: 'startCatchupReplay', memberId, position, catchupEndpoint });
   }
-  peer.catchupEndpoint = catchupEndpoint;
-  peer.catchupPosition = logPosition;
-  member.effects.push({
-    type: 'startCatchupReplay',
-    memberId: followerMemberId,
-    position: logPosition,
-    catchupEndpoint,
-  });
 }
 
-function stopCatchup({ effects }: Member, peer: Peer): void {
-  if (peer.catchupEndpoint !== '') {
-    peer.catchupEndpoint = '';
-    effects.push({ type: 'stopCatchupReplay', memberId: peer.memberId });
+function stopCatchup({ effects }: Member, follower: Progress): void {
+  if (follower.catchup !== undefined) {
+    follower.catchup = undefined;
+    effects.push({ type: 'stopCatchupReplay', memberId: follower.memberId });
   }
 }

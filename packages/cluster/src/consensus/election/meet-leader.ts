@@ -1,66 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member without a leader hears of one: whether it may follow, and what its log needs first. */
-import { compareWithLeader } from '../compare-with-leader.ts';
+import { type ConflictingSuffix, compareWithLeader } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
-import { type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';
+import { type CommitPosition, type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';
+import { Follower } from '../roles.ts';
+import { skipFiller, withoutSkipped } from './reference-peers.ts';
 import { startElection } from './start-election.ts';
 
 export function meetLeader(member: Member, message: NewLeadershipTerm): void {
   const { leadershipTermId, leaderMemberId } = message;
-  if (leaderMemberId === member.memberId || member.isPaused) {
+  const { log } = member;
+  if (member.isPaused) {
     return;
   }
   if (leadershipTermId < earliestTerm(member)) {
-    // A vote is also a promise to support no earlier leader. This one has to be elected again, in a later term.
     if (member.electionState === 'CANVASS') {
-      member.enter('NOMINATE', `member ${leaderMemberId} leads a term before the last vote`);
+      rejectLeader(member, leaderMemberId);
     }
     return;
   }
-  member.latestTermId = Math.max(member.latestTermId, leadershipTermId);
-  const difference = compareWithLeader(member.terms, member.appendPosition, message);
+  const difference = compareWithLeader(log.terms, log.appendPosition, withoutSkipped(member, message));
   switch (difference.type) {
     case 'unknown':
       if (member.electionState !== 'CANVASS') {
         member.enter('CANVASS', `member ${leaderMemberId} leads, but knows another log`);
       }
       break;
-    case 'surplus':
-      startElection(member, `has entries that member ${leaderMemberId} does not have`, difference);
+    case 'conflictingSuffix':
+      truncate(member, message, difference);
       break;
     case 'missingEntries':
-      copyLog(member, message, difference.stopPosition);
+      member.follow(new Follower(message, difference.stopPosition));
       break;
     case 'missingTerm':
       if (difference.term.leadershipTermId === leadershipTermId) {
-        member.storeTerm(difference.term);
-        follow(member, message);
-      } else if (difference.stopPosition !== NULL_VALUE) {
-        member.storeTerm(difference.term);
-        copyLog(member, message, difference.stopPosition);
+        log.storeTerm(difference.term);
+        member.follow(new Follower(message));
+      } else if (difference.stopPosition !== NULL_VALUE && !skipFiller(member, message)) {
+        log.storeTerm(difference.term);
+        member.follow(new Follower(message, difference.stopPosition));
       }
       break;
     case 'none':
-      follow(member, message);
+      member.follow(new Follower(message));
       break;
   }
 }
 
-/** The earliest term that the member may take part in. Its vote for itself binds it only as long as it may win. A vote for another binds it for good. */
-function earliestTerm(member: Member): number {
-  const hasGivenUp = member.votedMemberId === member.memberId && member.electionState !== 'CANDIDATE_BALLOT';
-  return Math.max(member.terms.lastTermId, hasGivenUp ? member.promisedTermId : member.votedTermId);
+/** A leader of the reference does not answer a member whose log has a later term. Only its heartbeats show it. */
+export function hearHeartbeat(member: Member, { leaderMemberId, leadershipTermId }: CommitPosition): void {
+  if (member.peers.get(leaderMemberId).isReference && leadershipTermId < member.log.terms.lastTermId) {
+    rejectLeader(member, leaderMemberId);
+  }
 }
 
-function follow(member: Member, message: NewLeadershipTerm): void {
-  member.hasMissedLiveLog &&= member.leadershipTermId === message.leadershipTermId;
-  member.leadershipTermId = message.leadershipTermId;
-  member.setLeader(message);
-  member.enter('FOLLOWER_REPLAY', `follows member ${message.leaderMemberId}`);
+/** The earliest term that the member may take part in. Its vote for itself binds it as long as it may win. */
+function earliestTerm({ electionState, log, votes }: Member): number {
+  return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.promisedTermId);
 }
 
-function copyLog(member: Member, message: NewLeadershipTerm, stopPosition: number): void {
-  member.setLeader(message);
-  member.copyStopPosition = stopPosition;
-  member.enter('FOLLOWER_LOG_REPLICATION', `copies the log of member ${message.leaderMemberId}`);
+/**
+ * The member has promised not to follow this leader, so it can return only in a later term. A refused vote tells our
+ * members that term. The reference reacts only to a candidate.
+ */
+function rejectLeader(member: Member, leaderMemberId: number): void {
+  const { log, memberId, peers, settings } = member;
+  if (!peers.get(leaderMemberId).isReference) {
+    const ids = { candidateMemberId: memberId, followerMemberId: memberId };
+    member.sendToAll({ type: 'Vote', candidateTermId: earliestTerm(member), ...log.end, ...ids, vote: false });
+  } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {
+    member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} leads a term before the last vote`);
+  }
+}
+
+/** A leader lacks committed entries only if disks have lost data unnoticed. This member may have the last copy. */
+function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
+  const { leaderMemberId, leadershipTermId } = message;
+  const { asElector: elector, effects, log } = member;
+  if (suffix.position >= log.quorumPosition) {
+    elector.skipped = undefined;
+    startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
+  } else if (elector.refusal?.leadershipTermId !== leadershipTermId) {
+    const reason =
+      `the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId} ` +
+      `leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`;
+    elector.refusal = { leadershipTermId, reason };
+    effects.push({ type: 'truncationRefused', reason });
+  }
 }

@@ -1,67 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How a member leaves its term: by losing its leader, its followers or its log. */
-import { assert } from '@aeron/core/internal';
+import type { ConflictingSuffix } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
-import { NULL_VALUE } from '../messages.ts';
 
-const LONGEST_DOUBLING = 16;
-
-/** Entries that the leader doesn't have. */
-export interface Surplus {
-  readonly position: number;
-  readonly leadershipTermId: number;
-}
-
-const NO_SURPLUS: Surplus = { position: NULL_VALUE, leadershipTermId: NULL_VALUE };
-
-/** Closes the log, whatever is being done with it, and looks for a leader. A member that ends takes part in no election. */
-export function startElection(member: Member, reason: string, surplus = NO_SURPLUS): void {
-  if (member.module.isEnding || member.electionState === 'INIT') {
+/** Closes the log, whatever is being done with it, and looks for a leader. No-op for a member that is ending. */
+export function startElection(member: Member, reason: string, suffix?: ConflictingSuffix): void {
+  const { effects, leadershipTermId, log, module, succession } = member;
+  if (module.isEnding || member.electionState === 'INIT') {
     return;
   }
-  const { commitPosition, effects } = member;
-  if (surplus !== NO_SURPLUS) {
-    assert(
-      surplus.position >= commitPosition,
-      `the log has entries up to position ${commitPosition} that were committed, and the leader has them only up to position ` +
-        `${surplus.position}. Compare the logs of all members, and give this one a new directory.`,
-    );
-    member.terms.removeAfter(surplus.leadershipTermId);
-  }
-  member.isClosingLog = true;
-  member.progress = undefined;
-  member.role = 'FOLLOWER';
-  member.leader = undefined;
-  member.resignation = undefined;
-  member.logSessionId = undefined;
-  effects.push({
-    type: 'electionStarted',
-    reason,
-    isPlanned: member.succession?.handOver.leadershipTermId === member.leadershipTermId,
-  });
-  effects.push({
-    type: 'closeLog',
-    commitPosition,
-    truncatePosition: surplus.position,
-    truncateTermId: surplus.leadershipTermId,
-  });
-  member.module.onElection(commitPosition);
+  const isPlanned = succession?.handOver.leadershipTermId === leadershipTermId;
+  effects.push({ type: 'electionStarted', reason, isPlanned });
+  log.close(suffix);
+  module.onElection(log.commitPosition);
   member.enter('INIT', reason);
 }
 
-/**
- * As `startElection`, after an error. The first attempt follows at once; from then on each one waits twice as long, because the cause may last. Until
- * then the member still compares its log and votes, so another one can lead. A leader that fails always leaves the others time to stand first.
- */
+/** As `startElection`, after an error. The member pauses, and a leader lets the others campaign first. */
 export function failElection(member: Member, reason: string): void {
-  const { electionStatusIntervalMs, electionTimeoutMs, leaderHeartbeatTimeoutMs } = member.settings;
-  if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(electionTimeoutMs)) {
-    member.failureCount = 0;
+  const { backoff, nowMs, settings } = member;
+  if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {
+    backoff.forgetFailures();
   }
-  const doublings = Math.min(member.failureCount, LONGEST_DOUBLING);
-  const pauseMs = doublings === 0 ? 0 : electionStatusIntervalMs * 2 ** (doublings - 1);
-  const yieldMs = member.role === 'LEADER' && member.peers.all.length > 0 ? electionTimeoutMs : 0;
-  member.failureCount++;
-  member.pausedUntilMs = member.nowMs + Math.max(yieldMs, Math.min(pauseMs, leaderHeartbeatTimeoutMs));
+  backoff.onFailure(nowMs);
+  if (member.role.name === 'LEADER') {
+    backoff.onFailureAsLeader(nowMs);
+  }
   startElection(member, reason);
+}
+
+/** Leaves the current term if `termId` is later. @param event precedes the term in the reason. */
+export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
+  const { leadershipTermId, role, votes } = member;
+  votes.observe(termId);
+  if (termId > (role.name === 'FOLLOWER' ? role.leader.leadershipTermId : leadershipTermId)) {
+    startElection(member, `${event} the later term ${termId}`);
+  }
 }

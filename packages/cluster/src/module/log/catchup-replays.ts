@@ -9,6 +9,12 @@ import { catchupReplayChannel } from './log-channels.ts';
 
 const NONE = -1;
 
+/**
+ * All replays of a term have the log's session id, so the driver refuses one while the last one drains. Drivers have no
+ * error code for that. The follower repeats its request, and reports a timeout if it never succeeds.
+ */
+const STILL_DRAINING = 'clashing sessionId';
+
 export class CatchupReplays {
   readonly #services: ModuleServices;
   readonly #archive: ArchiveSession;
@@ -32,7 +38,9 @@ export class CatchupReplays {
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        onError(toError(error));
+        if (!toError(error).message.includes(STILL_DRAINING)) {
+          onError(toError(error));
+        }
         this.#onFailed(memberId);
       }
     };

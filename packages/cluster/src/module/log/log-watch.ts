@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Watches how recording and reading of the log get on, and whether they still work. */
-import type { LogFailed, LogProgress } from '../../consensus/inputs.ts';
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { LocalStatus, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogContext } from './log-context.ts';
 
 export class LogWatch {
   readonly #context: LogContext;
   #recordedPosition = -1;
   #polledPosition: number;
+  #statusAtNs: number | undefined;
 
   /** @param polledPosition up to which the module has applied the log. */
   constructor(context: LogContext, polledPosition: number) {
@@ -25,6 +27,20 @@ export class LogWatch {
     this.#recordedPosition = recordedPosition;
     this.#polledPosition = polledPosition;
     return { type: 'logProgress', recordedPosition, polledPosition };
+  }
+
+  status(nowNs: number, isStorageLow: boolean): LocalStatus {
+    const { image } = this.#context.reader;
+    const { publication } = this.#context.streams;
+    const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
+    this.#statusAtNs = nowNs;
+    return {
+      type: 'localStatus',
+      intervalMs,
+      isStorageLow,
+      publishedPosition: publication?.position ?? 0,
+      receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
+    };
   }
 
   /** Reports the positions again: the rules have ignored them while they waited for something else. */

@@ -52,7 +52,9 @@ export class MemberInbox {
           const message = Object.assign(received.toObject(), { type }) as MemberMessage;
           if (gate.admitsMessage(message, sender && (message as unknown as Record<string, number>)[sender], header)) {
             this.hasReferencePeer ||= !isStamped;
-            onMessage(message);
+            onMessage(
+              !isStamped && sender === 'leaderMemberId' ? Object.assign(message, { isFromReference: true }) : message,
+            );
           }
         },
       ]),

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a member remembers of its failures, so that it does not repeat them at once. Safety depends on none of it. */
+import type { ConsensusSettings } from './consensus-rules.ts';
+
+export const MOST_BALLOT_DOUBLINGS = 3;
+const MOST_PAUSE_DOUBLINGS = 16;
+/** A leader that has failed stays the last choice for this many heartbeat timeouts. */
+const UNFIT_TIMEOUTS = 6;
+
+export class Backoff {
+  readonly #settings: ConsensusSettings;
+  #failureCount = 0;
+  #expiredBallotCount = 0;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  #unfitUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(settings: ConsensusSettings) {
+    this.#settings = settings;
+  }
+
+  /**
+   * A ballot takes several disk writes in a row. If those are slower than a fixed timeout, no ballot ever succeeds. So
+   * the timeout doubles when ballots keep expiring. The first one does not count, because it is usually a split vote.
+   */
+  get ballotTimeoutMs(): number {
+    const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
+    return this.#settings.electionTimeoutMs * 2 ** doublings;
+  }
+
+  /** A paused member neither campaigns nor follows. It still votes. */
+  isPaused(nowMs: number): boolean {
+    return nowMs < this.#pausedUntilMs;
+  }
+
+  hasFailedAsLeader(nowMs: number): boolean {
+    return nowMs < this.#unfitUntilMs;
+  }
+
+  /** The first retry follows at once. Each further one waits twice as long, because the cause may last. */
+  onFailure(nowMs: number): void {
+    const { electionStatusIntervalMs, leaderHeartbeatTimeoutMs } = this.#settings;
+    const doublings = Math.min(this.#failureCount++, MOST_PAUSE_DOUBLINGS);
+    const pauseMs = doublings === 0 ? 0 : electionStatusIntervalMs * 2 ** (doublings - 1);
+    this.#pausedUntilMs = nowMs + Math.min(pauseMs, leaderHeartbeatTimeoutMs);
+  }
+
+  onFailureAsLeader(nowMs: number): void {
+    this.#unfitUntilMs = nowMs + UNFIT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
+  }
+
+  forgetFailures(): void {
+    this.#failureCount = 0;
+    this.endPause();
+  }
+
+  endPause(): void {
+    this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
+  }
+
+  onBallotExpired(): void {
+    this.#expiredBallotCount++;
+  }
+
+  onElectionCompleted(): void {
+    this.#expiredBallotCount = 0;
+  }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A leader that can't make progress gives way, if the others can do without it. See ADR 100.
+ *
+ *     low disk space                                  ─▶ hand-over to a follower that has space
+ *     no commit: stalled disk, log does not arrive    ─▶ election, in which this member campaigns last
+ */
+import type { LocalStatus } from '../inputs.ts';
+import type { Member } from '../member.ts';
+import { NULL_VALUE } from '../messages.ts';
+import { compareLogs } from '../quorum.ts';
+import type { Progress } from '../roles.ts';
+import { handOverToFitFollower } from './hand-over.ts';
+import { failElection } from './start-election.ts';
+
+export function watchLeadership(member: Member, { publishedPosition }: LocalStatus): void {
+  const { asLeader: leader, log, nowMs, settings } = member;
+  if (publishedPosition <= log.commitPosition) {
+    member.onProgress();
+  }
+  if (!member.isStorageLow) {
+    leader.handOverAtMs = undefined;
+  } else if (leader.handOverAtMs === undefined) {
+    // Disks often fill up together, so the followers get time to say so.
+    leader.handOverAtMs = nowMs + settings.electionTimeoutMs;
+  } else if (nowMs >= leader.handOverAtMs) {
+    leader.handOverAtMs = nowMs + 2 * settings.electionTimeoutMs;
+    handOverToFitFollower(member, publishedPosition);
+  }
+  giveWayIfStalled(member);
+}
+
+export function giveWayIfStalled(member: Member): void {
+  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
+    failElection(member, stallReason(member));
+  }
+}
+
+/** A follower that the quorum waits for may have a long way to go. That is no fault of the leader. */
+export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
+  const isAwaited = follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
+  if (isAwaited && (isBusy || position !== follower.reportedPosition)) {
+    member.onProgress();
+  }
+  follower.reportedPosition = position;
+}
+
+/** An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever. */
+export function defersToOthers(member: Member): boolean {
+  const { asElector, detector, log, nowMs, peers, settings } = member;
+  if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {
+    return false;
+  }
+  const hasRival = peers.all.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const patienceMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
+  return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
+}
+
+/** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
+export function problemOf(member: Member): string | undefined {
+  const { electionState, role, settings } = member;
+  if (role.name === 'ELECTOR') {
+    return role.refusal?.reason;
+  }
+  if (electionState !== 'CLOSED') {
+    return undefined;
+  }
+  if (role.name === 'LEADER' && member.isStorageLow) {
+    return 'the leader is low on disk space and takes no messages';
+  }
+  if (member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
+    return undefined;
+  }
+  return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+}
+
+function stallReason(member: Member): string {
+  const cause = awaitsOwnArchive(member) ? 'its archive does not record the log' : 'no quorum confirms its log';
+  return `the leader can't commit: ${cause}`;
+}
+
+function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
+  return (
+    electionState === 'CLOSED' &&
+    log.appendPosition === log.quorumPosition &&
+    (asLeader.followers.length === 0 || asLeader.followers.some((each) => each.confirmedPosition > log.appendPosition))
+  );
+}
+
+function haveOthersQuorum({ detector, nowMs, peers, quorum, settings }: Member): boolean {
+  return settings.appointedLeaderId === NULL_VALUE && peers.countHeardAfter(nowMs - detector.timeoutMs) >= quorum;
+}

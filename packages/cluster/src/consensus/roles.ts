@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a member knows only in one role. The record is created on entry, so nothing of an earlier role remains. */
+import type { StepDown } from './inputs.ts';
+import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
+
+/** The member knows no leader. */
+export class Elector {
+  readonly name = 'ELECTOR';
+  readonly sinceMs: number;
+  nominationDelayMs = 0;
+  /** This leader has ended its term itself, so nobody waits for its opinion. Otherwise -1. */
+  departedLeaderId = NULL_VALUE;
+  /** A leader of the reference has only empty terms between this member's last term and `termId`. */
+  skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
+  /** Why the member refuses to follow the leader of a term. */
+  refusal: { readonly leadershipTermId: number; readonly reason: string } | undefined;
+
+  constructor(nowMs: number) {
+    this.sinceMs = nowMs;
+  }
+}
+
+/** The member's log is a prefix of the leader's. */
+export class Follower {
+  readonly name = 'FOLLOWER';
+  readonly leader: Pick<
+    NewLeadershipTerm,
+    'isStartup' | 'leaderMemberId' | 'leaderRecordingId' | 'leadershipTermId' | 'logSessionId'
+  >;
+  /** End of what is copied from the leader's archive, or -1. */
+  readonly copyStopPosition: number;
+  /** End of the leader's log, as far as it has said. */
+  leaderPosition: number;
+  leaderCommitPosition: number;
+  /** A `replayLog` is running. */
+  isReplaying = false;
+  /** Where this member receives what the leader replays. */
+  catchupEndpoint = '';
+  /** The leader's position when the live log was added to the replay. Undefined until then. */
+  mergePosition: number | undefined;
+
+  constructor(message: NewLeadershipTerm, copyStopPosition = NULL_VALUE) {
+    const { isStartup, leaderMemberId, leaderRecordingId, leadershipTermId, logSessionId } = message;
+    this.leader = { isStartup, leaderMemberId, leaderRecordingId, leadershipTermId, logSessionId };
+    this.copyStopPosition = copyStopPosition;
+    this.leaderPosition = Math.max(message.logPosition, message.commitPosition);
+    this.leaderCommitPosition = message.commitPosition;
+  }
+}
+
+/** What a leader knows of another member in its term. */
+export class Progress {
+  readonly memberId: number;
+  /** Position that it confirmed in this term, or -1. Only this one counts towards the quorum. */
+  confirmedPosition = NULL_VALUE;
+  /** Position that it reported last, in whatever term. */
+  reportedPosition = NULL_VALUE;
+  /** Whether it reads the log of this term. */
+  hasJoined = false;
+  isUnfit = false;
+  /** The replay that lets it catch up. */
+  catchup: { readonly endpoint: string; readonly position: number } | undefined;
+  hasTerminated = false;
+
+  constructor(memberId: number) {
+    this.memberId = memberId;
+  }
+}
+
+/** The member has won an election. */
+export class Leader {
+  readonly name = 'LEADER';
+  readonly termBaseLogPosition: number;
+  /** Whether this is its first term after a start. */
+  readonly isStartup: boolean;
+  readonly followers: readonly Progress[];
+  /** Undefined until the log publication is open. */
+  logSessionId: number | undefined;
+  /** A `replayLog` is running. */
+  isReplaying = false;
+  /** An `appendTermEvent` is running. */
+  isAppendingTerm = false;
+  /** The leader appends nothing, and waits for a successor to catch up. */
+  resignation: (StepDown & { readonly deadlineMs: number }) | undefined;
+  /** When it next tries to hand over because its disk is low. */
+  handOverAtMs: number | undefined;
+
+  constructor(termBaseLogPosition: number, isStartup: boolean, followerIds: readonly number[]) {
+    this.termBaseLogPosition = termBaseLogPosition;
+    this.isStartup = isStartup;
+    this.followers = followerIds.map((memberId) => new Progress(memberId));
+  }
+
+  follower(memberId: number): Progress | undefined {
+    return this.followers.find((follower) => follower.memberId === memberId);
+  }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** When whole nodes change their leader and when they do not, with the timeouts that ship. */
+import type { ClusterClient } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, hasReported, createCounter as service } from './counter-service.ts';
+
+const SHIPPED_TIMING = {
+  'aeron.cluster.leader.heartbeat.timeout': undefined,
+  'aeron.cluster.startup.canvass.timeout': undefined,
+  'aeron.cluster.election.timeout': undefined,
+  'aeron.image.liveness.timeout': undefined,
+  'aeron.publication.connection.timeout': undefined,
+  'aeron.publication.linger.timeout': undefined,
+  'aeron.timer.interval': undefined,
+};
+
+interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly client: ClusterClient;
+  readonly leader: SimulatedNode;
+  readonly follower: SimulatedNode;
+}
+
+function play(script: (scene: Scene) => Promise<void>, properties = {}): Promise<unknown> {
+  return simulate({ service, properties: { ...SHIPPED_TIMING, ...properties } }, async (cluster) => {
+    const client = await cluster.connect();
+    const leader = await cluster.awaitLeader();
+    await script({ cluster, client, leader, follower: cluster.nodes.find((node) => node !== leader) as SimulatedNode });
+  });
+}
+
+async function answerMs({ client, cluster }: Scene): Promise<number> {
+  const startMs = cluster.nowMs;
+  await count(client);
+  return cluster.nowMs - startMs;
+}
+
+describe('a dead leader', () => {
+  it('is replaced within 3 s, which the default timeouts of clients outlast', () =>
+    play(async ({ client, cluster, leader }) => {
+      const startMs = cluster.nowMs;
+      leader.kill();
+      const newcomer = cluster.connect();
+      await client.request('one more', () => true, { isRepeatable: true });
+      expect(cluster.nowMs - startMs).toBeLessThan(3000);
+      await count(await newcomer);
+    }));
+
+  it('is awaited for as long as an explicit timeout says', () =>
+    play(
+      async (scene) => {
+        scene.leader.kill();
+        expect(await answerMs(scene)).toBeGreaterThan(3800);
+      },
+      { 'aeron.cluster.leader.heartbeat.timeout': '4s' },
+    ));
+});
+
+it('keeps its leader through growing stalls, and when a follower returns', () =>
+  play(async ({ client, cluster, follower, leader }) => {
+    const { leadershipTermId } = leader;
+    cluster.partition(follower);
+    await cluster.advance(4000);
+    cluster.heal();
+    await cluster.settle();
+    for (const stallMs of [1000, 2000, 4000]) {
+      leader.pause();
+      await cluster.advance(stallMs);
+      leader.resume();
+      await count(client);
+    }
+    expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
+  }));
+
+it.each<[string, (scene: Scene) => void]>([
+  ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
+  ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
+  ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
+  ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
+])('a leader with %s is not ready, and gives way in one election', (_, fault) =>
+  play(async (scene) => {
+    const { client, cluster, follower, leader } = scene;
+    const { leadershipTermId } = leader;
+    fault(scene);
+    await cluster.advance(300);
+    client.offer('x'.repeat(2000));
+    const answer = answerMs(scene);
+    await cluster.until(() => !leader.isReady);
+    expect(leader.role).toBe('LEADER');
+    expect(await answer).toBeLessThan(13_000);
+    expect(leader.role).not.toBe('LEADER');
+    expect(follower.leadershipTermId).toBe(leadershipTermId + 1);
+    await cluster.recover();
+  }),
+);
+
+it('a follower catches up under steady load, also after an interrupted attempt', () =>
+  play(async ({ client, cluster, follower, leader }) => {
+    const loadUntil = async (isDone: () => boolean): Promise<void> => {
+      for (const endMs = cluster.nowMs + 10_000; !isDone(); await cluster.advance(5)) {
+        expect(cluster.nowMs).toBeLessThan(endMs);
+        client.offer('x');
+      }
+    };
+    client.on('message', () => undefined);
+    cluster.delay(10);
+    for (const state of ['FOLLOWER_CATCHUP', 'CLOSED']) {
+      follower.kill();
+      follower.start();
+      await loadUntil(() => follower.electionState === state);
+    }
+    expect(hasReported(leader, 'clashing sessionId')).toBe(false);
+  }));
