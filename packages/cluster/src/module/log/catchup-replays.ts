@@ -2,6 +2,7 @@
 /** Replays of the log by which a leader brings followers up to date. */
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive';
 import { stopReplay } from '@aeron/archive/internal';
+import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -9,19 +10,13 @@ import { catchupReplayChannel } from './log-channels.ts';
 
 const NONE = -1;
 
-/**
- * All replays of a term have the log's session id, so the driver refuses one while the last one drains. Drivers have no
- * error code for that. The follower repeats its request, and reports a timeout if it never succeeds.
- */
-const STILL_DRAINING = 'clashing sessionId';
-
 export class CatchupReplays {
   readonly #services: ModuleServices;
   readonly #archive: ArchiveSession;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
 
-  /** @param onFailed told when the archive has ended a replay with an error. */
+  /** @param onFailed told when a replay can't begin yet, or has ended with an error. */
   constructor(services: ModuleServices, archive: ArchiveSession, onFailed: (memberId: number) => void) {
     this.#services = services;
     this.#archive = archive;
@@ -34,13 +29,15 @@ export class CatchupReplays {
     log: { readonly recordingId: number; readonly logSessionId: number },
   ): void {
     this.stop(memberId);
+    if (this.#isDraining(catchupEndpoint, log.logSessionId)) {
+      this.#onFailed(memberId); // the follower repeats its request
+      return;
+    }
     const { config, onError } = this.#services;
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        if (!toError(error).message.includes(STILL_DRAINING)) {
-          onError(toError(error));
-        }
+        onError(toError(error));
         this.#onFailed(memberId);
       }
     };
@@ -79,5 +76,20 @@ export class CatchupReplays {
     for (const memberId of [...this.#requests.keys()]) {
       this.stop(memberId);
     }
+  }
+
+  /** All replays of a term have the log's session id. The driver refuses a second one to the same endpoint. */
+  #isDraining(endpoint: string, sessionId: number): boolean {
+    const counters = this.#services.aeron.countersReader;
+    for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
+      if (
+        counters.getCounterTypeId(id) === DRIVER_COUNTERS.SENDER_POSITION.typeId &&
+        readStreamCounterKey(counters.getCounterKey(id))?.sessionId === sessionId &&
+        counters.getCounterLabel(id).split(/[?|]/).includes(`endpoint=${endpoint}`)
+      ) {
+        return true;
+      }
+    }
+    return false;
   }
 }
