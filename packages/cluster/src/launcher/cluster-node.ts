@@ -28,6 +28,7 @@ import { type NodeSources, withDefaults, withNodeDefaults, withoutSpinning } fro
 import { NodeIdleStrategy } from './node-idle.ts';
 import { endingOnlyByFailure, startRestartable } from './restartable.ts';
 import { startServiceThread } from './service-thread.ts';
+import { sharedLogMapper } from './shared-log-mapper.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
@@ -86,7 +87,9 @@ class NodeParts {
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
       throw new ConfigurationError(`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`);
     }
-    this.#platform = threadPlatform(nodePlatform(driver && platformOptions(driver)));
+    const platform = nodePlatform(driver && platformOptions(driver));
+    const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
+    this.#platform = threadPlatform({ ...platform, mapper });
     this.#agent = new NodeAgent(this.#platform.clock);
   }
 

@@ -3,6 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { createHash } from 'node:crypto';
+import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import { nodePlatform } from '@aeron/core/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
 
@@ -19,15 +22,18 @@ export interface DevClusterOptions {
   readonly print: (line: string) => void;
 }
 
-/** Small enough for three nodes on a laptop. */
+/** Small enough for three nodes on a laptop. Messages and answers can have 512 KiB. */
 const DEFAULTS = {
-  'aeron.cluster.log.channel': 'aeron:udp?term-length=16m',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
+  'aeron.term.buffer.length': '4m',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.dir.delete.on.start': 'true',
   'aeron.dir.delete.on.shutdown': 'true',
   'aeron.cluster.step.down.on.signal': 'false', // all nodes end together
 } as const;
 
+const SHARED_MEMORY = '/dev/shm';
+const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
 
 export class DevCluster {
@@ -64,12 +70,21 @@ export class DevCluster {
   }
 }
 
+/** Log buffers on a disk are slow: their pages are written back, and hold up the syncs of the log. */
+function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
+  const { files, host } = nodePlatform();
+  const base = defaultAeronDirectory(host);
+  const hasRoom = base.startsWith(SHARED_MEMORY) && files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
+  const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
+  return hasRoom ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
+}
+
 function startNode(id: number, clusterMembers: string, options: DevClusterOptions): ChildProcess {
   const { basePort, directory, environment, print, program, properties } = options;
   const settings: Record<string, string | undefined> = {
     ...DEFAULTS,
     ...properties,
-    'aeron.dir': `${directory}/node${id}/driver`,
+    'aeron.dir': driverDirectory(id, options),
     'aeron.archive.dir': `${directory}/node${id}/archive`,
     'aeron.cluster.dir': `${directory}/node${id}/cluster`,
     'aeron.cluster.members': clusterMembers,

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { nodePlatform } from '@aeron/core/internal';
+import { sharedLogMapper } from './shared-log-mapper.ts';
+
+it('maps a log once, and unmaps it with its last user', () => {
+  const directory = mkdtempSync(`${tmpdir()}/shared-log-`);
+  try {
+    const path = `${directory}/1.logbuffer`;
+    writeFileSync(path, Buffer.alloc(4096, 7));
+    const mapper = sharedLogMapper(nodePlatform().mapper);
+    const first = mapper.map(path, { access: 'read-write' });
+    const second = mapper.map(path, { access: 'read-only' });
+    expect(second.memory).toBe(first.memory);
+    const bytes = new Uint8Array(second.memory, second.memoryOffset);
+    first.unmap();
+    first.unmap();
+    expect(bytes[0]).toBe(7);
+    second.unmap();
+    expect(bytes[0]).not.toBe(7);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+});
