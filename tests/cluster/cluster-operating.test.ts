@@ -5,17 +5,21 @@ import { ClusterNodes } from './support/cluster-nodes.ts';
 import { LedgerClient } from './support/ledger-client.ts';
 
 const PROPERTIES = {
+  // No member fails here, so a busy machine need not cause an election or end a hand-over.
+  'aeron.cluster.leader.heartbeat.timeout': '15s',
+  'aeron.cluster.startup.canvass.timeout': '30s',
+  'aeron.cluster.step.down.timeout': '15s',
   'aeron.cluster.retention.snapshots': '1',
   'aeron.cluster.retention.interval': '200ms',
   'aeron.archive.segment.file.length': '262144',
 };
 
-/** A busy machine can make a command fail or change the leader, so it is repeated. */
-function onLeader(nodes: ClusterNodes, command: string): Promise<unknown> {
-  return nodes.until(async () => {
-    const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), { print: () => undefined });
-    return (await tool.run(command).catch(() => -1)) === 0;
-  }, `${command} succeeds`);
+async function onLeader(nodes: ClusterNodes, command: string): Promise<void> {
+  const lines: string[] = [];
+  const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), {
+    print: (line) => lines.push(line),
+  });
+  expect({ status: await tool.run(command), lines }).toEqual({ status: 0, lines });
 }
 
 /** @returns the time from the last answer until the client knows the new leader, and until the next answer. */
@@ -39,18 +43,13 @@ async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<stri
 
 /** @returns the id of a leader that has handed over on SIGTERM. It stays down. */
 async function stopLeader(nodes: ClusterNodes): Promise<number> {
-  for (let attempt = 0; attempt < 5; attempt++) {
-    const id = await nodes.untilLeader();
-    const node = nodes.node(id);
-    const count = (): number => `${node.stdout}${node.stderr}`.split('its term: hands over').length;
-    const before = count();
-    await nodes.stop(id);
-    if (count() > before) {
-      return id;
-    }
-    await nodes.startNode(id);
-  }
-  throw new Error('no leader has handed over on SIGTERM');
+  const id = await nodes.untilLeader();
+  const node = nodes.node(id);
+  const count = (): number => `${node.stdout}${node.stderr}`.split('its term: hands over').length;
+  const before = count();
+  await nodes.stop(id);
+  expect(count()).toBe(before + 1);
+  return id;
 }
 
 it('hands over, purges, and takes back a member with an empty disk', async () => {

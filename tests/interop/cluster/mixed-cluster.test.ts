@@ -3,11 +3,9 @@
 import { until } from '../../support/until.ts';
 import { ClusterStage, type NodeKind, type StageNode } from './support/cluster-stage.ts';
 import { CountingClient } from './support/counting-client.ts';
+import { repeatingOnKnownStall } from './support/known-stall.ts';
 
 const SECONDS = 1000;
-
-// A service of the reference can miss a change of leader for good (docs/interop.md). No wait helps then.
-jest.retryTimes(1, { logErrorsBeforeRetry: true });
 
 let stage: ClusterStage;
 
@@ -56,21 +54,26 @@ async function loseLeadersAndTakeSnapshot(): Promise<number> {
 
 it(
   'a mixed cluster loses a leader of each kind, catches up, takes snapshots, and restarts from them',
-  async () => {
-    stage = await ClusterStage.start(['reference', 'ours', 'ours'], { 'aeron.cluster.leader.heartbeat.timeout': '4s' });
-    await stage.level();
-    const count = await loseLeadersAndTakeSnapshot();
-    await stage.level();
+  repeatingOnKnownStall(
+    () => stage,
+    async () => {
+      stage = await ClusterStage.start(['reference', 'ours', 'ours'], {
+        'aeron.cluster.leader.heartbeat.timeout': '4s',
+      });
+      await stage.level();
+      const count = await loseLeadersAndTakeSnapshot();
+      await stage.level();
 
-    const swapped = stage.nodes.map(otherKind);
-    await Promise.all(stage.nodes.map((node) => stage.kill(node)));
-    await Promise.all(stage.nodes.map((node) => stage.startNode(node, swapped[node.memberId] as NodeKind)));
-    await stage.level();
-    await using client = await CountingClient.connect(stage.ingressEndpoints);
-    client.count = count;
-    await client.ask('after the restart');
-    // A member that had replayed the whole log would have taken the snapshot again.
-    expect(stage.nodes.map((node) => stage.counter(node, 'snapshotCount'))).toEqual([0, 0, 0]);
-  },
-  300 * SECONDS,
+      const swapped = stage.nodes.map(otherKind);
+      await Promise.all(stage.nodes.map((node) => stage.kill(node)));
+      await Promise.all(stage.nodes.map((node) => stage.startNode(node, swapped[node.memberId] as NodeKind)));
+      await stage.level();
+      await using client = await CountingClient.connect(stage.ingressEndpoints);
+      client.count = count;
+      await client.ask('after the restart');
+      // A member that had replayed the whole log would have taken the snapshot again.
+      expect(stage.nodes.map((node) => stage.counter(node, 'snapshotCount'))).toEqual([0, 0, 0]);
+    },
+  ),
+  400 * SECONDS,
 );

@@ -6,9 +6,7 @@ import { ClusterTool } from '@aeron/cluster';
 import { until } from '../../support/until.ts';
 import { ClusterStage, type StageNode } from './support/cluster-stage.ts';
 import { CountingClient } from './support/counting-client.ts';
-
-// A service of the reference can miss a change of leader for good (docs/interop.md). No wait helps then.
-jest.retryTimes(1, { logErrorsBeforeRetry: true });
+import { repeatingOnKnownStall } from './support/known-stall.ts';
 
 let stage: ClusterStage;
 
@@ -31,27 +29,35 @@ async function handTo(java: StageNode): Promise<void> {
       await stage.startNode(java, 'reference');
     } else {
       output = await tool(leader, 'step-down', '0');
+      expect(output).toMatch(/^member \d leads$|this member was elected again/);
     }
   }
   expect(output).toBe('member 0 leads');
 }
 
-it('hands over to a Java member, keeps the log for it, and rejoins it with an empty disk', async () => {
-  stage = await ClusterStage.start(['reference', 'ours', 'ours']);
-  const [java, ours] = stage.nodes as [StageNode, StageNode];
-  await handTo(java);
-  await stage.level();
-  await using client = await CountingClient.connect(stage.ingressEndpoints);
-  await client.ask('after the hand-over');
+it(
+  'hands over to a Java member, keeps the log for it, and rejoins it with an empty disk',
+  repeatingOnKnownStall(
+    () => stage,
+    async () => {
+      stage = await ClusterStage.start(['reference', 'ours', 'ours']);
+      const [java, ours] = stage.nodes as [StageNode, StageNode];
+      await handTo(java);
+      await stage.level();
+      await using client = await CountingClient.connect(stage.ingressEndpoints);
+      await client.ask('after the hand-over');
 
-  await client.client.requestSnapshot();
-  await until(() => stage.counter(ours, 'snapshotCount') === 1, 'a snapshot');
-  expect(await tool(ours, 'purge', '1')).toContain('kept log for member 0');
-  expect(await tool(java, 'errors')).not.toMatch(/schemaId|templateId/);
+      await client.client.requestSnapshot();
+      await until(() => stage.counter(ours, 'snapshotCount') === 1, 'a snapshot');
+      expect(await tool(ours, 'purge', '1')).toContain('kept log for member 0');
+      expect(await tool(java, 'errors')).not.toMatch(/schemaId|templateId/);
 
-  await stage.kill(ours);
-  rmSync(ours.directory, { recursive: true });
-  await stage.startNode(ours, 'ours');
-  await client.ask('with a new disk');
-  await stage.level();
-}, 180_000);
+      await stage.kill(ours);
+      rmSync(ours.directory, { recursive: true });
+      await stage.startNode(ours, 'ours');
+      await client.ask('with a new disk');
+      await stage.level();
+    },
+  ),
+  300_000,
+);

@@ -4,6 +4,12 @@ import type { SimulatedCluster } from '@aeron/cluster/testing';
 
 const RETRY_MS = 200;
 
+function ifUnanswered(error: { code?: string }): undefined {
+  if (error.code !== 'TIMEOUT' && error.code !== 'CLUSTER_SESSION_LOST') {
+    throw error;
+  }
+}
+
 /** Sends new messages to a tally service until one is answered. @returns the virtual time that this took. */
 export async function expectService(
   cluster: SimulatedCluster,
@@ -14,7 +20,7 @@ export async function expectService(
   while (cluster.nowMs - startMs < limitMs) {
     const request = `${cluster.nowMs} `;
     const answer = client.request(request, (message) => message.text().startsWith(request), { timeoutMs: RETRY_MS });
-    if (await answer.catch(() => undefined)) {
+    if (await answer.catch(ifUnanswered)) {
       return cluster.nowMs - startMs;
     }
   }

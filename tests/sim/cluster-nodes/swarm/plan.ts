@@ -22,6 +22,8 @@ export interface Plan {
   readonly messageLengths: readonly number[];
   /** Probability of a snapshot before a fault. */
   readonly snapshotRate: number;
+  /** Time before the first fault. Some work in the background happens only once in a minute. */
+  readonly uptimeMs: number;
   readonly roundCount: number;
   readonly faults: readonly FaultKind[];
   readonly properties: Readonly<Record<string, string | undefined>>;
@@ -76,6 +78,7 @@ export function choosePlan(seed: number): Plan {
     roundCount: random.nextBetween(2, 4),
     // The sync level matters only if the power fails.
     faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
+    uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
     properties: {
       ...SHIPPED_TIMING,
       ...(random.chance(0.03) && SHIPPED_LENGTHS),

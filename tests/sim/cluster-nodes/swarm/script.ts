@@ -27,6 +27,7 @@ export class Script {
   /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
   readonly #damaged = new Map<SimulatedNode, unknown>();
   #permitsLoss = false;
+  #highestPosition = 0;
 
   constructor(cluster: TallyCluster, plan: Plan) {
     this.#cluster = cluster;
@@ -36,9 +37,14 @@ export class Script {
     this.#vandal = new Vandal(cluster.random.fork());
   }
 
+  get #commitPosition(): number {
+    return this.#cluster.leader?.counter('COMMIT_POSITION')?.get() ?? 0;
+  }
+
   async run(): Promise<void> {
     this.#cluster.delay(this.#plan.delayMs);
     this.#endFaults(1);
+    await this.#cluster.advance(this.#plan.uptimeMs);
     await this.load.connect();
     await Promise.all([this.load.run(), this.#supervisor.run(), this.#runRounds()]);
   }
@@ -52,10 +58,14 @@ export class Script {
       this.#endFaults(isHealthy ? 1 : 0.6);
       await (isHealthy ? this.#recover() : this.#cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS))));
     }
-    // What the faults have left on a disk shows only at the next start.
-    const restarted = random.chance(0.2) ? nodes : [random.pick(nodes)];
+    // Whatever refers to a lost end of the log looks valid again when the log has grown past it.
+    await this.#expect('the log to grow', () => {
+      this.load.burst();
+      return this.#commitPosition > this.#highestPosition;
+    });
     await this.#cluster.advance(this.load.burst());
-    for (const node of restarted) {
+    // What the faults have left on a disk shows only at the next start.
+    for (const node of random.chance(0.2) ? nodes : [random.pick(nodes)]) {
       await this.#begin(this.#plan.faults.includes('failed-syncs') ? 'power' : 'kill', node);
     }
     this.#endFaults(1);
@@ -100,6 +110,7 @@ export class Script {
   async #begin(kind: FaultKind, node: SimulatedNode): Promise<void> {
     const cluster = this.#cluster;
     const fault: Fault = FAULTS[kind];
+    this.#highestPosition = Math.max(this.#highestPosition, this.#commitPosition);
     if (fault.isDamage) {
       if (this.#damaged.has(node) || 2 * (this.#damaged.size + 1) >= cluster.nodes.length) {
         return this.#begin('power', node);
