@@ -17,6 +17,7 @@ const PROPERTIES = {
 async function onLeader(nodes: ClusterNodes, command: string): Promise<void> {
   const lines: string[] = [];
   const tool = new ClusterTool(nodes.directory(await nodes.untilLeader(), 'cluster'), {
+    timeoutNs: '60s',
     print: (line) => lines.push(line),
   });
   expect({ status: await tool.run(command), lines }).toEqual({ status: 0, lines });

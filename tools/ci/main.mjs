@@ -19,7 +19,8 @@ const CI_STEPS = [
   step('packaging', 'npm test -- --selectProjects packaging', 15),
   step('readme', 'npm test -- --selectProjects readme', 10),
   step('docs', 'npm run docs', 5),
-  step('simulation', 'npm run sim -- --minutes 2', 5),
+  // Fixed seeds give the same result on each run. New ones belong to the nightly run.
+  step('simulation', 'npm run sim -- --built --seeds 50 --workers 2', 8),
   step('fuzz', 'npm run sim -- --fuzz-minutes 1', 3),
   step('interop', 'npm run test:interop', 50),
   step('chromium', 'node tools/ci/install-chromium.mjs', 10),
@@ -30,6 +31,12 @@ const CI_STEPS = [
 /** The long runs: `npm run nightly`. */
 const NIGHTLY_STEPS = [
   step('build', 'npm run build', 10),
+  step(
+    'simulated-nodes',
+    'npm run sim -- --built --scenario cluster-nodes --first random --seeds 3000 --workers 2',
+    120,
+  ),
+  step('simulation', 'npm run sim -- --first random --minutes 30 --workers 2', 40),
   step('chaos', 'npm run chaos -- --minutes 30', 40),
   step('chaos-five', 'npm run chaos -- --minutes 10 --members 5', 20),
 ];

@@ -4,8 +4,8 @@ import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 
 const CHECK_INTERVAL_MS = 250;
 const RESTART_DELAY_MS = 2000;
-/** Errors that no fault explains: programming errors, alarms about divergence, and the checks of the service. */
-const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged|a message of .* doubled|a timer expires twice/;
+/** Errors that no fault explains: programming errors, and alarms about divergence. */
+const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged/;
 
 export class Supervisor {
   /** Nodes that stay down. */

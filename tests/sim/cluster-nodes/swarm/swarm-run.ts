@@ -25,7 +25,16 @@ export class SwarmRun implements SimulatedRun {
     const { nodes, stepMs, properties, serviceCount } = this.#plan;
     const service = Array.from({ length: serviceCount }, () => createTally);
     const log = (line: string): void => void this.trace.push(line);
-    const options = { seed: this.#seed, nodes, stepMs, properties, service, log, allowsNodeFailures: true };
+    const options = {
+      seed: this.#seed,
+      nodes,
+      stepMs,
+      properties,
+      service,
+      log,
+      allowsNodeFailures: true,
+      allowsServiceErrors: false,
+    };
     let script!: Script;
     const { virtualMs, entryCount } = await simulate(options, (cluster) => {
       this.world = cluster.world;

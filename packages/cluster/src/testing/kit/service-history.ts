@@ -109,7 +109,8 @@ export class ServiceHistory {
     if (isTerm) {
       this.#termEntries.add(record.entry);
     }
-    this.#last = { ...record, count: previous.count + 1, previous, next: [] };
+    const { author, lines, logPosition, entry } = record;
+    this.#last = { author, lines, logPosition, entry, count: previous.count + 1, previous, next: [] };
     previous.next.push(this.#last);
   }
 
