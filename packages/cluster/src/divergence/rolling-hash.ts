@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The hash of the divergence check. Members of all versions must use the same functions. */
-import { crc32 } from 'node:zlib';
 
 const MULTIPLIER = 0x9e3779b1;
 const TWO_POW_32 = 2 ** 32;
-/** From this length on, native code saves more than its call costs. */
-const NATIVE_LENGTH = 192;
+/** From this length on, a DataView saves more than it costs to create. */
+const VIEW_LENGTH = 256;
 
 /** A bijection of `hash`, so two hashes that differ never meet again on equal input. */
 export function mix(hash: number, word: number): number {
@@ -22,10 +21,17 @@ export function mix64(hash: number, value: number | bigint): number {
 export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
   const end = offset + length;
   let result = mix(hash, length);
-  if (length >= NATIVE_LENGTH) {
-    return mix(result, crc32(bytes.subarray(offset, end)) | 0);
-  }
   let i = offset;
+  if (length >= VIEW_LENGTH) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
+    // Two chains, which the processor computes side by side.
+    let second = 0;
+    for (; i + 8 <= end; i += 8) {
+      result = mix(result, view.getInt32(i, true));
+      second = mix(second, view.getInt32(i + 4, true));
+    }
+    result = mix(mix(result, 0), second);
+  }
   for (; i + 4 <= end; i += 4) {
     result = mix(
       result,

@@ -10,6 +10,7 @@ import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
 import { ActiveMember, type MemberParts } from './active-member.ts';
 import { Operator } from './operating/operator.ts';
+import { pauseAfterDivergence } from './services/divergence-guard.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';
 import { type StartedMember, startMember } from './start/start-member.ts';
 
@@ -130,8 +131,9 @@ export class ConsensusModuleAgent implements Agent {
     return workCount;
   }
 
-  #newStart(): Task<StartedMember> {
+  *#newStart(): Task<StartedMember> {
+    yield* pauseAfterDivergence(this.#parts.services);
     const connecting = new AsyncConnect(this.#parts.services.aeron, this.#archiveConfig);
-    return startMember(this.#parts.services, this.#parts, (): ArchiveSession | undefined => connecting.poll());
+    return yield* startMember(this.#parts.services, this.#parts, (): ArchiveSession | undefined => connecting.poll());
   }
 }

@@ -66,6 +66,7 @@ export class ServiceAgent implements Agent {
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
       tap.digests?.poll(nowNs);
+      this.#parts.entries.versions.poll(nowNs, this.#parts.readiness);
       this.#idleCycles = workCount > 0 ? 0 : this.#idleCycles + 1;
       return workCount;
     } catch (error) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Logs and counts what a service throws. A client can cause that with each message, so the log gets only some. */
-import { inspect } from 'node:util';
-import { AeronError, type Clock, type ErrorHandler } from '@aeron/core/internal';
+import { AeronError, type Clock, type ErrorHandler, errorText } from '@aeron/core/internal';
 
 const REPORTS_PER_SECOND = 20;
 const LONGEST_TEXT = 1000;
@@ -26,8 +25,7 @@ export class ServiceFailures {
 
   /** @param cause any value, even one that has no text. */
   describe(place: string, cause: unknown): string {
-    const text = cause instanceof Error ? cause.message : cause;
-    const shown = (typeof text === 'string' ? text : inspect(text)).slice(0, LONGEST_TEXT);
+    const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, LONGEST_TEXT);
     return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
   }
 
@@ -51,5 +49,15 @@ function plainError(thrown: unknown): Error | undefined {
   if (!(thrown instanceof Error) || typeof thrown.message !== 'string') {
     return undefined;
   }
-  return thrown.cause === undefined ? thrown : Object.assign(new Error(thrown.message), { stack: inspect(thrown) });
+  return thrown.cause === undefined
+    ? thrown
+    : Object.assign(new Error(thrown.message), { stack: printed(() => errorText(thrown)) });
+}
+
+function printed(print: () => string): string {
+  try {
+    return print();
+  } catch {
+    return 'a value without a text';
+  }
 }

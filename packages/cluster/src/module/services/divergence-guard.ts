@@ -4,7 +4,7 @@
  *
  *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
  */
-import { AeronError, type Task, toError } from '@aeron/core/internal';
+import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, MemberDigest } from '../../divergence/comparison.ts';
 import type { DigestExchange, DigestMessage } from '../../divergence/digest-exchange.ts';
@@ -21,6 +21,7 @@ const VOTE_TIMEOUT_NS = 30e9;
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
+const LONGEST_PAUSE_S = 30;
 
 interface GuardedMember {
   readonly view: ConsensusView;
@@ -30,6 +31,16 @@ interface GuardedMember {
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
   stepDown(): void;
+}
+
+/** The first step of a start. A member that is outvoted again and again waits longer each time. */
+export function* pauseAfterDivergence({ config, platform, readiness }: ModuleServices): Task<void> {
+  const { count } = new DivergedFile(platform.files, config.clusterDirectoryName);
+  if (count > 0) {
+    readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
+    const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
+    yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
+  }
 }
 
 export class DivergenceGuard {
@@ -47,10 +58,7 @@ export class DivergenceGuard {
     this.#services = services;
     this.#member = member;
     this.#file = new DivergedFile(services.platform.files, services.config.clusterDirectoryName);
-    if (this.#file.logPosition !== undefined) {
-      member.digests.isRebuilding = true;
-      services.readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
-    }
+    member.digests.isRebuilding = this.#file.logPosition !== undefined;
   }
 
   /** @throws AgentTerminationError if this member is outvoted. */
