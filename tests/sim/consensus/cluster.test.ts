@@ -22,8 +22,10 @@ it('agrees on one log and goes on serving clients, whatever crashes or is cut of
   }
 });
 
-it('keeps the promise of a vote after its own later candidacy has failed', async () => {
-  await expect(runSeed('cluster', 6244)).resolves.toBeDefined();
+it('loses nothing in storms of broken elections', async () => {
+  for (let seed = 1; seed <= SEEDS_MIN; seed++) {
+    await runSeed('elections', seed);
+  }
 });
 
 it('lives the same life again for the same seed', async () => {

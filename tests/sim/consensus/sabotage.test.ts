@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The simulation of clusters is only worth something if it notices broken rules. */
+
+import type { SimulatedRun } from '../scenarios.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
-import type { StageOptions } from './cluster-stage.ts';
+import { ElectionStorm } from './election-storm.ts';
+import { forgetEmptyTerms } from './forget-empty-terms.ts';
 
 const SEEDS_MAX = 1000;
 
@@ -21,10 +24,10 @@ jest.mock('@aeron/cluster/consensus/quorum', () => {
 });
 
 /** @returns what the first seed found that found anything. */
-async function findFault(options: Partial<StageOptions>): Promise<string> {
+async function findFault(create: (seed: number) => SimulatedRun): Promise<string> {
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
     try {
-      await new ClusterSimulation(seed, options).run();
+      await create(seed).run();
     } catch (error) {
       return (error as Error).message;
     }
@@ -33,16 +36,22 @@ async function findFault(options: Partial<StageOptions>): Promise<string> {
 }
 
 afterEach(() => {
+  jest.restoreAllMocks();
   isQuorumTooSmall = false;
 });
 
 describe('the simulation of clusters notices', () => {
   it('a quorum that lacks one member', async () => {
     isQuorumTooSmall = true;
-    expect(await findFault({})).toMatch(/^\([abc]\)/);
+    expect(await findFault((seed) => new ClusterSimulation(seed))).toMatch(/^\([abc]\)/);
+  });
+
+  it('empty terms that are forgotten', async () => {
+    forgetEmptyTerms();
+    expect(await findFault((seed) => new ElectionStorm(seed))).toMatch(/^\(a\)/);
   });
 
   it('votes that are not on disk when they are sent', async () => {
-    expect(await findFault({ syncsVotes: false })).toMatch(/^\([abcd]\)/);
+    expect(await findFault((seed) => new ClusterSimulation(seed, { syncsVotes: false }))).toMatch(/^\([abcd]\)/);
   });
 });

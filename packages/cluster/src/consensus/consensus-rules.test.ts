@@ -151,6 +151,16 @@ describe('a vote', () => {
     expect(member.saidTo(1)).toMatchObject([{ type: 'Vote', vote: true }]);
   });
 
+  it('stays a promise after a later candidacy of its own has failed, and the earlier leader is told', () => {
+    const member = new LoneMember().step(requestVote({ candidateTermId: 4 })).step({ type: 'tick' }, 1000);
+    expect(member.winElection(OWN_VERSION).rules.role).toBe('CANDIDATE'); // that vote is for an old term
+    member.step({ type: 'tick' }, 1000).step(newLeadershipTerm);
+    expect(member.rules.electionState).toBe('CANVASS');
+    const leader = new LoneMember().winElection(OWN_VERSION);
+    leader.step({ ...member.saidTo(1).at(-1), followerMemberId: 1 } as Input);
+    expect(leader.rules.role).toBe('FOLLOWER');
+  });
+
   it('is refused to a shorter log of the same term and to a longer one of an earlier term', () => {
     const member = new LoneMember();
     member.step(requestVote({ logPosition: LOG_POSITION - 32 }));

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there. */
+import type { MemberMessage } from '@aeron/cluster/consensus/messages';
+import type { LogEnd } from '@aeron/cluster/consensus/quorum';
+import type { ElectionState } from '@aeron/cluster/consensus/states';
+import { type Disk, type MemberEvent, SearchedMember } from './searched-member.ts';
+
+export const MEMBER_COUNT = 3;
+/** The adapter joins logs without these. */
+const UNUSED_MESSAGES = ['CatchupPosition', 'StopCatchup'];
+
+/** Fields that affect only timing and sessions. Fixed values keep the number of messages small. */
+const WITHOUT_HINTS: Partial<Record<MemberMessage['type'], object>> = {
+  AppendPosition: { flags: 0 },
+  NewLeadershipTerm: { isStartup: false, logPosition: 0 },
+};
+
+export interface LocalState {
+  readonly id: number;
+  readonly disk: Disk;
+  readonly logEnd: LogEnd;
+  readonly electionState: ElectionState;
+  readonly latestTermId: number;
+  /** The entries that it takes for committed. */
+  readonly committed: string;
+  /** Distance to its leader in the ring: 0 if it leads, -1 without a leader. */
+  readonly leaderOffset: number;
+  readonly origin: { readonly disk: Disk; readonly events: readonly MemberEvent[] };
+  readonly edges: Map<MemberEvent, Edge>;
+}
+
+export interface Edge {
+  readonly next: LocalState;
+  /** With the member ids of the receiver, which is `offset` further in the ring. */
+  readonly sent: readonly { readonly offset: number; readonly message: MemberEvent }[];
+  /** The member after a crash behind each of the writes. */
+  readonly crashes: readonly LocalState[];
+}
+
+export class LocalStates {
+  readonly #states = new Map<string, LocalState>();
+  readonly #starts = new WeakMap<Disk, LocalState>();
+  readonly #events = new Map<string, MemberEvent>();
+
+  start(disk: Disk): LocalState {
+    return cached(this.#starts, disk, () => this.#stateOf(new SearchedMember(disk), { disk, events: [] }));
+  }
+
+  /** @param event equal events must be the same object. */
+  edge(state: LocalState, event: MemberEvent): Edge {
+    return cached(state.edges, event, () => {
+      const origin = { disk: state.origin.disk, events: [...state.origin.events, event] };
+      const searched = new SearchedMember(origin.disk);
+      for (const each of origin.events) {
+        searched.handle(each);
+      }
+      const sent = searched.sent
+        .filter(({ message }) => !UNUSED_MESSAGES.includes(message.type))
+        .map(({ memberId, message }) => ({ offset: memberId, message: this.#translate(message, memberId) }));
+      return { next: this.#stateOf(searched, origin), sent, crashes: searched.written.map((disk) => this.start(disk)) };
+    });
+  }
+
+  #translate(message: MemberMessage, offset: number): MemberEvent {
+    const text = JSON.stringify({ ...message, ...WITHOUT_HINTS[message.type] }, (name, value) =>
+      name.endsWith('MemberId') ? (value + MEMBER_COUNT - offset) % MEMBER_COUNT : value,
+    );
+    return cached(this.#events, text, () => JSON.parse(text));
+  }
+
+  #stateOf({ disk, key, member }: SearchedMember, origin: LocalState['origin']): LocalState {
+    const { electionState, log, role, votes } = member;
+    return cached(this.#states, key, () => ({
+      id: this.#states.size,
+      disk,
+      logEnd: log.end,
+      electionState,
+      latestTermId: votes.latestTermId,
+      committed: disk.entries.slice(0, log.quorumPosition),
+      leaderOffset: role.name === 'FOLLOWER' ? role.leader.leaderMemberId : { LEADER: 0, ELECTOR: -1 }[role.name],
+      origin,
+      edges: new Map(),
+    }));
+  }
+}
+
+export function cached<Key, Value>(
+  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  create: () => Value,
+): Value {
+  let value = map.get(key);
+  if (value === undefined) {
+    value = create();
+    map.set(key, value);
+  }
+  return value;
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `npx tsx tests/sim/consensus/search/main.ts pairs,5,1 all,2,2`: searches with each concurrency, terms and entries. */
+import { type Bounds, search } from './search.ts';
+
+for (const text of process.argv.slice(2)) {
+  const [, concurrency, terms, entries] = /^(pairs|all|delays),(\d),(\d)$/.exec(text) ?? [];
+  if (concurrency === undefined) {
+    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES: bounds=${text}`);
+  }
+  const states = search({ concurrency, terms: Number(terms), entries: Number(entries) } as Bounds);
+  console.log(`safe: bounds=${text} states=${states}`);
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
+import { Votes } from '@aeron/cluster/consensus/votes';
+import { forgetEmptyTerms } from '../forget-empty-terms.ts';
+import { search } from './search.ts';
+
+afterEach(() => jest.restoreAllMocks());
+
+it.each([
+  { concurrency: 'pairs', terms: 3, entries: 1 },
+  { concurrency: 'all', terms: 2, entries: 0 },
+] as const)('finds every state safe: %j', (bounds) => {
+  expect(search(bounds)).toBeGreaterThan(10_000);
+});
+
+it('finds the loss if a vote is no promise', () => {
+  jest.spyOn(Votes.prototype, 'promise').mockImplementation();
+  expect(() => search({ concurrency: 'all', terms: 2, entries: 1 })).toThrow('without a committed entry');
+});
+
+it('finds the loss if empty terms are forgotten', () => {
+  forgetEmptyTerms();
+  expect(() => search({ concurrency: 'pairs', terms: 4, entries: 1 })).toThrow('without a committed entry');
+});

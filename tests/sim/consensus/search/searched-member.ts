@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The real rules of one member, on an adapter whose operations end at once. Time stands still between timeouts.
+ * Each member calls itself 0, and the next two in the ring 1 and 2. So all three share one graph of local states.
+ */
+import { ConsensusRules, type ConsensusSettings } from '@aeron/cluster/consensus/consensus-rules';
+import type { Effect, Send } from '@aeron/cluster/consensus/effects';
+import type { Input } from '@aeron/cluster/consensus/inputs';
+import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
+import { Member } from '@aeron/cluster/consensus/member';
+import type { MemberMessage } from '@aeron/cluster/consensus/messages';
+
+export interface Disk {
+  readonly candidateTermId: number;
+  readonly terms: readonly LogTerm[];
+  /** One digit per entry: the term that wrote it. Positions count entries. */
+  readonly entries: string;
+}
+
+export type MemberEvent =
+  | MemberMessage
+  | { readonly type: 'campaign' | 'timeout' | 'tick' }
+  | { readonly type: 'record'; readonly entry: string };
+
+const TIMEOUT_MS = 1000;
+const SETTINGS: ConsensusSettings = {
+  memberId: 0,
+  memberIds: [0, 1, 2],
+  appointedLeaderId: -1,
+  startupCanvassTimeoutMs: 0,
+  electionTimeoutMs: 1,
+  electionStatusIntervalMs: 0,
+  leaderHeartbeatTimeoutMs: TIMEOUT_MS,
+  leaderHeartbeatIntervalMs: 0,
+  terminationTimeoutMs: 1,
+  serviceJoinTimeoutMs: 1,
+  liveLogWindow: Number.POSITIVE_INFINITY,
+  random: () => 0,
+};
+const TICK = { type: 'tick' } as const;
+
+export class SearchedMember {
+  readonly member: Member;
+  disk: Disk;
+  /** The messages of the last event, and the disk after each of its writes. */
+  sent: Send[] = [];
+  written: Disk[] = [];
+  readonly #rules: ConsensusRules;
+  #nowMs = 0;
+
+  constructor(disk: Disk) {
+    const appendPosition = disk.entries.length;
+    this.disk = { ...disk, terms: disk.terms.filter((term) => term.termBaseLogPosition <= appendPosition) };
+    this.member = new Member(SETTINGS, { ...this.disk, appendPosition, commitPosition: 0 });
+    this.#rules = new ConsensusRules(this.member);
+    this.#step(TICK);
+  }
+
+  /** The state that decides votes, cuts and commits. If the rules get more such state, it must be added here. */
+  get key(): string {
+    const { electionState, log, role, votes } = this.member;
+    const { candidateTermId, entries, terms } = this.disk;
+    const countedPosition = electionState === 'CLOSED' ? log.quorumPosition : -1;
+    return JSON.stringify([
+      [candidateTermId, entries, terms],
+      electionState === 'FOLLOWER_CATCHUP' ? 'CLOSED' : electionState,
+      [votes.termId, votes.memberId, votes.promisedTermId, votes.latestTermId],
+      [log.end, log.quorumPosition, log.commitPosition],
+      role.name === 'LEADER' && role.followers.map((each) => Math.max(each.confirmedPosition, countedPosition)),
+      role.name === 'FOLLOWER' && [
+        role.leader.leaderMemberId,
+        role.leader.leadershipTermId,
+        role.leaderCommitPosition,
+        role.copyStopPosition,
+      ],
+    ]);
+  }
+
+  handle(event: MemberEvent): void {
+    this.sent = [];
+    this.written = [];
+    switch (event.type) {
+      case 'timeout':
+        this.#nowMs += TIMEOUT_MS;
+        break;
+      case 'campaign':
+        // Safety must not depend on the pre-vote, so the member gets any support that it wants.
+        for (const followerMemberId of [1, 2]) {
+          this.#step({ ...this.member.canvassPosition(), followerMemberId });
+        }
+        this.#step(TICK);
+        break;
+      case 'record':
+        this.#write({ entries: this.disk.entries + event.entry });
+        break;
+      default:
+        this.#step(event as Input);
+    }
+    this.#step(TICK);
+    if (this.member.electionState === 'LEADER_READY') {
+      this.#nowMs += SETTINGS.electionTimeoutMs; // it does not wait for followers to join
+      this.#step(TICK);
+    }
+    this.#reportProgress();
+    this.member.peers.forgetElection(); // one vote wins, and a leader answers each canvass at once
+  }
+
+  #reportProgress(): void {
+    const { electionState, role } = this.member;
+    const position = this.disk.entries.length;
+    if (electionState === 'FOLLOWER_LOG_REPLICATION') {
+      const isDone = position >= this.member.asFollower.copyStopPosition;
+      this.#step({ type: isDone ? 'replicationEnded' : 'replicationProgress', position });
+    } else if (role.name !== 'ELECTOR') {
+      this.#step({ type: 'logProgress', recordedPosition: position, polledPosition: 0 });
+      this.#step({ type: 'logProgress', recordedPosition: position, polledPosition: this.#rules.pollLimit });
+      this.#step({
+        type: 'localStatus',
+        intervalMs: 0,
+        isStorageLow: false,
+        publishedPosition: 0,
+        receivesLiveLog: true,
+      });
+    }
+  }
+
+  #step(input: Input): void {
+    for (const answer of this.#rules.step(this.#nowMs, input).flatMap((effect) => this.#carryOut(effect))) {
+      this.#step(answer);
+    }
+  }
+
+  #carryOut(effect: Effect): Input[] {
+    const { entries, terms } = this.disk;
+    switch (effect.type) {
+      case 'send':
+        this.sent.push(effect);
+        return [];
+      case 'storeCandidateTerm':
+        this.#write({ candidateTermId: effect.candidateTermId });
+        return [];
+      case 'storeTerm':
+        this.#write({ terms: [...terms, effect] });
+        return [];
+      case 'closeLog':
+        if (effect.truncatePosition >= 0) {
+          this.#write({ entries: entries.slice(0, effect.truncatePosition) });
+          this.#write({ terms: terms.filter((term) => term.leadershipTermId <= effect.truncateTermId) });
+        }
+        return [{ type: 'logClosed', appendPosition: this.disk.entries.length }];
+      case 'openLogPublication':
+        return [{ type: 'logPublicationOpened', logSessionId: 0 }];
+      case 'replayLog':
+        return [{ type: 'replayEnded', position: effect.stopPosition }];
+      case 'joinLogAsLeader':
+      case 'joinLogAsFollower':
+        return [{ type: 'catchupEndpointReady', catchupEndpoint: '' }, { type: 'logJoined' }];
+      case 'appendTermEvent':
+        return [{ type: 'termEventAppended', logPosition: entries.length }];
+      case 'truncationRefused':
+        throw new Error(effect.reason);
+      default:
+        return [];
+    }
+  }
+
+  #write(change: Partial<Disk>): void {
+    // With this order, a crash between two writes has sent nothing that a crash before the event could not have.
+    if (this.sent.some(({ message }) => message.type !== 'CanvassPosition')) {
+      throw new Error('a message was sent before a write of the same step');
+    }
+    this.disk = { ...this.disk, ...change };
+    this.written.push(this.disk);
+  }
+}
