@@ -37,6 +37,7 @@ const LONG_TESTS = [
   'packages/core/src/platform/node/mapping/mapping',
   'packages/driver/src/loss/loss-recovery',
   'tests/sim/archive/archive',
+  'tests/sim/consensus/search/search',
   'tests/sim/ipc',
   'tests/sim/sabotage',
   'tests/sim/udp/faults',
