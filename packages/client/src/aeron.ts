@@ -37,6 +37,7 @@ import { Requester, type RequesterOptions } from './request/requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './request/responder.ts';
 import { type AeronProgram, runProgram } from './run/run-program.ts';
 import { Subscription } from './subscription/subscription.ts';
+import type { Poller } from './waiting/poller.ts';
 
 const NO_KEY = new Uint8Array(0);
 
@@ -146,6 +147,16 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /** @internal Access to the operating system, for sister packages. */
   get platform(): Platform {
     return this.#config.platform;
+  }
+
+  /** @internal For sister packages. */
+  get poller(): Poller {
+    return this.#conductor.poller;
+  }
+
+  /** @internal Whether an agent that invokes this client should do so now. */
+  get hasDriverEvents(): boolean {
+    return this.#conductor.hasDriverEvents;
   }
 
   /** Absolute path of the driver's directory. */

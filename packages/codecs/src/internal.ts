@@ -33,6 +33,7 @@ export * from './logbuffer/generated/log-metadata.ts';
 export * from './logbuffer/log-buffer-descriptor.ts';
 export * from './logbuffer/log-buffers.ts';
 export * from './logbuffer/log-parameters.ts';
+export * from './logbuffer/log-topics.ts';
 export * from './logbuffer/message-batch.ts';
 export * from './logbuffer/message-parts.ts';
 export * from './logbuffer/metadata.ts';

@@ -69,3 +69,8 @@ export * from './threads/server.ts';
 export * from './threads/server-thread.ts';
 export * from './threads/threaded-server.ts';
 export * from './version.ts';
+export * from './wake/sleeper.ts';
+export * from './wake/spin.ts';
+export * from './wake/topic.ts';
+export * from './wake/wake-file.ts';
+export * from './wake/watch-set.ts';

@@ -24,6 +24,7 @@ import {
   type Platform,
   type SocketBufferLimits,
   toError,
+  WakeFile,
 } from '@aeron/core/internal';
 import { createCncFile, signalReady, signalShutdown } from './cnc/create-cnc-file.ts';
 import { deleteDirectory } from './cnc/prepare-directory.ts';
@@ -98,6 +99,7 @@ export class AssembledDriver {
         counters,
         systemCounters,
         resolverCounterIds: allocateResolverCounters(counters, config),
+        wakeFile: files.wakeFile,
         stateMemory: createStateMemory(),
         lossReport: new LossReport(lossReport),
         socketBufferLimits,
@@ -148,6 +150,7 @@ export class AssembledDriver {
     this.#errorHandler.close();
     signalShutdown(this.#files.cnc, toDriver);
     this.#files.lossReport.unmap();
+    this.#files.wakeFile?.close();
     if (config.dirDeleteOnShutdown) {
       deleteDirectory(platform, config.aeronDirectoryName);
     }
@@ -162,25 +165,29 @@ function createSharedAgent(resources: DriverResources): Agent {
 interface DriverFiles {
   readonly cnc: CncFile;
   readonly lossReport: MappedFile;
+  readonly wakeFile: WakeFile | undefined;
 }
 
 function createDriverFiles(platform: Platform, config: DriverConfig, hooks: DriverHooks): DriverFiles {
   let cnc: CncFile | undefined;
+  let lossReport: MappedFile | undefined;
   try {
     cnc = createCncFile(platform, config);
-    return { cnc, lossReport: createLossReportFile(platform.mapper, config) };
+    lossReport = createLossReportFile(platform.mapper, config);
+    return { cnc, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
   } catch (error) {
-    discardDriverFiles(platform, config, hooks, { cnc });
+    discardDriverFiles(platform, config, hooks, { cnc, lossReport });
     throw error;
   }
 }
 
-type DiscardedFiles = { readonly cnc: CncFile | undefined; readonly lossReport?: MappedFile };
+type DiscardedFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
 
 /** A CnC file without version would make the next driver wait for this one to finish it. */
 function discardDriverFiles(platform: Platform, config: DriverConfig, hooks: DriverHooks, files: DiscardedFiles): void {
   files.lossReport?.unmap();
   files.cnc?.close();
+  files.wakeFile?.close();
   try {
     deleteDirectory(platform, config.aeronDirectoryName);
   } catch (error) {

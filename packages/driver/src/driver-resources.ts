@@ -13,6 +13,7 @@ import type {
   ManyToOneRingBuffer,
   Platform,
   SocketBufferLimits,
+  WakeFile,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './config/driver-config.ts';
 import type { DriverSuppliers } from './driver-suppliers.ts';
@@ -36,6 +37,8 @@ export interface AgentResources {
   readonly resolverCounterIds: ResolverCounterIds;
   /** One slot for each publication and image; see shared-state/. */
   readonly stateMemory: SharedArrayBuffer;
+  /** Undefined if nobody can be woken on this platform. */
+  readonly wakeFile?: WakeFile | undefined;
   /** Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws. */
   readonly onError: ErrorHandler;
   /** Event logging of this thread. */

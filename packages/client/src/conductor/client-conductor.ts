@@ -24,12 +24,17 @@ import {
   CopyBroadcastReceiver,
   formatDurationNs,
   NS_PER_MS,
+  namedTopic,
+  threadWatches,
+  WakeFile,
+  type Watch,
 } from '@aeron/core/internal';
 import type { ClientConfig } from '../config/client-options.ts';
 import type { DriverConnection } from '../connect/connect.ts';
 import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
+import { Poller } from '../waiting/poller.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
 import { DriverCommands } from './driver-commands.ts';
 import { DriverEventsAdapter } from './driver-events-adapter.ts';
@@ -49,6 +54,7 @@ export class ClientConductor implements Agent {
   readonly roleName = 'aeron-client';
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
+  readonly poller: Poller;
   /** The counters of the driver and of all its clients. */
   readonly counters: CountersReader;
   readonly driverVersions: DriverVersions;
@@ -61,6 +67,7 @@ export class ClientConductor implements Agent {
   readonly closed: Promise<void>;
   /** The error that has closed the client, if any. */
   closeReason: Error | undefined;
+  readonly #eventsWatch: Watch;
   readonly #cnc: CncFile;
   readonly #port: ResourcePort;
   readonly #adapter: DriverEventsAdapter;
@@ -82,7 +89,11 @@ export class ClientConductor implements Agent {
     wake: () => void,
   ) {
     this.config = config;
-    this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId());
+    const { platform, wiring } = config;
+    const wakeFile = WakeFile.open(platform, config.aeronDirectory);
+    this.poller = new Poller(platform, wakeFile, wiring.useConductorAgentInvoker ? threadWatches(platform) : undefined);
+    this.#eventsWatch = this.poller.watch(namedTopic(wakeFile, 'events'), 'optional');
+    this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.driverVersions = readDriverVersions(this.counters);
     this.callbacks = new Callbacks(config, this.proxy.clientId, events);
@@ -107,6 +118,11 @@ export class ClientConductor implements Agent {
     return this.#adapter.hasNext || this.#liveness.isKeepAliveDue(this.config.platform.clock.nanoTime());
   }
 
+  /** Whether the driver has sent something that the next duty cycle will receive. */
+  get hasDriverEvents(): boolean {
+    return this.callbacks.guard.isActive && this.#adapter.hasNext;
+  }
+
   doWork(): number {
     const { guard } = this.callbacks;
     if (guard.state !== 'active') {
@@ -127,6 +143,7 @@ export class ClientConductor implements Agent {
       if (this.#adapter.receive() > 0) {
         workCount++;
         this.#liveness.findHeartbeat();
+        this.poller.anything.notify();
       }
     } catch (error) {
       this.#onServiceError(error);
@@ -188,6 +205,8 @@ export class ClientConductor implements Agent {
     this.#sendClientClose();
     this.callbacks.guard.state = 'closed';
     this.#cnc.close();
+    this.#eventsWatch.close();
+    this.poller.close();
     this.callbacks.diagnostics.onClose();
     this.callbacks.flush();
     this.#resolveClosed();

@@ -5,9 +5,12 @@
  */
 
 import type { ErrorHandler, IdleStrategy } from '@aeron/core';
-import { AgentInvoker, AgentRunner, NS_PER_MS } from '@aeron/core/internal';
+import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic, type WatchSet } from '@aeron/core/internal';
 import type { ClientConfig } from '../config/client-options.ts';
 import type { ClientConductor } from './client-conductor.ts';
+
+/** Not a whole number, so that a duty cycle comes just after the heartbeat is due. */
+const CYCLES_PER_KEEP_ALIVE = 3.9;
 
 export interface ClientDrive {
   /** The invoker for the application. Undefined when the event loop runs the client. */
@@ -32,6 +35,7 @@ class LoopDrive implements ClientDrive {
   readonly #agent: ClientConductor;
   readonly #runner: AgentRunner;
   readonly #awaiting: IdleStrategy;
+  readonly #events: WatchSet;
   #holdsProcess: boolean;
   #wasAwaited = false;
 
@@ -39,9 +43,11 @@ class LoopDrive implements ClientDrive {
     this.#agent = agent;
     this.#awaiting = config.awaitingIdleStrategy;
     this.#holdsProcess = config.wiring.keepProcessAlive === true;
+    this.#events = agent.poller.newInterest().watches;
+    this.#events.add(namedTopic(agent.poller.file, 'events'), 'standing', () => this.#runner.wake());
     const idleStrategy: IdleStrategy = {
       alias: 'client',
-      idle: (workCount) => this.#strategy(config.idleStrategy).idle(workCount),
+      idle: (workCount) => this.#idle(config, workCount),
       reset: () => config.idleStrategy.reset(),
     };
     this.#runner = new AgentRunner({ agent, errorHandler, idleStrategy });
@@ -66,6 +72,22 @@ class LoopDrive implements ClientDrive {
 
   close(): void {
     void this.#runner.close();
+  }
+
+  /** Sleeps until the driver has an event, unless the application has chosen a strategy or the driver wakes nobody. */
+  #idle({ idleStrategy, wiring, settings }: ClientConfig, workCount: number): number {
+    const strategy = this.#strategy(idleStrategy);
+    const isChosen = strategy === wiring.idleStrategy || strategy === wiring.awaitingIdleStrategy;
+    if (workCount > 0 || isChosen || !this.#agent.poller.canBeWoken) {
+      return strategy.idle(workCount);
+    }
+    if (this.#events.arm()) {
+      return IDLE_CONTINUE;
+    }
+    if (this.#wasAwaited || this.#events.isUnsure) {
+      return NS_PER_MS; // the duty cycle checks the deadlines of commands
+    }
+    return Math.max(settings.idleSleepDurationNs, settings.keepAliveIntervalNs / CYCLES_PER_KEEP_ALIVE);
   }
 
   /** Chooses the idle strategy. Stops keeping the process alive after the last answer. */

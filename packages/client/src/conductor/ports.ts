@@ -10,6 +10,7 @@ import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import type { Poller } from '../waiting/poller.ts';
 
 /** Options of a call that waits. */
 export interface WaitOptions {
@@ -38,6 +39,9 @@ export interface ClientPort {
   readonly isClosed: boolean;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly poller: Poller;
+  /** Whether the application runs the client's duty cycles. */
+  readonly isInvoked?: boolean;
   /** Passes an error to the application's error handler. */
   reportError(error: unknown): void;
   /** Status of a channel endpoint, by the id of its status counter. */

@@ -7,6 +7,7 @@ import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { Counter, CounterPort } from '../counter/counter.ts';
 import type { Publication } from '../publication/publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import type { Poller } from '../waiting/poller.ts';
 import { checkChannel, idOf } from './arguments.ts';
 import type { ClientConductor } from './client-conductor.ts';
 import type { DestinationChange, PublicationPort, SubscriptionPort, WaitOptions } from './ports.ts';
@@ -18,11 +19,15 @@ const EXPLICIT_CLOSE_LINGER_NS = 1_000_000_000;
 export class ResourcePort implements PublicationPort, SubscriptionPort, CounterPort {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly poller: Poller;
+  readonly isInvoked: boolean;
   readonly #conductor: ClientConductor;
 
   constructor(conductor: ClientConductor) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
+    this.poller = conductor.poller;
+    this.isInvoked = conductor.config.wiring.useConductorAgentInvoker === true;
     this.#conductor = conductor;
   }
 

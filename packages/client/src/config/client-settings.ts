@@ -32,7 +32,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'How long the conductor sleeps when idle, and how often it checks timeouts.',
+      doc: 'How long the conductor sleeps when idle, and how often it checks timeouts. With a driver that wakes it, it sleeps for a quarter of the keep-alive interval if that is longer.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',

@@ -3,6 +3,7 @@
 import type { AtomicBuffer } from '@aeron/core';
 import type { Aeron } from '../aeron.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
+import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
 import type { Message } from '../streams/message.ts';
@@ -22,20 +23,20 @@ const FRAGMENT_LIMIT = 64;
  */
 export async function* readFeed(
   aeron: Aeron,
-  { config }: ClientConductor,
+  { poller }: ClientConductor,
   { channel, updateStreamId, snapshotStreamId }: FeedStreams,
   options: WaitOptions,
 ): AsyncGenerator<FeedMessage, undefined> {
   const { signal } = options;
-  const { clock, scheduler } = config.platform;
   const ready: FeedMessage[] = [];
   const sessions = new FeedSessions((message) => ready.push(message));
-  const pace = new EventLoopPace(scheduler, clock);
+  const pace = new EventLoopPace(poller.anything);
   const updates = await aeron.addSubscription(channel, updateStreamId, {
     ...options,
     unavailableImageHandler: (image) => sessions.remove(image),
   });
   let snapshots: Subscription | undefined;
+  const removeListener = onAbort(signal, () => pace.wake());
   try {
     snapshots = await aeron.addSubscription(channel, snapshotStreamId, options);
     const pollSnapshots = pollOf(snapshots, (message) => {
@@ -52,6 +53,7 @@ export async function* readFeed(
       await pace.untilNextPoll(workCount);
     }
   } finally {
+    removeListener();
     snapshots?.close();
     updates.close();
   }

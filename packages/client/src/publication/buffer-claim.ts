@@ -8,7 +8,7 @@
  * @hot
  */
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { storeInt32Release } from '@aeron/core/internal';
+import { NO_TOPIC, storeInt32Release, type Topic } from '@aeron/core/internal';
 
 const HEADER_LENGTH = 32;
 const FLAGS_OFFSET = 5;
@@ -33,6 +33,8 @@ export class BufferClaim {
   offset = 0;
   /** Length of the payload in bytes. */
   length = 0;
+  /** @internal Wakes the consumers of the publication. */
+  topic: Topic = NO_TOPIC;
 
   /** Points the claim to a frame. Called by publications. */
   wrap(buffer: AtomicBuffer, frameOffset: number, frameLength: number): void {
@@ -121,6 +123,7 @@ export class BufferClaim {
     this.buffer = NO_CLAIM;
     this.offset = 0;
     this.length = 0;
+    this.topic.signal();
   }
 }
 

@@ -111,6 +111,7 @@ export class ConcurrentPublication extends Publication {
       result = tryClaimFrame(log, length);
     }
     if (result > 0) {
+      claim.topic = this.dataTopic;
       claim.wrap(log.termBuffer, log.frameOffset, length + DATA_HEADER_BLOCK_LENGTH);
     }
     return result;
@@ -135,6 +136,7 @@ export class ConcurrentPublication extends Publication {
       openWindow(log, this.limit);
       return 0;
     }
+    this.windowWatch.want();
     return backPressureStatus(log, position, length);
   }
 }

@@ -103,7 +103,7 @@ export class ExclusivePublication extends Publication {
       throwLength('padding exceeds maxFramedLength', length, this.log.maxFramedLength);
     }
     const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : appendPaddingExclusive(this.log, length);
+    return refusal < 0 ? refusal : this.signalled(appendPaddingExclusive(this.log, length));
   }
 
   /**
@@ -123,7 +123,7 @@ export class ExclusivePublication extends Publication {
       return MAX_POSITION_EXCEEDED;
     }
     const refusal = this.#refusal(length);
-    return refusal < 0 ? refusal : appendBlockExclusive(log, buffer, offset, length);
+    return refusal < 0 ? refusal : this.signalled(appendBlockExclusive(log, buffer, offset, length));
   }
 
   protected override offerShort(source: AtomicBuffer, offset: unknown, length: number): number {
@@ -183,6 +183,7 @@ export class ExclusivePublication extends Publication {
       result = tryClaimFrameExclusive(log, length);
     }
     if (result > 0) {
+      claim.topic = this.dataTopic;
       claim.wrap(log.termBuffer, log.frameOffset, length + DATA_HEADER_BLOCK_LENGTH);
     }
     return result;
@@ -202,6 +203,7 @@ export class ExclusivePublication extends Publication {
       openWindow(log, this.limit);
       return 0;
     }
+    this.windowWatch.want();
     return backPressureStatus(log, position, length);
   }
 }

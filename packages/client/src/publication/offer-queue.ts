@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Awaited offers that flow control does not allow yet, in the order of the calls. The first one is offered again on each turn of the
- * event loop, and after 100 attempts once per millisecond. Once it is allowed, the next ones are published with it in batches. Messages
+ * Awaited offers that flow control does not allow yet, in the order of the calls. The first one is offered again when the driver
+ * signals that the limit has moved. Once it is allowed, the next ones are published with it in batches. Messages
  * are not copied: the queue holds the pending calls only.
  */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -10,13 +10,15 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { PublicationPort, WaitOptions } from '../conductor/ports.ts';
+import { EventLoopPace } from '../streams/event-loop-pace.ts';
+import { DeadlineTimer } from '../waiting/deadline-timer.ts';
+import { Poller } from '../waiting/poller.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import { vectorOf } from './message-parts.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-types.ts';
-import { errorString, isRetryable, MAX_POSITION_EXCEEDED, offerAdvice } from './offer-result.ts';
+import { ADMIN_ACTION, errorString, isRetryable, MAX_POSITION_EXCEEDED, offerAdvice } from './offer-result.ts';
 
 const EAGER_ATTEMPTS = 100;
-const PATIENT_DELAY_MS = 1;
 const MAX_BATCH_COUNT = 256;
 
 /** Options of an awaited offer. Without `timeoutMs` it waits until the message is published or can never be. */
@@ -59,12 +61,19 @@ export class OfferQueue {
   readonly #entries: Entry[] = [];
   readonly #batch: DirectBufferVector[] = [];
   readonly #pump = (): void => this.#run();
-  #handle: unknown;
-  #attempts = 0;
+  readonly #pace: EventLoopPace;
+  readonly #deadlines: DeadlineTimer;
 
-  constructor(publication: Offering, conductor: OfferQueuePorts) {
+  /** @param window is notified when an offer may succeed. Without it, the queue polls. */
+  constructor(publication: Offering, conductor: OfferQueuePorts, window = new Poller(conductor).anything) {
+    this.#pace = new EventLoopPace(window, { eagerTurns: EAGER_ATTEMPTS });
+    this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
     this.#publication = publication;
     this.#conductor = conductor;
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
   }
 
   async offer(message: AwaitableMessage, options: OfferOptions): Promise<number> {
@@ -85,7 +94,8 @@ export class OfferQueue {
 
   /** Rejects all pending offers. */
   close(): void {
-    this.#conductor.scheduler.cancel(this.#handle);
+    this.#pace.cancel();
+    this.#deadlines.clear();
     for (const entry of this.#entries.splice(0)) {
       entry.dispose();
       entry.reject(new AeronError('CLOSED', 'the publication was closed while an offer was pending'));
@@ -107,29 +117,22 @@ export class OfferQueue {
         dispose: onAbort(signal, () => this.#fail(entry, signal?.reason)),
       };
       this.#entries.push(entry);
+      this.#deadlines.cover(entry.deadlineNs);
       if (this.#entries.length === 1) {
-        this.#attempts = 0;
-        this.#handle = this.#conductor.scheduler.soon(this.#pump);
+        this.#pace.expectWork();
+        this.#pace.yieldTurn(this.#pump);
       }
     });
   }
 
   #run(): void {
-    this.#expire();
     for (let entry = this.#entries[0]; entry !== undefined; entry = this.#entries[0]) {
       const isBatch = entry.vector !== undefined && this.#publication.offerNext !== undefined;
-      if (!(isBatch ? this.#attemptBatch(entry) : this.#attempt(entry))) {
-        break;
+      if (isBatch ? this.#attemptBatch(entry) : this.#attempt(entry)) {
+        this.#pace.worked(1);
+      } else if (!this.#pace.idled(this.#pump, entry.lastResult === ADMIN_ACTION)) {
+        return;
       }
-      this.#attempts = 0;
-    }
-    if (this.#entries.length > 0) {
-      const { scheduler } = this.#conductor;
-      this.#attempts++;
-      this.#handle =
-        this.#attempts < EAGER_ATTEMPTS
-          ? scheduler.soon(this.#pump)
-          : scheduler.after(PATIENT_DELAY_MS, this.#pump, true);
     }
   }
 
@@ -200,10 +203,13 @@ export class OfferQueue {
     return true;
   }
 
-  #expire(): void {
-    const nowNs = this.#conductor.clock.nanoTime();
-    for (const entry of this.#entries.filter(({ deadlineNs }) => nowNs > deadlineNs)) {
-      this.#fail(entry, this.#timeout(entry.lastResult));
+  #expire(nowNs: number): void {
+    for (const entry of [...this.#entries]) {
+      if (nowNs >= entry.deadlineNs) {
+        this.#fail(entry, this.#timeout(entry.lastResult));
+      } else {
+        this.#deadlines.cover(entry.deadlineNs);
+      }
     }
   }
 
@@ -231,7 +237,10 @@ export class OfferQueue {
   #remove(entry: Entry): void {
     entry.dispose();
     const at = this.#entries.indexOf(entry);
-    if (at >= 0) {
+    if (at === 0) {
+      this.#entries.shift();
+      this.#pace.wake();
+    } else if (at > 0) {
       this.#entries.splice(at, 1);
     }
   }

@@ -9,6 +9,7 @@ import {
   checkedPartsLength,
   isConnected,
   type LogBuffers,
+  logTopic,
   PublicationLog,
   positionBehind,
   positionBitsToShift,
@@ -18,8 +19,10 @@ import {
   watchLimit,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
+import { NO_TOPIC, type Topic, type Watch } from '@aeron/core/internal';
 import type { PublicationParameters, PublicationPort, WaitOptions } from '../conductor/ports.ts';
 import { waitFor } from '../streams/wait-for.ts';
+import type { Interest } from '../waiting/interest.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
@@ -62,6 +65,9 @@ export abstract class Publication {
   protected readonly positionLimitOffset: number;
   /** Receives the limit. As the result of a call it would be allocated on the heap. */
   protected readonly limit: Float64Array = new Float64Array(1);
+  protected readonly dataTopic: Topic = NO_TOPIC;
+  /** Wanted after each refusal, so that the driver wakes this client when the limit moves. */
+  protected readonly windowWatch: Watch;
   protected closed = false;
   protected revokes = false;
 
@@ -72,6 +78,7 @@ export abstract class Publication {
     new DirectBufferVector(),
   ];
   readonly #queue: OfferQueue;
+  readonly #window: Interest;
 
   /** For the conductor. Applications call `Aeron.addPublication`. */
   constructor(parameters: PublicationParameters) {
@@ -96,7 +103,11 @@ export abstract class Publication {
     this.positionLimitOffset = counterOffset(parameters.positionLimitId);
     this.counterValues.boundsCheck(this.positionLimitOffset, 8);
     watchLimit(log, this.counterValues, this.positionLimitOffset);
-    this.#queue = new OfferQueue(this, parameters.conductor);
+    const { poller } = parameters.conductor;
+    this.dataTopic = logTopic(poller.file, log.metadata, 'data');
+    this.#window = poller.newInterest();
+    this.windowWatch = poller.watch(logTopic(poller.file, log.metadata, 'window'), 'on-demand', this.#window);
+    this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
   }
 
   /** Current position of the stream in bytes: the end of what was published or claimed. CLOSED after `close`. */
@@ -231,6 +242,9 @@ export abstract class Publication {
     if (result === TRY_OTHERWISE) {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
+    if (result > 0) {
+      this.dataTopic.signal();
+    }
     // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is inlined, as
     // this small method is. `| 0` above tells the compiler that both results are integers, so that it allocates neither.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
@@ -285,6 +299,7 @@ export abstract class Publication {
       if (result < 0) {
         return published > 0 ? published : result;
       }
+      this.dataTopic.signal();
       published += result;
     }
     return published;
@@ -297,6 +312,18 @@ export abstract class Publication {
    * @internal
    */
   offerNext(messages: MessageParts, from: number): number {
+    return this.signalled(this.#appendNext(messages, from));
+  }
+
+  /** Wakes the consumers if something was published. @returns `result`. */
+  protected signalled(result: number): number {
+    if (result > 0) {
+      this.dataTopic.signal();
+    }
+    return result;
+  }
+
+  #appendNext(messages: MessageParts, from: number): number {
     const result = this.appendBatch(messages, from);
     if (result !== TRY_OTHERWISE) {
       return result;
@@ -326,6 +353,11 @@ export abstract class Publication {
     return this.#queue.offer(message, options);
   }
 
+  /** Whether a call of `offerAsync` waits, which an `offer` would overtake. @internal */
+  get hasPendingOffers(): boolean {
+    return !this.#queue.isEmpty;
+  }
+
   /**
    * Waits until at least one subscriber is connected.
    *
@@ -336,10 +368,11 @@ export abstract class Publication {
     const advice = offerAdvice(NOT_CONNECTED);
     const probe = (): true | undefined => {
       this.#ensureOpen();
+      this.windowWatch.want();
       // A driver shows the connection a moment before it sets the first limit. An offer in between would be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
-    await waitFor(this.conductor, { what, advice }, probe, options);
+    await waitFor(this.conductor, { interest: this.#window, what, advice }, probe, options);
   }
 
   /** Closes the publication. Other publications of this client to the same stream stay open. Idempotent. */
@@ -378,6 +411,8 @@ export abstract class Publication {
     this.closed = true;
     shutWindow(this.log); // the fast path does not check `closed`
     this.#queue.close();
+    this.windowWatch.close();
+    this.#window.notify();
   }
 
   /** As `close`, for `using`. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The client side of requests and responses: see request-channels.ts for how both are connected. */
 
+import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
@@ -17,6 +18,8 @@ import type { Polling } from '../streams/polling.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import { DeadlineTimer } from '../waiting/deadline-timer.ts';
+import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -28,6 +31,10 @@ export interface RequesterOptions extends WaitOptions {
 }
 
 interface PendingRequest {
+  readonly timeoutMs: number;
+  /** Infinity until the request is sent. Until then the offer times out, and tells why. */
+  deadlineNs: number;
+  readonly removeAbortListener: (() => void) | undefined;
   resolve(response: Message): void;
   reject(reason: unknown): void;
 }
@@ -39,6 +46,7 @@ export class Requester {
   readonly #conductor: ClientConductor;
   readonly #polling: Polling;
   readonly #pending = new Map<number, PendingRequest>();
+  readonly #deadlines: DeadlineTimer;
   #lastId = 0;
 
   private constructor(
@@ -50,6 +58,7 @@ export class Requester {
     this.#publication = publication;
     this.#subscription = subscription;
     this.#conductor = conductor;
+    this.#deadlines = new DeadlineTimer(conductor.config.platform, (nowNs) => this.#expire(nowNs));
     const assembler = new FragmentAssembler((buffer, offset, length, header) =>
       this.#onResponse(buffer, offset, length, header),
     );
@@ -101,26 +110,23 @@ export class Requester {
    * @returns the response, which belongs to the application.
    * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the signal's reason.
    */
-  async request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
-    checkTimeout(options);
-    const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
-    const { clock } = this.#conductor.config.platform;
-    const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-    const id = ++this.#lastId;
-    const reservedValue = BigInt(id);
-    const response = new Promise<Message>((resolve, reject) => this.#pending.set(id, { resolve, reject }));
-    response.catch(() => undefined); // handled below, but it may reject before
-    try {
-      await this.#publication.offerAsync(message, {
-        timeoutMs,
-        reservedValueSupplier: () => reservedValue,
-        ...(signal === undefined ? {} : { signal }),
-      });
-      this.#polling.wake();
-      return await this.#limited(response, id, (deadlineNs - clock.nanoTime()) / NS_PER_MS, options);
-    } finally {
-      this.#pending.delete(id);
-    }
+  request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
+    return new Promise((resolve, reject) => {
+      checkTimeout(options);
+      const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
+      signal?.throwIfAborted();
+      const id = ++this.#lastId;
+      const isSent = offerNow(this.#publication, message, BigInt(id));
+      const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      const removeAbortListener = signal && onAbort(signal, () => this.#take(id)?.reject(signal.reason));
+      const pending = { timeoutMs, deadlineNs, removeAbortListener, resolve, reject };
+      this.#pending.set(id, pending);
+      if (isSent) {
+        this.#onSent(deadlineNs);
+      } else {
+        void this.#sendLater(message, id, pending, signal);
+      }
+    });
   }
 
   /** Closes the requester and rejects all pending requests. Idempotent. */
@@ -128,10 +134,10 @@ export class Requester {
     this.#polling.stop();
     this.#subscription.close();
     this.#publication.close();
-    for (const { reject } of this.#pending.values()) {
-      reject(new AeronError('CLOSED', 'the requester was closed while a request was pending'));
+    this.#deadlines.clear();
+    for (const id of this.#pending.keys()) {
+      this.#take(id)?.reject(new AeronError('CLOSED', 'the requester was closed while a request was pending'));
     }
-    this.#pending.clear();
   }
 
   /** As `close`, for `using`. */
@@ -139,28 +145,55 @@ export class Requester {
     this.close();
   }
 
-  /** Ends the wait for a response at the timeout or when the signal fires. */
-  async #limited(response: Promise<Message>, id: number, limitMs: number, options: WaitOptions): Promise<Message> {
-    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const { scheduler } = this.#conductor.config.platform;
-    const onTimeout = (): void => {
-      const { channel, streamId } = this.#publication;
-      const facts = `timeoutMs=${timeoutMs} channel=${channel} streamId=${streamId}`;
-      this.#pending.get(id)?.reject(new AeronError('TIMEOUT', `no response to a request: ${facts}`));
-    };
-    const handle = scheduler.after(Math.max(1, limitMs), onTimeout, true);
-    const removeListener = onAbort(signal, () => this.#pending.get(id)?.reject(signal?.reason));
+  async #sendLater(
+    message: AwaitableMessage,
+    id: number,
+    pending: PendingRequest,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const { timeoutMs, deadlineNs } = pending;
+    pending.deadlineNs = Number.POSITIVE_INFINITY;
     try {
-      return await response;
-    } finally {
-      scheduler.cancel(handle);
-      removeListener();
+      const reservedValueSupplier = (): bigint => BigInt(id);
+      await this.#publication.offerAsync(message, { timeoutMs, reservedValueSupplier, ...(signal && { signal }) });
+      pending.deadlineNs = deadlineNs;
+      this.#onSent(deadlineNs);
+    } catch (error) {
+      this.#take(id)?.reject(error);
+    }
+  }
+
+  #onSent(deadlineNs: number): void {
+    this.#deadlines.cover(deadlineNs);
+    this.#polling.setAwaited(this.#pending.size > 0);
+  }
+
+  /** Removes a request from the pending ones. The caller settles it. */
+  #take(id: number): PendingRequest | undefined {
+    const pending = this.#pending.get(id);
+    this.#pending.delete(id);
+    pending?.removeAbortListener?.();
+    if (this.#pending.size === 0) {
+      this.#polling.setAwaited(false);
+    }
+    return pending;
+  }
+
+  #expire(nowNs: number): void {
+    const { channel, streamId } = this.#publication;
+    for (const [id, { deadlineNs, timeoutMs }] of this.#pending) {
+      if (nowNs >= deadlineNs) {
+        const facts = `timeoutMs=${timeoutMs} channel=${channel} streamId=${streamId}`;
+        this.#take(id)?.reject(new AeronError('TIMEOUT', `no response to a request: ${facts}`));
+      } else {
+        this.#deadlines.cover(deadlineNs);
+      }
     }
   }
 
   #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const id = Number(header.reservedValue);
-    const pending = this.#pending.get(Math.abs(id));
+    const id = header.buffer.getInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
+    const pending = this.#take(Math.abs(id));
     if (pending === undefined) {
       return; // the request has timed out or was cancelled
     }

@@ -12,6 +12,7 @@ import type { Message } from '../streams/message.ts';
 import type { MessageIterator } from '../streams/message-iterator.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 1000;
@@ -51,6 +52,8 @@ export class Responder {
   readonly #requests: MessageIterator;
   readonly #ending = new AbortController();
   readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
+  /** Those of them that the driver has confirmed. */
+  readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
 
   private constructor(
     aeron: Aeron,
@@ -110,30 +113,61 @@ export class Responder {
 
   async #run(): Promise<void> {
     const { maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
-    const active = new Set<Promise<void>>();
+    let activeCount = 0;
+    let onRoom: (() => void) | undefined;
+    const onDone = (): void => {
+      activeCount--;
+      onRoom?.();
+      onRoom = undefined;
+    };
     for await (const request of this.#requests) {
-      const response = this.#respond(request).finally(() => active.delete(response));
-      active.add(response);
-      if (active.size >= maxConcurrentRequests) {
-        await Promise.race(active);
+      const responding = this.#respond(request)?.then(onDone);
+      if (responding !== undefined && ++activeCount >= maxConcurrentRequests) {
+        await new Promise<void>((resolve) => {
+          onRoom = resolve;
+        });
       }
     }
     this.close();
   }
 
-  /** Never rejects. */
-  async #respond(request: Message): Promise<void> {
-    let reservedValue = request.reservedValue;
-    let response: AwaitableMessage;
+  /** @returns undefined if the response is sent already. Never rejects. */
+  #respond(request: Message): Promise<void> | undefined {
+    let result: ReturnType<RequestHandler>;
     try {
-      response = (await this.#handler(request, this.#ending.signal)) ?? '';
+      result = this.#handler(request, this.#ending.signal);
     } catch (error) {
-      reservedValue = -reservedValue;
-      response = toError(error).message;
-      this.#conductor.callbacks.reportError(error);
+      return this.#sendFailure(request, error);
     }
+    if (typeof result === 'object' && result !== null && 'then' in result) {
+      return Promise.resolve(result).then(
+        (response) => this.#send(request, response ?? '', request.reservedValue),
+        (error: unknown) => this.#sendFailure(request, error),
+      );
+    }
+    return this.#send(request, result ?? '', request.reservedValue);
+  }
+
+  #sendFailure(request: Message, error: unknown): Promise<void> | undefined {
+    this.#conductor.callbacks.reportError(error);
+    return this.#send(request, toError(error).message, -request.reservedValue);
+  }
+
+  #send(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> | undefined {
+    const publication = this.#openPublications.get(request.image);
     try {
-      const publication = await this.#publicationFor(request.image);
+      const isSent = publication !== undefined && offerNow(publication, response, reservedValue);
+      return isSent ? undefined : this.#sendLater(request, response, reservedValue);
+    } catch (error) {
+      this.#conductor.callbacks.reportError(error);
+      return undefined;
+    }
+  }
+
+  async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
+    try {
+      const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
+      this.#openPublications.set(request.image, publication);
       await publication.offerAsync(response, {
         timeoutMs: this.#options.sendTimeoutMs ?? DEFAULT_SEND_TIMEOUT_MS,
         reservedValueSupplier: () => reservedValue,

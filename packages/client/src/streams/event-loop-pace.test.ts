@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '@aeron/core/internal';
 import { ManualLoop } from '../testing/subscription-fixture.ts';
+import { Poller } from '../waiting/poller.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 
 describe('EventLoopPace', () => {
   it('polls directly, then once per turn, then once per millisecond', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(loop, loop);
+    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
     let spins = 0;
     while (pace.idled(() => undefined)) {
       spins++;
@@ -29,7 +30,7 @@ describe('EventLoopPace', () => {
 
   it('starts again after work', () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(loop, loop);
+    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
     const countSpins = (): number => {
       let spins = 0;
       while (pace.idled(() => undefined)) {
@@ -45,7 +46,7 @@ describe('EventLoopPace', () => {
 
   it('ends the turn after a millisecond of work', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(loop, loop);
+    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
     for (let i = 0; i < 100; i++) {
       pace.worked(1);
     }
@@ -62,7 +63,9 @@ describe('EventLoopPace', () => {
 
   it('yields to the event loop even if the strategy never does', () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(loop, loop, { idleStrategy: new FixedIdleStrategy('spin', IDLE_CONTINUE) });
+    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, {
+      idleStrategy: new FixedIdleStrategy('spin', IDLE_CONTINUE),
+    });
     let spins = 0;
     while (pace.idled(() => undefined)) {
       spins++;
@@ -74,7 +77,7 @@ describe('EventLoopPace', () => {
   it('keeps the process alive unless told not to', async () => {
     for (const keepAlive of [true, false]) {
       const loop = new ManualLoop();
-      const pace = new EventLoopPace(loop, loop, { keepAlive });
+      const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, { keepAlive });
       pace.yieldTurn(() => undefined);
       expect(loop.keepsAlive).toBe(keepAlive);
       await loop.turn();
@@ -87,7 +90,9 @@ describe('EventLoopPace', () => {
 
   it('calls nothing after cancel, and otherwise only the last callback', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(loop, loop, { idleStrategy: new FixedIdleStrategy('yield', IDLE_YIELD) });
+    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, {
+      idleStrategy: new FixedIdleStrategy('yield', IDLE_YIELD),
+    });
     const called: string[] = [];
     pace.idled(() => called.push('first'));
     pace.idled(() => called.push('second'));

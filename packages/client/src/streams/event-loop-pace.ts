@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies an idle strategy inside the application's event loop. Polls may follow each other directly for about a millisecond. Then
- * other work of the event loop gets its turn, whatever the strategy decides.
+ * Decides when a loop in the application's event loop polls next. Polls may follow each other directly for about a
+ * millisecond. Then other work of the event loop gets its turn. An idle loop sleeps until its interest is signalled.
  */
-import { BackoffIdleStrategy, type Clock, type IdleStrategy, NS_PER_MS, type Scheduler } from '@aeron/core/internal';
+import { BackoffIdleStrategy, type Clock, type IdleStrategy, NS_PER_MS, Spin } from '@aeron/core/internal';
+import { Alarm } from '../waiting/alarm.ts';
+import type { Interest } from '../waiting/interest.ts';
+import type { Poll } from '../waiting/poller.ts';
 
 /** How long polls that find work may follow each other directly. */
 const TURN_BUDGET_NS = 1_000_000;
@@ -13,8 +16,8 @@ const WORK_PER_CLOCK_READ = 16;
 const MAX_IDLE_ROUNDS = 64;
 
 /**
- * The default: poll again directly a few times, then once per turn of the event loop for about a millisecond, then once per
- * millisecond. This reacts within microseconds while messages arrive, and needs almost no CPU when none do.
+ * For a producer that wakes nobody: poll again directly a few times, then once per turn of the event loop for about a
+ * millisecond, then once per millisecond.
  */
 const DEFAULT_LIMITS = {
   maxSpins: 10,
@@ -24,31 +27,56 @@ const DEFAULT_LIMITS = {
 } as const;
 
 export interface PaceOptions {
-  /** By default a backoff with {@link DEFAULT_LIMITS}. */
+  /** Polls by this strategy, and is not woken. */
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
+  /** Turns of the event loop with a poll each before it polls once per millisecond, if nobody wakes it. Default 1000. */
+  readonly eagerTurns?: number;
 }
 
-export class EventLoopPace {
-  readonly #scheduler: Scheduler;
+export class EventLoopPace implements Poll {
+  /** What ends its sleep. It can be replaced at any time, and applies from the next sleep on. */
+  interest: Interest;
   readonly #clock: Clock;
   readonly #strategy: IdleStrategy;
-  readonly #keepAlive: boolean;
-  #handle: unknown;
+  /** Only with an idle strategy of the application. */
+  readonly #alarm: Alarm | undefined;
+  readonly #spin: Spin;
+  #keepAlive: boolean;
+  /** `keepAlive` at the start of this turn. A caller that has got its answer often calls again at once. */
+  #wasKeptAlive = false;
   #callback: (() => void) | undefined;
-  readonly #onTurn = (): void => this.#beginTurn();
+  /** Set while it sleeps. */
+  #awaited: Interest | undefined;
+  #isTicked = false;
+  #version = -1;
   #idleRounds = 0;
   #workCount = 0;
   #turnStartNs: number;
   #isTurnOver = false;
 
-  constructor(scheduler: Scheduler, clock: Clock, options: PaceOptions = {}) {
-    this.#scheduler = scheduler;
+  constructor(interest: Interest, options: PaceOptions = {}) {
+    const { clock, scheduler, doorbells } = interest.poller.ports;
+    const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
+    this.interest = interest;
     this.#clock = clock;
-    this.#strategy = options.idleStrategy ?? new BackoffIdleStrategy(DEFAULT_LIMITS);
+    this.#strategy = idleStrategy ?? new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxYields });
+    this.#alarm =
+      this.#strategy === idleStrategy && idleStrategy.alias !== 'wake'
+        ? new Alarm(scheduler, 0, () => this.run())
+        : undefined;
+    this.#spin = new Spin(clock, doorbells);
     this.#keepAlive = options.keepAlive ?? true;
     this.#turnStartNs = clock.nanoTime();
+  }
+
+  /** Sets whether a scheduled callback keeps the process alive. */
+  set keepAlive(keepAlive: boolean) {
+    if (keepAlive !== this.#keepAlive) {
+      this.#keepAlive = keepAlive;
+      this.#awaited?.poller.hold(keepAlive ? 1 : -1);
+    }
   }
 
   /** Whether other work of the event loop should run before the next poll. */
@@ -58,12 +86,13 @@ export class EventLoopPace {
 
   /** Whether a callback is scheduled. */
   get isScheduled(): boolean {
-    return this.#handle !== undefined;
+    return this.#callback !== undefined;
   }
 
   /** Call this after a poll that found work. */
   worked(workCount: number): void {
     this.#strategy.idle(workCount);
+    this.#spin.onWork();
     this.#idleRounds = 0;
     this.#workCount += workCount;
     if (this.#workCount >= WORK_PER_CLOCK_READ) {
@@ -75,24 +104,43 @@ export class EventLoopPace {
   /**
    * Call this after a poll that found nothing.
    *
+   * @param mustPoll whether the caller also waits for something that nobody signals.
    * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
    */
-  idled(callback: () => void): boolean {
-    const parkNs = this.#strategy.idle(0);
-    if (parkNs === 0 && ++this.#idleRounds < MAX_IDLE_ROUNDS) {
+  idled(callback: () => void, mustPoll = false): boolean {
+    const { interest } = this;
+    if (this.#alarm !== undefined || mustPoll || !interest.poller.canBeWoken) {
+      return this.#followStrategy(callback);
+    }
+    if (!interest.isPolled && (this.#keepAlive || this.#wasKeptAlive) && this.#spin.goOn()) {
+      this.yieldTurn(callback);
+      return false;
+    }
+    const version = interest.arm();
+    if (version !== this.#version) {
+      this.#version = version;
       return true;
     }
-    this.#schedule(parkNs, callback);
+    if (interest.isPolled) {
+      return this.#followStrategy(callback);
+    }
+    this.#sleep(callback, interest.watches.isUnsure);
     return false;
   }
 
   /** Schedules `callback` for the next turn of the event loop; `cancel` prevents it. */
   yieldTurn(callback: () => void): void {
-    this.#schedule(0, callback);
+    this.cancel();
+    this.#callback = callback;
+    if (this.#alarm === undefined) {
+      this.interest.poller.runSoon(this, this.#keepAlive || this.#wasKeptAlive);
+    } else {
+      this.#alarm.set(this.#keepAlive);
+    }
   }
 
   /** Waits until the next poll is due. @param workCount what the last poll has found. */
-  async untilNextPoll(workCount: number): Promise<void> {
+  async untilNextPoll(workCount: number, mustPoll = false): Promise<void> {
     if (workCount > 0) {
       this.worked(workCount);
       if (this.isTurnOver) {
@@ -101,46 +149,95 @@ export class EventLoopPace {
       return;
     }
     await new Promise<void>((resolve) => {
-      if (this.idled(resolve)) {
+      if (this.idled(resolve, mustPoll)) {
         resolve();
       }
     });
   }
 
-  /** Moves a scheduled callback to the next turn of the event loop, and starts the idle strategy again. */
+  /** Ends a sleep: the scheduled callback runs in the next turn of the event loop. */
   wake(): void {
+    if (this.#callback !== undefined && this.#awaited !== undefined) {
+      this.yieldTurn(this.#callback);
+    }
+  }
+
+  /** Call this when work is expected soon. If nobody will signal it, the idle strategy starts again. */
+  expectWork(): void {
     const callback = this.#callback;
-    if (callback !== undefined) {
-      this.#strategy.reset();
-      this.#schedule(0, callback);
+    this.#strategy.reset();
+    if (callback === undefined) {
+      return;
+    }
+    if (this.#alarm !== undefined || this.#isTicked) {
+      this.yieldTurn(callback);
+    } else if (this.#awaited === undefined && this.#keepAlive) {
+      this.interest.poller.holdTurn();
     }
   }
 
   cancel(): void {
-    if (this.#handle !== undefined) {
-      this.#scheduler.cancel(this.#handle);
-      this.#handle = undefined;
-      this.#callback = undefined;
+    const awaited = this.#awaited;
+if (this.#callback !== undefined && awaited === undefined) {
+this.interest.poller.removeFromTurn(this);
+}
+    this.#callback = undefined;
+    this.#awaited = undefined;
+    this.#alarm?.clear();
+    awaited?.remove(this);
+    if (this.#isTicked) {
+      this.#isTicked = false;
+      awaited?.poller.removeFromTick(this);
+    }
+    if (this.#keepAlive) {
+      awaited?.poller.hold(-1);
     }
   }
 
-  #schedule(parkNs: number, callback: () => void): void {
-    this.cancel();
-    this.#callback = callback;
-    this.#handle =
-      parkNs > 0
-        ? this.#scheduler.after(Math.max(1, Math.round(parkNs / NS_PER_MS)), this.#onTurn, this.#keepAlive)
-        : this.#scheduler.soon(this.#onTurn, this.#keepAlive);
+  #followStrategy(callback: () => void): boolean {
+    const parkNs = this.#strategy.idle(0);
+    if (parkNs === 0 && ++this.#idleRounds < MAX_IDLE_ROUNDS) {
+      return true;
+    }
+    if (parkNs <= 0) {
+      this.yieldTurn(callback);
+    } else if (this.#alarm === undefined) {
+      this.#sleep(callback, true);
+    } else {
+      this.cancel();
+      this.#callback = callback;
+      this.#alarm.set(this.#keepAlive, Math.max(1, Math.round(parkNs / NS_PER_MS)));
+    }
+    return false;
   }
 
-  #beginTurn(): void {
+  #sleep(callback: () => void, isTicked: boolean): void {
+    const { interest } = this;
+    this.cancel();
+    this.#callback = callback;
+    this.#awaited = interest;
+    this.#isTicked = isTicked;
+    interest.add(this);
+    if (isTicked) {
+      interest.poller.addToTick(this, this.#keepAlive);
+    }
+    if (this.#keepAlive) {
+      interest.poller.hold(1);
+    }
+  }
+
+  /** For the poller: begins a turn. */
+  run(): void {
     const callback = this.#callback;
-    this.#handle = undefined;
+    if (callback === undefined || this.#awaited !== undefined) {
+      return;
+    }
     this.#callback = undefined;
+    this.#wasKeptAlive = this.#keepAlive;
     this.#idleRounds = 0;
     this.#workCount = 0;
     this.#isTurnOver = false;
     this.#turnStartNs = this.#clock.nanoTime();
-    callback?.();
+    callback();
   }
 }

@@ -3,6 +3,8 @@
  * `for await` over arrays of messages. The wait for a promise takes longer than reading a short message, so one wait for many messages is
  * much faster than one for each.
  */
+
+import { onAbort } from '../conductor/on-abort.ts';
 import type { SubscriptionPort } from '../conductor/ports.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
@@ -27,8 +29,9 @@ export async function* messageBatches(
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
 ): AsyncGenerator<Message[], undefined> {
   const owner = {};
-  const pace = new EventLoopPace(conductor.scheduler, conductor.clock);
+  const pace = new EventLoopPace(subscription.interest);
   reader.acquire(owner);
+  const removeListener = onAbort(signal, () => pace.wake());
   try {
     while (!subscription.isClosed && !conductor.isClosed) {
       signal?.throwIfAborted();
@@ -40,6 +43,7 @@ export async function* messageBatches(
       await pace.untilNextPoll(fragmentsRead);
     }
   } finally {
+    removeListener();
     reader.surrender(owner);
   }
 }

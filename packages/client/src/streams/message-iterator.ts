@@ -32,7 +32,7 @@ export interface MessagesOptions {
    * ends when the subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;
-  /** How to wait for messages. By default the iterator polls on each turn of the event loop, and after an idle millisecond once per millisecond. */
+  /** How to wait for messages. By default the iterator sleeps until it is woken. With a Java or C process on the stream it polls. */
   readonly idleStrategy?: IdleStrategy;
 }
 
@@ -75,7 +75,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#conductor = conductor;
     this.#reader = reader;
     this.#mode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
-    this.#pace = new EventLoopPace(conductor.scheduler, conductor.clock, { idleStrategy: options.idleStrategy });
+    this.#pace = new EventLoopPace(subscription.interest, { idleStrategy: options.idleStrategy });
     this.#signal = options.signal;
     this.#endsOnDisconnect = options.endOnDisconnect ?? false;
   }

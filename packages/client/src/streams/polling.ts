@@ -6,6 +6,7 @@ import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { SubscriptionPort } from '../conductor/ports.ts';
 import type { FragmentHandler } from '../subscription/handlers.ts';
+import type { Interest } from '../waiting/interest.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 10;
@@ -14,7 +15,7 @@ const DEFAULT_FRAGMENT_LIMIT = 10;
 export interface PollingOptions {
   /** Maximum number of fragments per poll. Default 10. */
   readonly fragmentLimit?: number;
-  /** How to wait for messages. By default it polls on each turn of the event loop, and after an idle millisecond once per millisecond. */
+  /** How to wait for messages. By default it sleeps until it is woken. With a Java or C process on the stream it polls. */
   readonly idleStrategy?: IdleStrategy;
   /** Whether polling keeps the process alive. Default true. */
   readonly keepAlive?: boolean;
@@ -25,6 +26,8 @@ export interface PollingOptions {
 /** The part of a subscription that polling uses. */
 export interface Pollable {
   readonly isClosed: boolean;
+  /** @internal */
+  readonly interest: Interest;
   poll(handler: FragmentHandler, fragmentLimit: number): number;
 }
 
@@ -51,7 +54,7 @@ export class Polling {
     this.#conductor = conductor;
     this.#handler = handler;
     this.#fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
-    this.#pace = new EventLoopPace(conductor.scheduler, conductor.clock, options);
+    this.#pace = new EventLoopPace(pollable.interest, options);
     this.finished = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;
@@ -71,9 +74,12 @@ export class Polling {
     return this.#isRunning;
   }
 
-  /** Polls as soon as possible, because a message is expected. @internal */
-  wake(): void {
-    this.#pace.wake();
+  /** Sets whether a message is expected. Only then does polling keep the process alive. @internal */
+  setAwaited(isAwaited: boolean): void {
+    this.#pace.keepAlive = isAwaited;
+    if (isAwaited) {
+      this.#pace.expectWork();
+    }
   }
 
   /** Stops polling. No handler is called after this returns; if called inside a handler, the current poll is completed first. Idempotent. */

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits on the event loop until a condition of a resource holds. Checks the condition once per millisecond and services the client in
- * between.
+ * Waits on the event loop until a condition of a resource holds. A client that the application invokes is serviced
+ * meanwhile, once per millisecond.
  */
 
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
-import { delay } from '../conductor/delay.ts';
+import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
-
-const ROUND_MS = 1;
+import { DeadlineTimer } from '../waiting/deadline-timer.ts';
+import type { Interest } from '../waiting/interest.ts';
+import { EventLoopPace } from './event-loop-pace.ts';
 
 /** Options of a wait. */
 export interface EventWaitOptions {
@@ -20,8 +21,11 @@ export interface EventWaitOptions {
   readonly timeoutMs?: number;
 }
 
-/** Describes the awaited event in error messages. */
+/** The awaited event. */
 export interface Awaited {
+  /** Is notified when the condition may have changed. */
+  readonly interest: Interest;
+  /** For error messages. */
   readonly what: string;
   readonly advice: string;
 }
@@ -34,7 +38,7 @@ export interface Awaited {
  */
 export async function waitFor<T>(
   conductor: ClientPort,
-  { what, advice }: Awaited,
+  { interest, what, advice }: Awaited,
   probe: () => T | undefined,
   options: EventWaitOptions = {},
 ): Promise<T> {
@@ -42,19 +46,28 @@ export async function waitFor<T>(
   const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
   const { clock } = conductor;
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-  for (;;) {
-    signal?.throwIfAborted();
-    const found = probe();
-    if (found !== undefined) {
-      return found;
+  const pace = new EventLoopPace(interest, { eagerTurns: 0 });
+  const timer = new DeadlineTimer(conductor, () => pace.wake());
+  const removeListener = onAbort(signal, () => interest.notify());
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      const found = probe();
+      if (found !== undefined) {
+        return found;
+      }
+      if (conductor.isClosed) {
+        throw new AeronError('CLOSED', `the client was closed while waiting for ${what}`);
+      }
+      if (clock.nanoTime() >= deadlineNs) {
+        throw new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
+      }
+      timer.cover(deadlineNs);
+      await pace.untilNextPoll(0, conductor.isInvoked);
+      conductor.service();
     }
-    if (conductor.isClosed) {
-      throw new AeronError('CLOSED', `the client was closed while waiting for ${what}`);
-    }
-    if (clock.nanoTime() >= deadlineNs) {
-      throw new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
-    }
-    await delay(conductor.scheduler, ROUND_MS, signal);
-    conductor.service();
+  } finally {
+    timer.clear();
+    removeListener();
   }
 }

@@ -6,12 +6,14 @@
 import type { LogBuffers } from '@aeron/codecs/internal';
 import {
   activeTransportCount,
+  consumedStepLength,
   endOfStreamPosition,
   isPublicationRevoked,
+  logTopic,
   positionBitsToShift,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
+import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
 import type { ImageParameters, SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
 import { lagAt } from './image-lag.ts';
 import type { Subscription } from './subscription.ts';
@@ -38,7 +40,13 @@ export abstract class ImageState {
   readonly subscriberPositionId: number;
   /** @internal For the conductor. */
   readonly logBuffers: LogBuffers;
+  /** @internal Makes new data wake this client. An agent that waits for something else instead may close it. */
+  readonly dataWatch: Watch;
 
+  protected readonly dataTopic: Topic;
+  protected readonly consumedTopic: Topic;
+  /** The driver is woken when one of these bits of the position changes. */
+  protected readonly stepMask: number = 0;
   protected readonly counterValues: AtomicBuffer = NO_COUNTERS;
   /** Offset of the subscriber position in `counterValues`, in bytes. */
   protected readonly counterOffset: number = 0;
@@ -65,6 +73,11 @@ export abstract class ImageState {
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
     this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
+    const { poller } = parameters.conductor;
+    this.dataTopic = logTopic(poller.file, logBuffers.metadata, 'data');
+    this.consumedTopic = logTopic(poller.file, logBuffers.metadata, 'consumed');
+    this.stepMask = poller.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
+    this.dataWatch = poller.watch(this.dataTopic, 'standing', this.subscription.interest);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */
@@ -140,6 +153,7 @@ export abstract class ImageState {
     this.#finalPosition = this.counterValues.getInt64Volatile(this.counterOffset);
     this.#finalEndOfStreamPosition = endOfStreamPosition(metadata);
     this.#wasRevoked = isPublicationRevoked(metadata);
+    this.dataWatch.close();
     this.closed = true;
   }
 

@@ -180,6 +180,7 @@ export class Image extends ImageState {
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
       frameLength > this.#readableLength - offset ||
       words[(offset >> 2) + 1] !== WHOLE_MESSAGE ||
+      ((offset ^ unreadOffset) & this.stepMask) !== 0 ||
       words[(offset >> 2) + TERM_ID_WORD] !== this.#termId
     ) {
       return undefined;
@@ -362,8 +363,21 @@ export class Image extends ImageState {
   }
 
   #publish(position: number): void {
-    if (!this.closed) {
-      this.counterValues.putInt64Release(this.counterOffset, position);
+    if (this.closed) {
+      return;
+    }
+    const changedBits = (this.counterValues.int32[this.counterOffset >> 2] as number) ^ position;
+    this.counterValues.putInt64Release(this.counterOffset, position);
+    this.#signal(changedBits);
+  }
+
+  #signal(changedBits: number): void {
+    if ((changedBits & this.stepMask) !== 0) {
+      this.consumedTopic.signal();
+    }
+    if ((changedBits & -this.termBufferLength) !== 0) {
+      // A poll that only passes the padding at the end of a term finds nothing. Its caller must not sleep yet.
+      this.dataTopic.signal();
     }
   }
 
@@ -377,7 +391,12 @@ export class Image extends ImageState {
       offset < this.#readableLength &&
       words[word + 1] === this.#termBeginHigh
     ) {
-      storeInt32Release(words, word, (this.#termBeginLow + offset) | 0);
+      const low = (this.#termBeginLow + offset) | 0;
+      const changedBits = (words[word] as number) ^ low;
+      storeInt32Release(words, word, low);
+      if ((changedBits & this.stepMask) !== 0) {
+        this.#signal(changedBits);
+      }
     } else {
       this.#publish(termBeginPosition + offset);
     }

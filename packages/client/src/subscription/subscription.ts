@@ -22,6 +22,7 @@ import { MessageIterator, type MessagesOptions } from '../streams/message-iterat
 import { MessageReader } from '../streams/message-reader.ts';
 import { Polling, type PollingOptions } from '../streams/polling.ts';
 import { type EventWaitOptions, waitFor } from '../streams/wait-for.ts';
+import type { Interest } from '../waiting/interest.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
 
@@ -39,6 +40,8 @@ export class Subscription {
   readonly registrationId: number;
   readonly availableImageHandler: AvailableImageHandler | undefined;
   readonly unavailableImageHandler: UnavailableImageHandler | undefined;
+  /** @internal Is notified when there may be something new to read. */
+  readonly interest: Interest;
 
   readonly #conductor: SubscriptionPort;
   #images: readonly Image[] = NO_IMAGES;
@@ -51,6 +54,7 @@ export class Subscription {
 
   constructor(parameters: SubscriptionParameters) {
     this.#conductor = parameters.conductor;
+    this.interest = parameters.conductor.poller.newInterest();
     this.channel = parameters.channel;
     this.streamId = parameters.streamId;
     this.registrationId = parameters.registrationId;
@@ -238,7 +242,7 @@ export class Subscription {
       this.#checkOpen();
       return this.#images.find(isWanted);
     };
-    return await waitFor(this.#conductor, { what, advice: NO_IMAGE_ADVICE }, probe, options);
+    return await waitFor(this.#conductor, { interest: this.interest, what, advice: NO_IMAGE_ADVICE }, probe, options);
   }
 
   /**
@@ -343,6 +347,7 @@ export class Subscription {
   /** @internal @cold */
   addImage(image: Image): void {
     this.#images = [...this.#images, image];
+    this.interest.notify();
   }
 
   /** @internal @cold */
@@ -351,6 +356,7 @@ export class Subscription {
     if (removed !== undefined) {
       removed.closeLocally();
       this.#images = this.#images.filter((image) => image !== removed);
+      this.interest.notify();
     }
     return removed;
   }
@@ -363,6 +369,8 @@ export class Subscription {
     for (const image of images) {
       image.closeLocally();
     }
+    this.interest.notify();
+    this.#conductor.poller.anything.notify();
     return images;
   }
 

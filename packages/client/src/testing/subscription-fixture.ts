@@ -9,6 +9,7 @@ import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { DestinationChange, SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
+import { Poller } from '../waiting/poller.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 
 const COUNTERS_LENGTH = 64 * 128;
@@ -85,6 +86,7 @@ class RecordingPort implements SubscriptionPort {
   isClosed = false;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly poller: Poller;
   readonly reported: unknown[] = [];
   readonly calls: unknown[][] = [];
   status = 1;
@@ -94,6 +96,7 @@ class RecordingPort implements SubscriptionPort {
   constructor(clock: Clock, scheduler: Scheduler) {
     this.clock = clock;
     this.scheduler = scheduler;
+    this.poller = new Poller({ clock, scheduler });
   }
 
   reportError(error: unknown): void {

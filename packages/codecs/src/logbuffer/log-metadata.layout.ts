@@ -49,7 +49,8 @@ export const logMetadata = offsets(
     type: u8.at(497).about('0 concurrent publication, 1 exclusive publication, 2 image.'),
     pad3: reserved(2).at(498),
     untetheredLingerTimeoutNs: i64.at(500).about('Not aligned to 8: no ordered access.'),
-    unused: reserved(3588).at(508),
+    unused: reserved(3396).at(508),
+    wakeTopics: bytes(192).at(3904).about('Not in the reference: who sleeps until this log changes (ADR 110).'),
   },
   { doc: 'Metadata of a log buffer.', source: 'aeron-client/LogBufferDescriptor' },
 );

@@ -8,6 +8,8 @@
  *     new RingQueues<Queues>(memory)                                     // in each thread, over the same memory
  */
 import { assert } from '../errors/assert.ts';
+import { NO_TOPIC, type Topic } from '../wake/topic.ts';
+import type { WatchSet } from '../wake/watch-set.ts';
 import { type AgentInbox, type AgentProxy, ThreadLocalQueue } from './agent-queue.ts';
 import { createQueueMemory, RingQueueInbox, RingQueueProxy } from './ring-queue.ts';
 
@@ -46,16 +48,26 @@ export function createRingQueueMemory<Contents>(names: readonly (keyof Contents)
 
 export class RingQueues<Contents> implements AgentQueues<Contents> {
   readonly #memory: RingQueueMemory<Contents>;
+  readonly #topicOf: (name: keyof Contents) => Topic;
+  readonly #watches: WatchSet | undefined;
 
-  constructor(memory: RingQueueMemory<Contents>) {
+  /** @param topicOf what wakes the receiving end of a queue. @param watches of this thread. */
+  constructor(
+    memory: RingQueueMemory<Contents>,
+    topicOf: (name: keyof Contents) => Topic = () => NO_TOPIC,
+    watches?: WatchSet,
+  ) {
+    this.#topicOf = topicOf;
+    this.#watches = watches;
     this.#memory = memory;
   }
 
   proxy<N extends keyof Contents>(name: N): AgentProxy<Contents[N]> {
-    return new RingQueueProxy(this.#memoryOf(name));
+    return new RingQueueProxy(this.#memoryOf(name), this.#topicOf(name));
   }
 
   inbox<N extends keyof Contents>(name: N): AgentInbox<Contents[N]> {
+    this.#watches?.add(this.#topicOf(name));
     return new RingQueueInbox(this.#memoryOf(name));
   }
 

@@ -8,6 +8,7 @@
 import { assert } from '../errors/assert.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Scheduler } from '../platform/ports.ts';
+import type { Sleeper } from '../wake/sleeper.ts';
 import type { Agent } from './agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
@@ -27,6 +28,8 @@ const SHORT_PARKS_AS_YIELDS = 12;
 
 export interface AgentRunnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
+  /** Its signals end a park. */
+  readonly sleeper?: Sleeper | undefined;
 }
 
 export interface EventLoopOptions {
@@ -42,6 +45,9 @@ export class AgentRunner {
   readonly #invoker: AgentInvoker;
   readonly #idleStrategy: IdleStrategy;
   readonly #slice = (): void => this.#runSlice();
+  readonly #sleeper: Sleeper | undefined;
+  readonly #onRing = (): void => this.wake();
+  #isParkLong = false;
   #loop: EventLoopOptions | undefined;
   #keepAlive = true;
   #handle: unknown;
@@ -54,6 +60,7 @@ export class AgentRunner {
   constructor(options: AgentRunnerOptions) {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
+    this.#sleeper = options.sleeper;
     this.closed = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
@@ -124,6 +131,11 @@ export class AgentRunner {
     let answer = IDLE_YIELD;
     this.#isInSlice = true;
     try {
+      this.#sleeper?.takeSignals();
+      if (this.#isParkLong) {
+        this.#isParkLong = false;
+        this.agent.onResume?.();
+      }
       answer = this.#runPasses();
     } catch (error) {
       this.#fail(error);
@@ -162,6 +174,11 @@ export class AgentRunner {
     }
     const { scheduler } = this.#loop as EventLoopOptions;
     this.#isParked = answer > 0 && (answer >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
+    if (this.#isParked && this.#sleeper !== undefined) {
+      this.#sleeper.listen(this.#onRing);
+      this.#isParked = this.#sleeper.fallAsleep();
+      this.#isParkLong = answer > TIMER_RESOLUTION_NS;
+    }
     if (this.#isParked) {
       this.#handle = scheduler.after(
         Math.max(1, Math.round(answer / TIMER_RESOLUTION_NS)),

@@ -14,13 +14,13 @@ export interface Agent {
    * @throws AgentTerminationError to end the agent.
    */
   doWork(): number;
-  /** Whether the agent has nothing to look after and may be polled less often; default false. */
+  /** Whether all its work either wakes its thread or can wait for the end of a long park; default false. */
   readonly isDormant?: boolean;
   /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
   readonly needsEventLoop?: boolean;
-  /** Whether a duty cycle would find something to do. Called between the duty cycles of a dormant agent; default true. */
+  /** Whether a duty cycle would find something to do. Called after a long park without a wake-up; default true. */
   hasPendingWork?(): boolean;
-  /** Called before the first duty cycle after a rest, so that the pause is not taken for a stall. */
+  /** Called before the first duty cycle after a long park, so that the pause is not taken for a stall. */
   onResume?(): void;
   /** Called once after the last `doWork`, also if that failed. */
   onClose?(): void;

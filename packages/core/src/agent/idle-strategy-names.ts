@@ -11,6 +11,7 @@ import {
   BackoffIdleStrategy,
   ControllableIdle,
   ControllableIdleStrategy,
+  DEFAULT_BACKOFF,
   FixedIdleStrategy,
   IDLE_CONTINUE,
   IDLE_YIELD,
@@ -64,6 +65,12 @@ const STRATEGIES: Readonly<Record<string, Row>> = {
   backoff: {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],
     create: (_alias, context) => createBackoff(context.initArgs),
+  },
+  // The runner of a thread does the sleeping: see threads/wake-idle.ts. Arguments ask for the plain backoff.
+  wake: {
+    otherNames: [],
+    create: (alias, { initArgs }) =>
+      initArgs ? createBackoff(initArgs) : new BackoffIdleStrategy(DEFAULT_BACKOFF, alias),
   },
   controllable: {
     otherNames: ['org.agrona.concurrent.ControllableIdleStrategy'],

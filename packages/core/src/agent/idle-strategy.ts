@@ -63,7 +63,7 @@ export const DEFAULT_BACKOFF: BackoffLimits = Object.freeze({
  * @source agrona/BackoffIdleStrategy
  */
 export class BackoffIdleStrategy implements IdleStrategy {
-  readonly alias = 'backoff';
+  readonly alias: string;
   private readonly maxSpins: number;
   private readonly maxYields: number;
   private readonly minParkPeriodNs: number;
@@ -72,7 +72,8 @@ export class BackoffIdleStrategy implements IdleStrategy {
   private parkPeriodNs: number;
 
   /** Does not check the limits; `createIdleStrategy` does. */
-  constructor(limits: BackoffLimits = DEFAULT_BACKOFF) {
+  constructor(limits: BackoffLimits = DEFAULT_BACKOFF, alias = 'backoff') {
+    this.alias = alias;
     this.maxSpins = limits.maxSpins;
     this.maxYields = limits.maxYields;
     this.minParkPeriodNs = limits.minParkPeriodNs;

@@ -7,6 +7,7 @@ import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { OneToOneRingBuffer } from '../concurrent/one-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';
 import { AeronError } from '../errors/aeron-error.ts';
+import { NO_TOPIC, type Topic } from '../wake/topic.ts';
 import type { AgentInbox, AgentProxy } from './agent-queue.ts';
 
 const COMMAND_TYPE_ID = 1;
@@ -22,8 +23,11 @@ export function createQueueMemory(): SharedArrayBuffer {
 /** The sending end. Create it in one thread only. */
 export class RingQueueProxy<Command> implements AgentProxy<Command> {
   readonly #ring: OneToOneRingBuffer;
+  readonly #topic: Topic;
 
-  constructor(memory: SharedArrayBuffer) {
+  /** @param topic wakes the thread of the receiving end. */
+  constructor(memory: SharedArrayBuffer, topic = NO_TOPIC) {
+    this.#topic = topic;
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
   }
 
@@ -33,7 +37,9 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
 
   offer(command: Command): boolean {
     const bytes = new TextEncoder().encode(JSON.stringify(command, bigIntToJson));
-    return this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
+    const isTaken = this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
+    this.#topic.signal();
+    return isTaken;
   }
 }
 

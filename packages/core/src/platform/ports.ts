@@ -117,6 +117,8 @@ export interface Files {
   open(path: string, mode: FileMode): OpenFile;
   /** Number of syncs that run in the background, started by this thread. */
   readonly pendingSyncCount: number;
+  /** Calls `listener` whenever such a sync has ended. @returns a function that removes the listener. */
+  onSyncEnd(listener: () => void): () => void;
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
   /** Absolute path with symbolic links resolved as far as the path exists. */
@@ -424,6 +426,43 @@ export interface Diagnostics {
   subscribe(name: string, listener: (message: unknown) => void): () => void;
 }
 
+/** The end of a doorbell at which one thread sleeps. */
+export interface Doorbell {
+  /** Calls `listener` on the event loop after the bell was rung. Several rings can cause one call. Call it once. */
+  listen(listener: () => void): void;
+  /** Sets whether listening keeps the process alive; default false. */
+  holdProcess(isHeld: boolean): void;
+  /** Lets another thread claim the doorbell. The end of the thread does the same. Idempotent. */
+  close(): void;
+}
+
+/** The end of a doorbell that any number of threads and processes can ring. */
+export interface BellPush {
+  /** Never blocks and never throws, whatever has become of the sleeper. */
+  ring(): void;
+  /** Idempotent. */
+  close(): void;
+}
+
+/** Why a wait has ended. `woken`: by the doorbell or a datagram. `event-loop`: the event loop has events to deliver. */
+export type WaitResult = 'timeout' | 'woken' | 'event-loop';
+
+/** Wakes sleeping threads, also those of other processes. A doorbell has a path, and the permissions of a file. */
+export interface Doorbells {
+  /** Interval at which sleepers look for work that was never announced, because its producer was killed. */
+  readonly fallbackIntervalMs: number;
+  /** @returns false if the file system can't hold a doorbell at this path. */
+  create(path: string): boolean;
+  /** @returns undefined if another thread has claimed it, if access is denied, or if the path is no doorbell. */
+  claim(path: string): Doorbell | undefined;
+  /** @returns undefined if access is denied, or if the path is no doorbell. */
+  open(path: string): BellPush | undefined;
+  /** Lets another thread run that waits for this core. */
+  yieldCore(): void;
+  /** Blocks the thread. Timers of the event loop do not end the wait. Undefined if threads can't block. */
+  readonly wait: ((doorbell: Doorbell | undefined, timeoutNs: number) => WaitResult) | undefined;
+}
+
 /** The ports of one thread. */
 export interface Platform {
   readonly clock: Clock;
@@ -435,4 +474,6 @@ export interface Platform {
   readonly host: Host;
   readonly scheduler: Scheduler;
   readonly diagnostics: Diagnostics;
+  /** Undefined where the operating system has none. Everybody polls then. */
+  readonly doorbells: Doorbells | undefined;
 }

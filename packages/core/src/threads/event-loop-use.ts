@@ -50,7 +50,12 @@ export class EventLoopUse {
 
   /** Whether the event loop must turn for the agents. */
   get isNeeded(): boolean {
-    const { datagrams, files } = this.#platform;
+    return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
+  }
+
+  /** As `isNeeded`, without syncs. */
+  get isNeededForNetwork(): boolean {
+    const { datagrams } = this.#platform;
     if (datagrams.wait === undefined) {
       this.#forgetClosed();
     }
@@ -58,7 +63,7 @@ export class EventLoopUse {
       this.#lookups = this.#lookups.filter(({ state }) => state === 'pending');
     }
     const hasSockets = datagrams.wait === undefined && this.#sockets.length > 0;
-    return hasSockets || this.#lookups.length > 0 || files.pendingSyncCount > 0;
+    return hasSockets || this.#lookups.length > 0;
   }
 
   /** Blocks until a datagram arrives or the time is over. Undefined if no socket is open, or if the transport has no such call. */

@@ -5,9 +5,11 @@ import { AgentRunner } from '../agent/agent-runner.ts';
 import type { IdleStrategy } from '../agent/idle-strategy.ts';
 import { AeronError } from '../errors/aeron-error.ts';
 import type { Platform } from '../platform/ports.ts';
-import { DormantIdleStrategy } from './dormant-idle.ts';
+import { Sleeper } from '../wake/sleeper.ts';
+import { WatchSet } from '../wake/watch-set.ts';
 import { EventLoopUse } from './event-loop-use.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';
+import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
  * How an agent shares its thread. A `guest` never blocks the event loop. An `owner` blocks it for up to 20 ms at a time, which idles
@@ -18,7 +20,7 @@ export type ThreadUse = 'guest' | 'owner';
 export interface RunAgentOptions {
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** How long a dormant agent is parked, in ns; 0 (default) follows the idle strategy. */
+  /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
   readonly dormantParkPeriodNs?: number | undefined;
   readonly errorHandler: ErrorHandler;
 }
@@ -39,11 +41,18 @@ export interface RunningAgent {
 /** The platform for all agents of one thread. It tells the runner when the event loop must turn, and wakes it for datagrams. */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUse;
+  /** What wakes the thread. */
+  readonly watches: WatchSet;
 }
 
 export function threadPlatform(platform: Platform): ThreadPlatform {
   const eventLoop = new EventLoopUse(platform);
-  return { ...platform, ...eventLoop.ports, eventLoop };
+  return { ...platform, ...eventLoop.ports, eventLoop, watches: new WatchSet(new Sleeper(), platform.clock) };
+}
+
+/** What wakes the thread of the agents that use this platform. Undefined if the application invokes them. */
+export function threadWatches(platform: Platform): WatchSet | undefined {
+  return (platform as Partial<ThreadPlatform>).watches;
 }
 
 /**
@@ -53,39 +62,46 @@ export function threadPlatform(platform: Platform): ThreadPlatform {
  * @throws Error if `onStart` failed; the agent is closed then.
  */
 export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): RunningAgent {
-  const { agent, dormantParkPeriodNs = 0 } = options;
-  const idleStrategy = new DormantIdleStrategy(options.idleStrategy, agent, dormantParkPeriodNs);
+  const { agent } = options;
   let startError: Error | undefined;
   const errorHandler: ErrorHandler = (error) => {
     startError ??= error;
     options.errorHandler(error);
   };
-  const runner = start({ agent, idleStrategy, errorHandler }, platform, use);
+  const runner = start({ ...options, errorHandler }, platform, use);
   if (!runner.isRunning) {
     throw startError ?? new AeronError('AERON', `agent did not start: role=${agent.roleName}`);
   }
   platform.eventLoop.onReadable = () => runner.wake();
+  const removeListener = platform.files.onSyncEnd(() => runner.wake());
+  const release = (): void => {
+    removeListener();
+    platform.watches.sleeper.close();
+  };
+  runner.closed.then(release, release);
   return runner;
 }
 
-function start(
-  options: RunAgentOptions & { readonly idleStrategy: DormantIdleStrategy },
-  platform: ThreadPlatform,
-  use: ThreadUse,
-): AgentRunner | ThreadOwnerRunner {
-  const { clock, scheduler, eventLoop } = platform;
+function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): AgentRunner | ThreadOwnerRunner {
+  const { clock, scheduler, eventLoop, watches, doorbells } = platform;
+  const { agent, errorHandler, idleStrategy: backoff, dormantParkPeriodNs = 0 } = options;
+  const isWoken = backoff.alias === 'wake';
+  const seesSyncs = isWoken && doorbells?.wait !== undefined;
+  const needsEventLoop = (): boolean =>
+    use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
+  const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
+  // A guest that spins would hold up the application, which may be what it waits for.
+  const wake = { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin: use === 'owner' };
+  const idling = isWoken
+    ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
+    : { idleStrategy: backoff };
   if (use === 'guest') {
-    const runner = new AgentRunner(options);
+    const runner = new AgentRunner({ agent, errorHandler, ...idling });
     runner.startOnEventLoop({ scheduler, clock });
     return runner;
   }
   const runner = new ThreadOwnerRunner(
-    {
-      ...options,
-      dormancy: options.idleStrategy,
-      needsEventLoop: () => eventLoop.isNeeded || options.agent.needsEventLoop === true,
-      wait: () => eventLoop.wait,
-    },
+    { agent, errorHandler, ...idling, needsEventLoop, wait: () => eventLoop.wait },
     platform,
   );
   runner.start();

@@ -16,7 +16,7 @@ export interface Server {
   /** What runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** How long a dormant agent is parked, in ns; 0 (default) follows the idle strategy. */
+  /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
   readonly dormantParkPeriodNs?: number | undefined;
   /** Running threads with the other agents. They are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;

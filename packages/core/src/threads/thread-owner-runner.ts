@@ -8,7 +8,8 @@ import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
 import { toError } from '../errors/to-error.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Datagrams, Platform, WaitResult } from '../platform/ports.ts';
+import type { Sleeper } from '../wake/sleeper.ts';
 
 /** The event loop gets a turn this often, if the agent does not wait for it. A duty cycle and a park may come on top. */
 const SLICE_NS = 20_000_000;
@@ -18,6 +19,10 @@ const EVENT_LOOP_SLICE_NS = 200_000;
 const TIMER_RESOLUTION_NS = 1_000_000;
 /** Linux sleeps up to this much longer than asked. Shorter idle times become a turn of the event loop. */
 const TIMER_SLACK_NS = 50_000;
+/** Long parks follow each other without a duty cycle for at most this time. */
+const REST_NS = 100_000_000;
+
+type Ports = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'doorbells' | 'files'>>;
 
 export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
@@ -25,8 +30,8 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly needsEventLoop?: () => boolean;
   /** Returns a call that parks until a datagram arrives; undefined while there is none. Default: the platform's `park`. */
   readonly wait?: () => ((durationNs: number) => void) | undefined;
-  /** Tells when a dormant agent rests; default never. */
-  readonly dormancy?: { readonly isResting: boolean; readonly parksPerTurn: number };
+  /** Its signals end a park, and so do the events of the event loop. */
+  readonly sleeper?: Sleeper | undefined;
 }
 
 export class ThreadOwnerRunner {
@@ -37,10 +42,9 @@ export class ThreadOwnerRunner {
   readonly #needsEventLoop: () => boolean;
   readonly #wait: () => ((durationNs: number) => void) | undefined;
   readonly #agent: Agent;
-  readonly #dormancy: ThreadOwnerOptions['dormancy'];
-  /** Park period of the rest in progress; 0 if the agent does not rest. */
-  #restNs = 0;
-  readonly #ports: Pick<Platform, 'clock' | 'scheduler' | 'threads'>;
+  readonly #sleeper: Sleeper | undefined;
+  readonly #onRing = (): void => this.wake();
+  readonly #ports: Ports;
   readonly #slice = (): void => this.#runSlice();
   #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
   #isStopping = false;
@@ -49,14 +53,15 @@ export class ThreadOwnerRunner {
   #handle: unknown;
   /** Whether the next slice waits for a timer. */
   #isParked = false;
+  #isParkLong = false;
 
-  constructor(options: ThreadOwnerOptions, ports: Pick<Platform, 'clock' | 'scheduler' | 'threads'>) {
+  constructor(options: ThreadOwnerOptions, ports: Ports) {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
     this.#needsEventLoop = options.needsEventLoop ?? (() => false);
     this.#wait = options.wait ?? (() => undefined);
     this.#agent = options.agent;
-    this.#dormancy = options.dormancy;
+    this.#sleeper = options.sleeper;
     this.#ports = ports;
     this.closed = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -110,6 +115,7 @@ export class ThreadOwnerRunner {
   #runSlice(): void {
     this.#handle = undefined;
     try {
+      this.#resume();
       this.#next(this.#needsEventLoop() ? this.#runUntilIdle() : this.#runParking());
     } catch (error) {
       this.#settle.reject(toError(error));
@@ -138,43 +144,87 @@ export class ThreadOwnerRunner {
   }
 
   #runParking(): number {
-    const { clock, threads } = this.#ports;
-    const endNs = clock.nanoTime() + SLICE_NS;
+    const { clock, files } = this.#ports;
+    const startNs = clock.nanoTime();
     const wait = this.#wait(); // once per slice: a socket opened during the slice is waited for from the next one on
-    const park = wait ?? ((durationNs: number) => threads.park(durationNs));
-    if (this.#restNs > 0) {
-      this.#restNs = this.#rest(park, this.#restNs) ? 0 : this.#restNs;
-      return IDLE_YIELD;
-    }
+    let busySinceNs = startNs;
     do {
       const answer = this.#idleStrategy.idle(this.#invoker.invoke());
-      if (answer > 0 && this.#dormancy?.isResting === true) {
-        this.#restNs = this.#rest(park, answer) ? 0 : answer;
-        return IDLE_YIELD;
+      const nowNs = clock.nanoTime();
+      if (answer > 0 && this.#sleeper !== undefined) {
+        // The event loop turns before a sleep. After it, that would delay the work.
+        if (nowNs - startNs >= SLICE_NS || !this.#mayRun || this.#needsEventLoop() || !this.#sleep(answer, wait)) {
+          break;
+        }
+        busySinceNs = clock.nanoTime();
+        continue;
       }
-      if (answer !== IDLE_CONTINUE) {
-        park(answer === IDLE_YIELD ? 0 : answer);
+      this.#park(answer, wait);
+      // The end of a sync arrives on the event loop.
+      if (nowNs + Math.max(answer, 0) - busySinceNs >= (files?.pendingSyncCount ? EVENT_LOOP_SLICE_NS : SLICE_NS)) {
+        break;
       }
-    } while (this.#mayRun && clock.nanoTime() < endNs && !this.#needsEventLoop());
+    } while (this.#mayRun && !this.#needsEventLoop());
     return IDLE_YIELD;
   }
 
-  /** Parks until the agent has pending work or the event loop is due. @returns whether there is pending work. */
-  #rest(park: (durationNs: number) => void, durationNs: number): boolean {
-    const agent = this.#agent;
-    const parkCount = this.#dormancy?.parksPerTurn ?? 1;
-    for (let i = 0; i < parkCount; i++) {
-      park(durationNs);
-      if (agent.hasPendingWork?.() !== false) {
-        agent.onResume?.();
-        return true;
-      }
+  #park(answer: number, wait: Datagrams['wait']): void {
+    if (answer === IDLE_CONTINUE) {
+      return;
     }
-    return false;
+    if (wait === undefined) {
+      this.#ports.threads.park(Math.max(answer, 0));
+    } else {
+      wait(Math.max(answer, 0));
+    }
+  }
+
+  /** Blocks until there is work, or the time is over. @returns false if the event loop has events to deliver. */
+  #sleep(durationNs: number, wait: Datagrams['wait']): boolean {
+    const sleeper = this.#sleeper as Sleeper;
+    const waitForAll = this.#ports.doorbells?.wait;
+    let result: WaitResult = 'woken';
+    this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
+    if (waitForAll === undefined) {
+      this.#park(durationNs, wait);
+    } else if (sleeper.fallAsleep()) {
+      let leftNs = this.#isParkLong ? REST_NS : 0;
+      // A duty cycle with cold caches costs much more than asking the agent.
+      do {
+        result = waitForAll(sleeper.doorbell, durationNs);
+        leftNs -= durationNs;
+      } while (result === 'timeout' && leftNs > 0 && this.#agent.hasPendingWork?.() === false);
+    }
+    this.#resume();
+    return result !== 'event-loop';
+  }
+
+  #resume(): void {
+    this.#sleeper?.takeSignals();
+    if (this.#isParkLong && this.#mayRun) {
+      this.#isParkLong = false;
+      this.#agent.onResume?.();
+    }
+  }
+
+  /** Prepares a park on the event loop. @returns its duration, or IDLE_YIELD if there is a signal already. */
+  #fallAsleep(durationNs: number): number {
+    const sleeper = this.#sleeper;
+    if (sleeper?.doorbell === undefined) {
+      return durationNs;
+    }
+    if (durationNs < TIMER_RESOLUTION_NS) {
+      this.#sleep(durationNs, undefined);
+      return IDLE_YIELD;
+    }
+    this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
+    sleeper.listen(this.#onRing);
+    return sleeper.fallAsleep() ? durationNs : IDLE_YIELD;
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(answer: number): void {
+  #next(idleAnswer: number): void {
+    const answer = idleAnswer > 0 && this.#mayRun ? this.#fallAsleep(idleAnswer) : idleAnswer;
     const { scheduler, threads } = this.#ports;
     this.#handle = undefined;
     this.#isParked = answer >= TIMER_RESOLUTION_NS;

@@ -6,7 +6,15 @@
  *     conductor ──to-sender──▶ sender ──from-sender──▶ conductor
  *     conductor ──to-receiver──▶ receiver ──from-receiver──▶ conductor
  */
-import type { AgentQueues, RingQueueMemory } from '@aeron/core/internal';
+import {
+  type AgentQueues,
+  namedTopic,
+  type RingQueueMemory,
+  RingQueues,
+  type TopicName,
+  threadWatches,
+} from '@aeron/core/internal';
+import type { AgentResources } from '../driver-resources.ts';
 import type { NativeResourceAnswer, NativeResourceCommand } from '../resources/native-resource-commands.ts';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
 
@@ -31,3 +39,21 @@ export const QUEUE_NAMES: readonly (keyof QueueContents)[] = [
 
 export type DriverQueues = AgentQueues<QueueContents>;
 export type DriverQueueMemory = RingQueueMemory<QueueContents>;
+
+const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, TopicName>> = {
+  'to-native': 'native',
+  'from-native': 'conductor',
+  'to-sender': 'sender',
+  'from-sender': 'conductor',
+  'to-receiver': 'receiver',
+  'from-receiver': 'conductor',
+};
+
+/** The queues between threads. A command wakes the thread that receives it. */
+export function threadQueues(memory: DriverQueueMemory, { platform, wakeFile }: AgentResources): DriverQueues {
+  return new RingQueues<QueueContents>(
+    memory,
+    (name) => namedTopic(wakeFile, RECEIVING_AGENTS[name]),
+    threadWatches(platform),
+  );
+}

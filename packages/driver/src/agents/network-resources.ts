@@ -3,7 +3,17 @@
  * The resources of sender and receiver: ports, queues, shared memory and settings. None of them is tied to a thread, so an agent gets the
  * same record in its own thread and in the conductor's.
  */
-import type { AgentInbox, AgentProxy, AtomicBuffer, Clock, Datagrams, FileMapper } from '@aeron/core/internal';
+import type {
+  AgentInbox,
+  AgentProxy,
+  AtomicBuffer,
+  Clock,
+  Datagrams,
+  FileMapper,
+  Topic,
+  WakeFile,
+  WatchSet,
+} from '@aeron/core/internal';
 import type { ReceiverConfig, SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { FlowControlSupplier } from '../flow-control/create-flow-control.ts';
@@ -23,6 +33,11 @@ interface NetworkResources<Command, Config> {
   readonly stateMemory: SharedArrayBuffer;
   /** Creates the simulated loss of an endpoint. */
   readonly endpointLoss?: ((channel: UdpChannel) => EndpointLoss) | undefined;
+  readonly wakeFile?: WakeFile | undefined;
+  /** What wakes the thread of the agent. */
+  readonly watches?: WatchSet | undefined;
+  /** Wakes the conductor, if that runs in another thread. */
+  readonly conductorTopic?: Topic | undefined;
   readonly events?: DriverEvents;
 }
 

@@ -23,6 +23,7 @@ import {
   isAeronError,
   NS_PER_MS,
   savedErrorsPath,
+  WAKE_DIRECTORY,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
@@ -30,6 +31,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 const OWN_ENTRIES: ReadonlySet<string> = new Set([
   'cnc.dat',
   'loss-report.dat',
+  WAKE_DIRECTORY,
   PUBLICATIONS_DIRECTORY,
   IMAGES_DIRECTORY,
 ]);

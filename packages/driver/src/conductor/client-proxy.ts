@@ -12,7 +12,7 @@ import {
   type Flyweight,
   IPV4_ADDRESS_LENGTH,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, type BroadcastTransmitter } from '@aeron/core/internal';
+import { AtomicBuffer, type BroadcastTransmitter, NO_TOPIC, type Topic } from '@aeron/core/internal';
 import { logClientMessage } from '../events/command-events.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 
@@ -27,10 +27,12 @@ type Fields<Name extends EventName> = Omit<EventFlyweights[Name], keyof Flyweigh
 export class ClientProxy {
   readonly #transmitter: BroadcastTransmitter;
   readonly #events: DriverEvents;
+  readonly #topic: Topic;
   readonly #buffer = AtomicBuffer.allocate(EVENT_MAX_LENGTH);
   readonly #flyweights = eventFlyweights();
 
-  constructor(transmitter: BroadcastTransmitter, events: DriverEvents) {
+  constructor(transmitter: BroadcastTransmitter, events: DriverEvents, topic = NO_TOPIC) {
+    this.#topic = topic;
     this.#transmitter = transmitter;
     this.#events = events;
   }
@@ -41,6 +43,11 @@ export class ClientProxy {
     const { encodedLength } = Object.assign(message.wrap(this.#buffer, 0), fields);
     logClientMessage(this.#events, EventId[name], this.#buffer, 0, encodedLength);
     this.#transmitter.transmit(EventId[name], this.#buffer, 0, encodedLength);
+    this.wakeClients();
+  }
+
+  wakeClients(): void {
+    this.#topic.signal();
   }
 
   onError(offendingCommandCorrelationId: number, errorCode: number, message: string): void {

@@ -11,6 +11,9 @@ import {
   type CountersManager,
   type ErrorHandler,
   ManagedResources,
+  namedTopic,
+  threadWatches,
+  type WatchSet,
 } from '@aeron/core/internal';
 import type { ReceiverCommand, SenderCommand } from '../agents/agent-commands.ts';
 import type { DriverQueues } from '../agents/driver-queues.ts';
@@ -44,6 +47,8 @@ export class ConductorServices {
   /** Updated once per duty cycle. */
   readonly clock = new CachedClock();
 
+  /** What wakes the conductor's thread. */
+  readonly watches: WatchSet | undefined;
   readonly clientProxy: ClientProxy;
   readonly sender: AgentOutbox<SenderCommand>;
   readonly receiver: AgentOutbox<ReceiverCommand>;
@@ -62,6 +67,8 @@ export class ConductorServices {
   readonly stateSlots: StateSlots;
   /** When the next timer tick is due. */
   nextTickNs = 0;
+  /** Whether `tickWithin` has moved that tick forward. */
+  isTickEarly = false;
 
   constructor(resources: DriverResources, queues: DriverQueues) {
     const { config, stateMemory, onError } = resources;
@@ -74,7 +81,8 @@ export class ConductorServices {
     this.counters = resources.counters;
     this.events = resources.events;
     this.onError = onError;
-    this.clientProxy = new ClientProxy(resources.toClients, resources.events);
+    this.clientProxy = new ClientProxy(resources.toClients, resources.events, namedTopic(resources.wakeFile, 'events'));
+    this.watches = threadWatches(resources.platform);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
     this.natives = new NativeResourceProxy(resources, queues);
@@ -100,6 +108,7 @@ export class ConductorServices {
 
   /** Limits the time until the next timer tick, for a timeout that is shorter than the timer interval. */
   tickWithin(durationNs: number): void {
+    this.isTickEarly ||= durationNs < this.config.timerIntervalNs;
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
   }
 

@@ -5,8 +5,17 @@
  *
  * @source aeron-driver/DriverConductor
  */
-import { type Agent, type Clock, type CycleTime, isAeronError, toError } from '@aeron/core/internal';
+import {
+  type Agent,
+  type Clock,
+  type CycleTime,
+  isAeronError,
+  namedTopic,
+  type Topic,
+  toError,
+} from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
+import { hasAgentThreads } from '../config/thread-settings.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { BlockedCommandsCheck } from './blocked-commands-check.ts';
 import { CommandRunner } from './commands/command-runner.ts';
@@ -27,6 +36,10 @@ export class DriverConductor implements Agent {
   readonly #stages: readonly (() => number)[];
   /** The parts of a timer tick. An error in one part does not affect the others. */
   readonly #tickStages: readonly ((nowNs: number, nowMs: number) => void)[];
+  /** They wake sender and receiver, if those run in other threads. */
+  readonly #senderTopic: Topic;
+  readonly #receiverTopic: Topic;
+  #hasSlept = false;
   #blockedCommands: BlockedCommandsCheck;
   #threadCheckDeadlineNs = 0;
   #epochUpdateDeadlineNs = 0;
@@ -39,13 +52,15 @@ export class DriverConductor implements Agent {
     this.#clock = resources.platform.clock;
     this.#commands = new CommandRunner(services);
     this.#agentEvents = new AgentEvents(queues, services);
+    const threadsFile = hasAgentThreads(config) ? resources.wakeFile : undefined;
+    this.#senderTopic = namedTopic(threadsFile, 'sender');
+    this.#receiverTopic = namedTopic(threadsFile, 'receiver');
+    services.watches?.add(namedTopic(resources.wakeFile, 'conductor'), 'optional');
     this.#stages = [
       () => this.#commands.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => natives.doWork(),
-      () => images.track(clock.now),
-      () => networkPublications.track(clock.now),
-      () => ipcPublications.track(clock.now),
+      () => this.#trackStreams(clock.now),
     ];
     // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
     const ticked = [
@@ -66,16 +81,21 @@ export class DriverConductor implements Agent {
   }
 
   get isDormant(): boolean {
-    const { clients, networkPublications, images, ipcPublications } = this.#services;
-    return [clients, networkPublications, images, ipcPublications].every(({ items }) => items.length === 0);
+    const { networkPublications, images, ipcPublications, nextTickNs, clock, config } = this.#services;
+    const needsPolling = networkPublications.needsPolling || images.needsPolling || ipcPublications.needsPolling;
+    const isTickNear = this.#services.isTickEarly && nextTickNs - clock.now.ns < config.dormantParkPeriodNs;
+    return !needsPolling && !isTickNear && !this.#hasCommands();
   }
 
   hasPendingWork(): boolean {
+    return this.#hasCommands() || this.#clock.nanoTime() > this.#services.nextTickNs;
+  }
+
+  #hasCommands(): boolean {
     const { resources, natives, sender, receiver } = this.#services;
     const { toDriver } = resources;
     return (
       toDriver.producerPosition !== toDriver.consumerPosition ||
-      this.#clock.nanoTime() > this.#services.nextTickNs ||
       this.#commands.isBusy ||
       this.#agentEvents.hasPendingWork ||
       sender.hasUnsent ||
@@ -85,6 +105,7 @@ export class DriverConductor implements Agent {
   }
 
   onResume(): void {
+    this.#hasSlept = true;
     this.#services.resources.conductorDutyCycle.update(this.#clock.nanoTime());
   }
 
@@ -97,10 +118,16 @@ export class DriverConductor implements Agent {
   doWork(): number {
     const now = this.#updateClock();
     let workCount = 0;
+    if (this.#hasSlept && this.hasPendingWork()) {
+      // Commands and timers use the positions of the streams, such as for a subscriber that joins.
+      workCount += this.#services.ipcPublications.track(now);
+    }
+    this.#hasSlept = false;
     if (now.ns > this.#services.nextTickNs || this.#haveClientsEnded(now)) {
       this.#services.nextTickNs = now.ns + this.#services.config.timerIntervalNs;
+      this.#services.isTickEarly = false;
       this.#onTick(now.ns);
-      workCount = 1;
+      workCount++;
     }
     for (let i = 0; i < this.#stages.length; i++) {
       try {
@@ -123,6 +150,19 @@ export class DriverConductor implements Agent {
     sendEndpoints.closeAll();
     receiveEndpoints.closeAll();
     ipcPublications.closeAll();
+  }
+
+  #trackStreams(now: CycleTime): number {
+    const { images, networkPublications, ipcPublications } = this.#services;
+    const imageWorkCount = images.track(now);
+    if (imageWorkCount > 0 || images.needsPolling) {
+      this.#receiverTopic.signal();
+    }
+    const workCount = imageWorkCount + networkPublications.track(now) + ipcPublications.track(now);
+    if (networkPublications.needsPolling) {
+      this.#senderTopic.signal();
+    }
+    return workCount;
   }
 
   #startTimers(): BlockedCommandsCheck {

@@ -33,6 +33,11 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
+/** Timers wake no thread. This keeps each of them from being late by more than a tenth. */
+export function longestParkNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
+  return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 10);
+}
+
 export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (Object.keys(NAMES) as DriverThread[]).map(
   (thread) => [`idle strategy of the ${thread} thread`, (config) => idleStrategyProblem(thread, config)],
 );

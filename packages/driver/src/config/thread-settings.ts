@@ -36,32 +36,28 @@ export const threadSettings = settingsTable(
       property: 'aeron.driver.suppliers.module',
       doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. See `DriverSuppliers`.',
     }),
-    conductorIdleStrategy: idleStrategySetting(
-      'aeron.conductor.idle.strategy',
-      'backoff',
-      'the thread of the conductor',
-    ),
+    conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the thread of the conductor'),
     conductorIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.conductor.idle.strategy'),
-    senderIdleStrategy: idleStrategySetting('aeron.sender.idle.strategy', 'backoff', 'the thread of the sender'),
+    senderIdleStrategy: idleStrategySetting('aeron.sender.idle.strategy', 'wake', 'the thread of the sender'),
     senderIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.sender.idle.strategy'),
-    receiverIdleStrategy: idleStrategySetting('aeron.receiver.idle.strategy', 'backoff', 'the thread of the receiver'),
+    receiverIdleStrategy: idleStrategySetting('aeron.receiver.idle.strategy', 'wake', 'the thread of the receiver'),
     receiverIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.receiver.idle.strategy'),
-    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE, 'sleep-ms', 'the thread of native resources'),
+    nativeResourceAgentIdleStrategy: idleStrategySetting(NATIVE_IDLE, 'wake', 'the thread of native resources'),
     nativeResourceAgentIdleStrategyInitArgs: idleStrategyArgsSetting(NATIVE_IDLE),
     sharedNetworkIdleStrategy: idleStrategySetting(
       'aeron.sharednetwork.idle.strategy',
-      'backoff',
+      'wake',
       'the thread of sender and receiver in SHARED_NETWORK mode',
     ),
     sharedNetworkIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.sharednetwork.idle.strategy'),
-    sharedIdleStrategy: idleStrategySetting('aeron.shared.idle.strategy', 'backoff', 'the thread of SHARED mode'),
+    sharedIdleStrategy: idleStrategySetting('aeron.shared.idle.strategy', 'wake', 'the thread of SHARED mode'),
     sharedIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.shared.idle.strategy'),
     dormantParkPeriodNs: duration({
       property: 'aeron.driver.dormant.park.period',
       default: '20ms',
       doc:
-        'Park time of agents without clients, streams and endpoints, if their idle strategy parks for 1 ms or more. It can delay the ' +
-        'first command. 0: the time of the idle strategy.',
+        'Longest sleep of a thread with the idle strategy `wake`. It can delay timers, and the first command of a Java or C ' +
+        'client. At least 1 ms is used.',
     }),
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The log and counters of an image, shared by the parts of its receiver half. Created once per image. */
 
-import { AtomicCounter } from '@aeron/core/internal';
+import { logTopic } from '@aeron/codecs/internal';
+import { AtomicCounter, type Topic } from '@aeron/core/internal';
 import type { ReceiverImageSpec } from '../agents/agent-commands.ts';
 import type { ReceiverResources } from '../agents/network-resources.ts';
 import { MappedLog } from '../resources/mapped-log.ts';
@@ -16,6 +17,8 @@ export interface ImageContext {
   readonly endpoint: ReceiveChannelEndpoint;
   readonly services: ReceiverServices;
   readonly log: MappedLog;
+  /** Wakes the subscribers. */
+  readonly dataTopic: Topic;
   readonly state: SharedImageState;
   readonly connections: ImageConnections;
   /** Counter `rcv-hwm`, written by the receiver. */
@@ -34,11 +37,11 @@ export interface ImageContext {
 export function createImageContext(
   spec: ReceiverImageSpec,
   endpoint: ReceiveChannelEndpoint,
-  resources: Pick<ReceiverResources, 'mapper' | 'counterValues' | 'stateMemory'>,
+  resources: Pick<ReceiverResources, 'mapper' | 'counterValues' | 'stateMemory' | 'wakeFile'>,
   services: ReceiverServices,
 ): ImageContext {
   const counter = (counterId: number): AtomicCounter => new AtomicCounter(resources.counterValues, counterId);
-  return {
+  const parts = {
     spec,
     endpoint,
     services,
@@ -47,6 +50,7 @@ export function createImageContext(
     hwmPosition: counter(spec.hwmCounterId),
     rebuildPosition: counter(spec.rebuildPositionCounterId),
     naksSent: counter(spec.naksSentCounterId),
-    log: MappedLog.map(resources.mapper, spec.logPath, spec.termLength, services.config.filePageSize),
   };
+  const log = MappedLog.map(resources.mapper, spec.logPath, spec.termLength, services.config.filePageSize);
+  return { ...parts, log, dataTopic: logTopic(resources.wakeFile, log.metadata, 'data') };
 }

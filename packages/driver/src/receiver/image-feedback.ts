@@ -244,6 +244,7 @@ export class ImageFeedback {
     const term = log.terms[indexByTerm(spec.initialTermId, lossTermId)];
     if (term !== undefined && tryFillGap(log.metadata, term, lossTermId, lossTermOffset, lossLength)) {
       services.counters.lossGapFills.incrementRelease();
+      this.#context.dataTopic.signal();
     }
   }
 

@@ -30,8 +30,8 @@ export class ReceiveChannelEndpoints {
     this.#images = images;
   }
 
-  get isEmpty(): boolean {
-    return this.#endpoints.length === 0;
+  get isAwaitingSockets(): boolean {
+    return this.#endpoints.some(isOpening);
   }
 
   find(endpointId: number): ReceiveChannelEndpoint | undefined {
@@ -218,4 +218,8 @@ export class ReceiveChannelEndpoints {
   #forget(endpoint: ReceiveChannelEndpoint): void {
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);
   }
+}
+
+function isOpening({ transports }: ReceiveChannelEndpoint): boolean {
+  return transports.isOpening;
 }

@@ -63,6 +63,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
+  /** Subscribers are woken once for all packets of a pass. */
+  #hasNewData = false;
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
@@ -101,6 +103,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Does one pass. @returns work count. */
   work(now: CycleTime): number {
+    if (this.#hasNewData) {
+      this.#hasNewData = false;
+      this.#context.dataTopic.signal();
+    }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
     this.#conductorChange = change;
@@ -207,6 +213,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const { buffer, offset, length } = datagram;
     this.idlePasses = 0;
     this.#onPacket(datagram);
+    this.#hasNewData = true;
     this.#timestamp?.stamp(buffer, offset, length);
     const term = this.#context.log.terms[indexByTermCount(termCount)];
     if (term !== undefined) {
@@ -250,6 +257,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     putEndOfStreamPosition(log.metadata, eosPosition);
     this.#isEndOfStream = true;
+    this.#hasNewData = true;
     state.endStream();
   }
 

@@ -55,11 +55,11 @@ export class Receiver implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#endpoints.isEmpty && this.#images.count === 0;
+    return !this.#services.outbox.hasUnsent && !this.#endpoints.isAwaitingSockets;
   }
 
   hasPendingWork(): boolean {
-    return !this.#resources.inbox.isEmpty || this.#services.outbox.hasUnsent;
+    return !this.#resources.inbox.isEmpty || this.#images.count > 0 || this.#services.outbox.hasUnsent;
   }
 
   onResume(): void {
@@ -82,6 +82,9 @@ export class Receiver implements Agent {
     workCount += this.#images.work(now);
     workCount += this.#endpoints.onTimers(now);
     this.#checkReResolutions(now);
+    if (workCount > 0) {
+      this.#resources.conductorTopic?.signal();
+    }
     return workCount;
   }
 

@@ -6,7 +6,7 @@
  * @source aeron-driver/SenderProxy
  */
 
-import { ChannelUri, LogBuffers } from '@aeron/codecs/internal';
+import { ChannelUri, LogBuffers, logTopic } from '@aeron/codecs/internal';
 import { AeronError, AtomicCounter, type CachedClock } from '@aeron/core/internal';
 import type { SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF, NO_COUNTER } from '../agents/agent-commands.ts';
@@ -253,7 +253,7 @@ export class SenderCommands {
   ): SenderPublication {
     try {
       checkLog(spec, log);
-      const { counterValues, config } = this.#resources;
+      const { counterValues, config, wakeFile, watches } = this.#resources;
       return new SenderPublication({
         ...this.#shared,
         spec,
@@ -261,6 +261,7 @@ export class SenderCommands {
         state,
         counterValues,
         config,
+        watchData: () => watches?.add(logTopic(wakeFile, log.metadata, 'data')),
         output: new StreamOutput(endpoint, spec.isResponse),
         flowControl: this.#createFlowControl(spec, endpoint),
         onConnected: ({ spec: { isResponse, responseCorrelationId } }) =>
@@ -270,6 +271,10 @@ export class SenderCommands {
       log.close();
       throw error;
     }
+  }
+
+  get isAwaitingSockets(): boolean {
+    return this.#opening.length > 0 || this.#moving.length > 0;
   }
 
   #createFlowControl(spec: SenderPublicationSpec, { channel }: SendChannelEndpoint): FlowControl {

@@ -21,7 +21,14 @@ import {
   type LogBuffers,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, AtomicCounter, type CachedClock, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import {
+  type AtomicBuffer,
+  AtomicCounter,
+  type CachedClock,
+  type CycleTime,
+  Int64Cell,
+  type Watch,
+} from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -55,6 +62,8 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly flowControl: FlowControl;
   readonly counterValues: AtomicBuffer;
   readonly config: SenderConfig;
+  /** Makes new data wake the sender. */
+  readonly watchData?: () => Watch | undefined;
   /** Called for the first receiver. @returns false to be called again in the next pass. */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
@@ -85,6 +94,7 @@ export class SenderPublication {
   readonly #dataSender: DataSender;
   readonly #retransmits: RetransmitHandler;
   readonly #resend: Resend;
+  readonly #watch: Watch | undefined;
   #lastDataNs = 0;
   #lastSetupNs: number;
   /** An idle stream checks only for new data until this time, unless a control frame arrives. */
@@ -150,6 +160,12 @@ export class SenderPublication {
     this.#lastDataNs = nowNs - HEARTBEAT_INTERVAL_NS - 1;
     this.#lastSetupNs = nowNs - SETUP_INTERVAL_NS - 1;
     this.#showRequiredReceivers();
+    this.#watch = options.watchData?.();
+  }
+
+  /** Whether it has a short timer. The others can be late by one long park. */
+  get needsPolling(): boolean {
+    return this.#retransmits.isActive;
   }
 
   /** Does one pass. @returns bytes of data and heartbeats sent. */
@@ -271,6 +287,7 @@ export class SenderPublication {
 
   /** Releases the log. @cold */
   release(): void {
+    this.#watch?.close();
     this.#log.close();
   }
 

@@ -18,6 +18,7 @@ import {
   type Clock,
   type CycleTime,
   DutyCycleTracker,
+  type Topic,
 } from '@aeron/core/internal';
 import type { SenderCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
@@ -47,6 +48,8 @@ export class Sender implements Agent {
   readonly #pollIntervalNs: number;
   readonly #pollRatio: number;
   readonly #reResolutionIntervalNs: number;
+  readonly #conductorTopic: Topic | undefined;
+  #hadShortSend = false;
   #startIndex = 0;
   #passesSincePoll = 0;
   #pollDeadlineNs = 0;
@@ -73,6 +76,7 @@ export class Sender implements Agent {
     this.#endpoints = commands.endpoints;
     this.#controlPoller = new ControlTransportPoller(counters, outbox, events);
     this.#events = events;
+    this.#conductorTopic = resources.conductorTopic;
     this.#onCommand = (command) => commands.onCommand(command);
     this.#pollIntervalNs = config.statusMessageTimeoutNs / 2;
     this.#pollRatio = config.sendToStatusMessagePollRatio;
@@ -80,11 +84,16 @@ export class Sender implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#publications.length === 0 && this.#endpoints.length === 0;
+    for (let i = 0; i < this.#publications.length; i++) {
+      if ((this.#publications[i] as SenderPublication).needsPolling) {
+        return false;
+      }
+    }
+    return !this.#hadShortSend && !this.#outbox.hasUnsent && !this.#commands.isAwaitingSockets;
   }
 
   hasPendingWork(): boolean {
-    return !this.#inbox.isEmpty || this.#outbox.hasUnsent;
+    return !this.#inbox.isEmpty || this.#publications.length > 0 || this.#outbox.hasUnsent;
   }
 
   onResume(): void {
@@ -120,6 +129,10 @@ export class Sender implements Agent {
     if (this.#reResolutionIntervalNs > 0 && this.#reResolutionDeadlineNs < now.ns) {
       this.#reResolutionDeadlineNs = now.ns + this.#reResolutionIntervalNs;
       this.#checkReResolution(now.ns);
+    }
+    this.#hadShortSend = shortSendsBefore !== this.#counters.shortSendCount;
+    if (workCount + bytesSent > 0) {
+      this.#conductorTopic?.signal();
     }
     return workCount + bytesSent;
   }

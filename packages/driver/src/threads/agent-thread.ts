@@ -14,14 +14,14 @@ import {
   CountersManager,
   type ErrorHandler,
   type Platform,
-  RingQueues,
   type RunningAgent,
   runAgent,
   threadPlatform,
+  WakeFile,
 } from '@aeron/core/internal';
-import type { DriverQueueMemory } from '../agents/driver-queues.ts';
+import { type DriverQueueMemory, threadQueues } from '../agents/driver-queues.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
-import { type DriverThread, threadIdleStrategy } from '../config/idle-strategies.ts';
+import { type DriverThread, longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
 import { type AgentRole, createAgent } from '../driver-agents.ts';
 import type { AgentResources } from '../driver-resources.ts';
 import type { DriverSuppliers } from '../driver-suppliers.ts';
@@ -112,9 +112,10 @@ export function startThreadAgents(
     resolverCounterIds,
     stateMemory,
     onError,
+    wakeFile: WakeFile.open(platform, config.aeronDirectoryName),
     events: findDriverEvents(platform),
   };
-  const queues = new RingQueues(data.queues);
+  const queues = threadQueues(data.queues, resources);
   const agent = asOne(
     roles.map((role) => createAgent(role, resources, queues)),
     config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
@@ -124,7 +125,7 @@ export function startThreadAgents(
     {
       agent,
       idleStrategy: threadIdleStrategy(thread, config, status),
-      dormantParkPeriodNs: config.dormantParkPeriodNs,
+      dormantParkPeriodNs: longestParkNs(config),
       errorHandler: onError,
     },
     platform,

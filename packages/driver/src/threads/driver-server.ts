@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Assembles a driver for the calling thread: all agents, or only the conductor if the other agents have their own threads. */
-import { AgentThreads, createRingQueueMemory, RingQueues, type Server } from '@aeron/core/internal';
-import { QUEUE_NAMES, type QueueContents } from '../agents/driver-queues.ts';
+import { AgentThreads, createRingQueueMemory, type Server } from '@aeron/core/internal';
+import { QUEUE_NAMES, type QueueContents, threadQueues } from '../agents/driver-queues.ts';
 import { AssembledDriver, type DriverSetup } from '../assembled-driver.ts';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
+import { longestParkNs } from '../config/idle-strategies.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import { agentThreadPlans } from './agent-thread.ts';
 
@@ -17,7 +18,10 @@ export async function assembleDriverServer(setup: DriverSetup): Promise<Server> 
     return openServer(new AssembledDriver(setup));
   }
   const queues = createRingQueueMemory<QueueContents>(QUEUE_NAMES);
-  const driver = new AssembledDriver(setup, (resources) => new DriverConductor(resources, new RingQueues(queues)));
+  const driver = new AssembledDriver(
+    setup,
+    (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
+  );
   const { config, stateMemory, resolverCounterIds, onError } = driver.resources;
   const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds });
   try {
@@ -33,7 +37,7 @@ function openServer(driver: AssembledDriver, threads?: AgentThreads): Server {
   return {
     agent: driver.agent,
     idleStrategy: driver.idleStrategy(),
-    dormantParkPeriodNs: driver.resources.config.dormantParkPeriodNs,
+    dormantParkPeriodNs: longestParkNs(driver.resources.config),
     threads,
     onError: driver.resources.onError,
     close: () => driver.close(),

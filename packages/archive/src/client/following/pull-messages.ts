@@ -21,8 +21,7 @@ export async function* pullMessages(
   source: MessageSource,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {
-  const { scheduler, clock } = client.config.platform;
-  const pace = new EventLoopPace(scheduler, clock);
+  const pace = new EventLoopPace(client.aeron.poller.anything);
   try {
     for (;;) {
       signal?.throwIfAborted();

@@ -82,7 +82,10 @@
  *   500 |                                     untetheredLingerTimeoutNs                                     |
  *   504 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
- *   508 |                                       reserved (3588 bytes)                                       |
+ *   508 |                                       reserved (3396 bytes)                                       |
+ *       |                                                ...                                                |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3904 |                                      wakeTopics (192 bytes)                                       |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
  * ```
@@ -144,3 +147,5 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
+/** Not in the reference: who sleeps until this log changes (ADR 110). */
+export const LOG_METADATA_WAKE_TOPICS_OFFSET = 3904;

@@ -16,6 +16,7 @@ interface MutableSync {
 export class BackgroundSyncs {
   /** Number of syncs in progress. */
   pendingCount = 0;
+  readonly listeners = new Set<() => void>();
   /** Descriptors with syncs in progress. */
   readonly #descriptors = new Map<number, Descriptor>();
 
@@ -49,6 +50,9 @@ export class BackgroundSyncs {
       sync.error ??= syncing.isClosing ? closeError(descriptor) : undefined;
     }
     sync.state = sync.error === undefined ? 'done' : 'failed';
+    for (const listener of this.listeners) {
+      listener();
+    }
   }
 }
 

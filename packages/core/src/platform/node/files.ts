@@ -21,6 +21,11 @@ export class NodeFiles implements Files {
     return this.#syncs.pendingCount;
   }
 
+  onSyncEnd(listener: () => void): () => void {
+    this.#syncs.listeners.add(listener);
+    return () => void this.#syncs.listeners.delete(listener);
+  }
+
   kind(name: string): PathKind {
     const stats = statsOf(name);
     if (stats === undefined) {

@@ -2,8 +2,10 @@
 /** The ports of this thread, over Node and the operating system. */
 import type { Platform } from '../ports.ts';
 import { NodeClock } from './clock.ts';
+import { BatchTransport } from './datagram/batch/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
 import { NodeDiagnostics } from './diagnostics.ts';
+import { nodeDoorbells } from './doorbells/node-doorbells.ts';
 import { NodeFiles } from './files.ts';
 import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
@@ -21,11 +23,13 @@ export interface NodePlatformOptions {
 
 /** @throws AeronError MAPPING if there is no provider of mapped files, or if the selected one can't be used. */
 export function nodePlatform(options: NodePlatformOptions = {}): Platform {
+  const datagrams = chooseTransport({ transport: 'dgram', ...options.datagrams });
   return {
     clock: new NodeClock(),
     files: new NodeFiles(),
     mapper: chooseMapper(options.mapping),
-    datagrams: chooseTransport({ transport: 'dgram', ...options.datagrams }),
+    datagrams,
+    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams : undefined),
     names: new NodeNames(),
     threads: new NodeThreads(),
     host: new NodeHost(),

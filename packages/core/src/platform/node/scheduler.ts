@@ -9,10 +9,14 @@ interface Handle {
 
 /** Uses the real timers even if a test has replaced the global ones. */
 export class NodeScheduler implements Scheduler {
+  /** The event loop sleeps although an unreferenced immediate is pending. This timer ends that sleep. */
+  #nudge: NodeJS.Timeout | undefined;
+
   soon(callback: () => void, keepAlive = true): unknown {
     const immediate = setImmediate(callback);
     if (!keepAlive) {
       immediate.unref();
+      this.#nudge = this.#nudge?.refresh() ?? setTimeout(() => undefined, 1).unref();
     }
     return { cancel: () => clearImmediate(immediate) } satisfies Handle;
   }

@@ -17,10 +17,16 @@ export class SimulatedFiles implements Files {
   pendingSyncCount = 0;
   readonly #process: SimulatedProcess;
   readonly #scheduler: Scheduler;
+  readonly #syncListeners = new Set<() => void>();
 
   constructor(owner: SimulatedProcess, scheduler: Scheduler) {
     this.#process = owner;
     this.#scheduler = scheduler;
+  }
+
+  onSyncEnd(listener: () => void): () => void {
+    this.#syncListeners.add(listener);
+    return () => void this.#syncListeners.delete(listener);
   }
 
   get #disk(): SimulatedDisk {
@@ -131,6 +137,9 @@ export class SimulatedFiles implements Files {
       } catch (error) {
         sync.state = 'failed';
         sync.error = toError(error);
+      }
+      for (const listener of this.#syncListeners) {
+        listener();
       }
     });
     return sync;

@@ -26,6 +26,8 @@ export class SimulatedHost {
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
+  /** By path. A claimed doorbell has `onRing`. */
+  readonly doorbells = new Map<string, { onRing: (() => void) | undefined }>();
   readonly #nowNs: () => number;
   readonly #clock: { skewMs: number };
   readonly #processes = new Map<number, SimulatedProcess>();

@@ -21,6 +21,7 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { SimulatedDiagnostics } from './simulated-diagnostics.ts';
+import { SimulatedDoorbells } from './simulated-doorbells.ts';
 import { SimulatedFiles } from './simulated-files.ts';
 import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
 import type { SimulatedNameService } from './simulated-names.ts';
@@ -56,6 +57,7 @@ export class SimulatedPlatform implements Platform {
   readonly threads: SimulatedThreads;
   readonly host: Host;
   readonly scheduler: Scheduler;
+  readonly doorbells: SimulatedDoorbells;
   readonly diagnostics: Diagnostics = new SimulatedDiagnostics();
 
   constructor(owner: SimulatedProcess, shared: SharedParts, random: SeededRandom, options: SimulatedProcessOptions) {
@@ -69,6 +71,7 @@ export class SimulatedPlatform implements Platform {
     this.names = { lookup: (host) => shared.names.lookup(host) };
     this.scheduler = new SimulatedScheduler(owner, shared);
     this.files = new SimulatedFiles(owner, this.scheduler);
+    this.doorbells = new SimulatedDoorbells(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions);
     const offered = new Map<string, SharedArrayBuffer>();
     this.host = {

@@ -69,7 +69,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
     },
     environment.services,
   );
-  publication.incRef();
+  publication.incRef(true);
   const subscribe = (params: Partial<SubscriptionParams> = {}) => {
     const link = new SubscriptionLink(
       {
@@ -109,7 +109,7 @@ describe('IpcPublication', () => {
     const { position } = subscribe();
     publication.track();
     log.publishToPosition(4096);
-    publication.decRef();
+    publication.decRef(true);
     expect(publication.state).toBe('DRAINING');
     expect(endOfStreamPosition(log.mapped.metadata)).toBe(4096);
     expect(publication.isAcceptingSubscriptions).toBe(true);
@@ -128,8 +128,8 @@ describe('IpcPublication', () => {
 
   it('stays active while one of several publishers uses it', () => {
     const { publication } = fixture();
-    publication.incRef();
-    publication.decRef();
+    publication.incRef(true);
+    publication.decRef(true);
     publication.onTimeEvent(SECOND);
     expect(publication.state).toBe('ACTIVE');
   });
@@ -147,7 +147,7 @@ describe('IpcPublication', () => {
     expect(isConnected(log.mapped.metadata)).toBe(false);
     publication.onTimeEvent(2 * SECOND);
     expect(publication.state).toBe('LINGER');
-    publication.decRef();
+    publication.decRef(true);
     publication.onTimeEvent(3 * SECOND);
     expect(publication.state).toBe('DONE');
     expect(environment.take()).toEqual(['ended', 'unavailable', 'PUBLICATIONS_REVOKED']);
@@ -156,7 +156,7 @@ describe('IpcPublication', () => {
   it('is also revoked if its last publisher is closed', () => {
     const { environment, publication } = fixture();
     publication.revoke();
-    publication.decRef();
+    publication.decRef(true);
     expect(publication.state).toBe('ACTIVE');
     publication.onTimeEvent(SECOND);
     publication.onTimeEvent(2 * SECOND);
@@ -210,7 +210,7 @@ describe('IpcPublication', () => {
     const { position } = subscribe();
     publication.track();
     const end = log.claimAndDie(100);
-    publication.decRef();
+    publication.decRef(true);
     publication.onTimeEvent(SECOND);
     expect(environment.take()).toEqual(['UNBLOCKED_PUBLICATIONS']);
     position.set(end);
@@ -224,7 +224,7 @@ describe('IpcPublication', () => {
     const blockedAt = log.publish(100);
     log.claimAndDie(100);
     const end = log.publish(100);
-    publication.decRef();
+    publication.decRef(true);
     publication.onTimeEvent(SECOND);
     expect(environment.take()).toEqual([]);
     position.set(blockedAt);
@@ -240,7 +240,7 @@ describe('IpcPublication', () => {
     const { position } = subscribe();
     const blockedAt = log.publish(100);
     const end = log.moveTailAndDie(100);
-    publication.decRef();
+    publication.decRef(true);
     position.set(blockedAt);
     publication.onTimeEvent(SECOND);
     publication.onTimeEvent(SECOND + UNBLOCK_NS);
@@ -325,7 +325,7 @@ describe('IpcPublication', () => {
     publication.track();
     publication.onTimeEvent(5 * SECOND);
     expect(environment.take()).toEqual(['unavailable']);
-    publication.decRef();
+    publication.decRef(true);
     publication.onTimeEvent(9 * SECOND);
     expect(publication.state).toBe('DRAINING');
     publication.onTimeEvent(10 * SECOND);
@@ -367,7 +367,7 @@ describe('IpcPublication', () => {
       publication.track();
     }
     expect(environment.errors).toHaveLength(1);
-    publication.decRef();
+    publication.decRef(true);
     publication.onTimeEvent(SECOND);
     publication.onTimeEvent(2 * SECOND);
     expect(publication.state).toBe('DONE');

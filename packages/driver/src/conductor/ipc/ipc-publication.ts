@@ -32,6 +32,11 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.state === 'ACTIVE' || (this.state === 'DRAINING' && !this.#isDrained());
   }
 
+  /** While all subscribers rest, the conductor consumes in their place. */
+  override get needsPolling(): boolean {
+    return !this.flow.hasSubscribers && this.hasConsumers;
+  }
+
   override isWantedBy(link: SubscriptionLink): boolean {
     return link.kind === 'ipc' && link.streamId === this.streamId && link.wantsSession(this.sessionId);
   }
@@ -66,7 +71,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     if (this.flow.haveSubscribersReached(published)) {
       this.end();
     } else if (this.blockedCheck.unblockAbandoned(published, this.flow.sampleConsumerPosition(published), nowNs)) {
-      this.services.increment('UNBLOCKED_PUBLICATIONS');
+      this.onUnblocked();
     }
   }
 

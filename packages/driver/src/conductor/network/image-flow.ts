@@ -127,6 +127,12 @@ export class ImageFlow extends SubscribedFlow {
     return 1;
   }
 
+  /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */
+  needsPolling(consumedStepLength: number): boolean {
+    const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
+    return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
+  }
+
   /** Whether all subscribers have consumed what is complete. */
   isDrained(): boolean {
     return this.haveSubscribersReached(this.rebuildCounter.getPlain());

@@ -71,6 +71,12 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     return super.hasReachedEndOfLife && this.#isSenderReleased;
   }
 
+  /** Without receivers the sender follows the spies, which signal only now and then. */
+  override get needsPolling(): boolean {
+    const { flow } = this;
+    return flow.hasSubscribers && this.params.spiesSimulateConnection && flow.consumerPosition < flow.endPosition;
+  }
+
   override isWantedBy(link: SubscriptionLink): boolean {
     return link.matchesPublication(this.endpoint.channel, this.streamId, this.sessionId);
   }
@@ -96,7 +102,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     } else {
       const { terms, metadata, termLength } = this.log;
       if (unblockLog(terms, metadata, this.flow.consumerPosition, termLength)) {
-        this.services.increment('UNBLOCKED_PUBLICATIONS');
+        this.onUnblocked();
         return;
       }
       if (this.#shared.hasReceivers) {

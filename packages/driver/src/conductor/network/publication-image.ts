@@ -9,7 +9,7 @@
  * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
  */
 
-import { SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
+import { consumedStepLength, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
@@ -20,6 +20,7 @@ import type { Subscribable, SubscriptionLink } from '../registry/subscription-li
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
+import { StreamTopics } from '../streams/stream-topics.ts';
 import type { ImageFlow } from './image-flow.ts';
 import type { NewImageSpec } from './new-publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -65,6 +66,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #subscribers: StreamSubscribers;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationImageState>;
+  readonly #topics: StreamTopics;
+  readonly #consumedStepLength: number;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
   /** Change number of the shared state when the next two fields were read. */
@@ -87,6 +90,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, services);
     this.#counters = fields.counters;
+    this.#topics = new StreamTopics(this, fields.log.metadata, services);
+    this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = services.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
   }
@@ -109,6 +114,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   get hasReachedEndOfLife(): boolean {
     return this.state === 'DONE' && this.#isReceiverReleased;
+  }
+
+  get needsPolling(): boolean {
+    return this.#isRebuilding && this.#flow.needsPolling(this.#consumedStepLength);
   }
 
   isWantedBy(link: SubscriptionLink): boolean {
@@ -157,6 +166,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   close(): void {
+    this.#topics.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#services.onError);
     this.#services.stateSlots.free(this.stateIndex);

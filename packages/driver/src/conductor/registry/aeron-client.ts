@@ -5,12 +5,16 @@
  * silence of a client is measured by the monotonic clock. Conductor only.
  */
 import { hasClientThreadEnded } from '@aeron/codecs/internal';
-import { type AtomicCounter, type ManagedResource, NS_PER_MS } from '@aeron/core/internal';
+import { type AtomicCounter, type ManagedResource, NO_TOPIC, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { ConductorServices } from '../conductor-services.ts';
 
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
   readonly clientId: number;
+  /** Whether it signals its commands, messages and progress. Java and C clients do not. */
+  readonly isSignalling: boolean;
+  /** Makes the conductor poll for a client that does not signal. */
+  readonly #polling: Watch | undefined;
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
   readonly #heartbeat: AtomicCounter;
@@ -26,6 +30,8 @@ export class AeronClient implements ManagedResource {
 
   constructor(clientId: number, heartbeat: AtomicCounter, services: ConductorServices) {
     this.clientId = clientId;
+    this.isSignalling = services.resources.wakeFile?.isClientDeclared(clientId) === true;
+    this.#polling = this.isSignalling ? undefined : services.watches?.add(NO_TOPIC);
     this.#livenessTimeoutNs = services.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
     this.#services = services;
@@ -78,6 +84,7 @@ export class AeronClient implements ManagedResource {
   }
 
   close(): void {
+    this.#polling?.close();
     this.#heartbeat.close();
   }
 

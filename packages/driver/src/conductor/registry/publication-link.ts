@@ -14,7 +14,7 @@ export class PublicationLink implements ManagedResource {
     this.registrationId = registrationId;
     this.#client = client;
     this.publication = publication;
-    publication.incRef();
+    publication.incRef(client.isSignalling);
   }
 
   /** Its client is checked before it in the same tick. */
@@ -23,6 +23,6 @@ export class PublicationLink implements ManagedResource {
   }
 
   close(): void {
-    this.publication.decRef();
+    this.publication.decRef(this.#client.isSignalling);
   }
 }

@@ -27,6 +27,7 @@ import type { PublicationLogStream } from './log-parameters.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { TrackedStream } from './stream-list.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
+import { StreamTopics } from './stream-topics.ts';
 
 export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
@@ -74,7 +75,10 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected isCorrupt = false;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
+  readonly #topics: StreamTopics;
   #refCount = 0;
+  /** Publishers that do not signal their messages. */
+  #silentCount = 0;
   #isConnected = false;
 
   constructor(fields: PublicationFields, flow: Flow, services: ConductorServices) {
@@ -98,6 +102,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
+    this.#topics = new StreamTopics(this, log.metadata, services);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
   }
@@ -105,6 +110,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   abstract readonly stateIndex: number;
   abstract readonly channelStatusCounterId: number;
   abstract readonly isAcceptingSubscriptions: boolean;
+  abstract readonly needsPolling: boolean;
   abstract isWantedBy(link: SubscriptionLink): boolean;
   /** Whether anybody gets what is published. */
   protected abstract readonly hasConsumers: boolean;
@@ -132,12 +138,14 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   /** A client publishes to it. */
-  incRef(): void {
+  incRef(isSignalling: boolean): void {
+    this.#countSilent(isSignalling ? 0 : 1);
     this.#refCount++;
   }
 
   /** A client has closed its publication. The last one ends the stream. */
-  decRef(): void {
+  decRef(isSignalling: boolean): void {
+    this.#countSilent(isSignalling ? 0 : -1);
     this.#refCount--;
     if (this.#refCount > 0) {
       return;
@@ -155,6 +163,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.add(link, position);
+    this.idlePasses = 0;
     if (this.hasConsumers) {
       this.setConnected(true);
     }
@@ -162,6 +171,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.remove(link, position);
+    this.idlePasses = 0;
     if (!this.hasConsumers) {
       this.setConnected(false);
     }
@@ -179,6 +189,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       }
       const workCount = this.flow.update(hasConsumers);
       this.idlePasses = idlePassesAfter(this.idlePasses, this.flow.hasMoved || workCount > 0);
+      if (workCount > 0) {
+        this.#topics.window.signal();
+      }
       return workCount;
     } catch (error) {
       this.#onCorrupt(error);
@@ -212,6 +225,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   close(): void {
     const { registrationId, log } = this;
+    this.#topics.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.services.onError);
     this.services.natives.free({ logKind: 'publication', registrationId }, log);
@@ -227,14 +241,20 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     const published = this.flow.samplePublisherPosition();
     // An exclusive publication has one publisher, which never leaves a claim behind that blocks others.
     if (!this.isExclusive && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
-      this.services.increment('UNBLOCKED_PUBLICATIONS');
+      this.onUnblocked();
     }
+  }
+
+  protected onUnblocked(): void {
+    this.services.increment('UNBLOCKED_PUBLICATIONS');
+    this.#topics.data.signal();
   }
 
   /** Nothing more will be published. */
   protected endStream(): number {
     const position = this.flow.closeLimit();
     putEndOfStreamPosition(this.log.metadata, position);
+    this.#topics.data.signal();
     return position;
   }
 
@@ -246,6 +266,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#isConnected = value;
     if (isConnected(this.log.metadata) !== value) {
       putIsConnected(this.log.metadata, value);
+      this.#topics.window.signal();
+      this.services.clientProxy.wakeClients();
     }
   }
 
@@ -256,6 +278,11 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     } catch (error) {
       this.#onCorrupt(error);
     }
+  }
+
+  #countSilent(change: number): void {
+    this.#silentCount += change;
+    this.#topics.data.isAnnounced = this.#silentCount === 0;
   }
 
   #onRevoked(nowNs: number): void {

@@ -11,11 +11,15 @@ export interface TrackedStream extends ManagedResource {
   readonly stateIndex: number;
   /** Number of duty cycles in a row without progress. */
   idlePasses: number;
+  /** Whether it can have work soon that nobody signals. */
+  readonly needsPolling: boolean;
   /** Updates flow control. @returns the amount of work done. */
   track(now: CycleTime): number;
 }
 
 export class StreamList<Stream extends TrackedStream> extends ManagedResources<Stream> {
+  /** Result of `track`: whether a stream needs polling. */
+  needsPolling = false;
   readonly #turns: IdleTurns;
   readonly #wakeFlags: WakeFlags | undefined;
 
@@ -35,6 +39,7 @@ export class StreamList<Stream extends TrackedStream> extends ManagedResources<S
     const streams = this.items;
     const wakeFlags = this.#wakeFlags;
     let workCount = 0;
+    this.needsPolling = false;
     this.#turns.begin(streams.length, now);
     const hasWakeFlags = wakeFlags?.begin() ?? false;
     for (let i = 0; i < streams.length; i++) {
@@ -44,6 +49,7 @@ export class StreamList<Stream extends TrackedStream> extends ManagedResources<S
       }
       if (!this.#turns.canSkip(i, stream.idlePasses)) {
         workCount += stream.track(now);
+        this.needsPolling ||= stream.needsPolling;
       }
     }
     return workCount;

@@ -66,6 +66,10 @@ export class BatchTransport implements Datagrams {
     return probeBufferLimits();
   }
 
+  prepareWait(): number {
+    return this.#parts.readiness.prepareWait();
+  }
+
   readonly wait = (timeoutNs: number): void => {
     this.#parts.readiness.wait(timeoutNs);
   };

@@ -97,10 +97,16 @@ export class Readiness {
     return watch.readySurvey !== this.#survey;
   }
 
-  /** Returns when a datagram arrives, the time is over, or a signal arrives. With 0, it only lets other threads run. */
-  wait(timeoutNs: number): void {
+  /** Call it before each sleep. @returns a descriptor that is readable while a socket is; -1 without sockets. */
+  prepareWait(): number {
     this.#hasWaited = true;
     this.#isSurveyOld = true;
+    return this.#epoll;
+  }
+
+  /** Returns when a datagram arrives, the time is over, or a signal arrives. With 0, it only lets other threads run. */
+  wait(timeoutNs: number): void {
+    this.prepareWait();
     if (timeoutNs === 0) {
       this.#yield();
       return;

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One timer for the deadlines of many calls. A call that ends in time costs one comparison. */
+import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+
+/** Node's timers overflow beyond this. */
+const MAX_DELAY_MS = 0x7fffffff;
+
+/** It does not keep the process alive. */
+export class DeadlineTimer {
+  readonly #ports: Pick<Platform, 'clock' | 'scheduler'>;
+  readonly #onDue: () => void;
+  #deadlineNs = Number.POSITIVE_INFINITY;
+  #handle: unknown;
+
+  /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
+  constructor(ports: Pick<Platform, 'clock' | 'scheduler'>, expire: (nowNs: number) => void) {
+    this.#ports = ports;
+    this.#onDue = () => {
+      this.clear();
+      expire(ports.clock.nanoTime());
+    };
+  }
+
+  /** Makes the timer fire no later than at this time. */
+  cover(deadlineNs: number): void {
+    if (deadlineNs < this.#deadlineNs) {
+      const { clock, scheduler } = this.#ports;
+      const delayMs = Math.ceil((deadlineNs - clock.nanoTime()) / NS_PER_MS);
+      this.clear();
+      this.#deadlineNs = deadlineNs;
+      this.#handle = scheduler.after(Math.min(Math.max(delayMs, 1), MAX_DELAY_MS), this.#onDue, false);
+    }
+  }
+
+  clear(): void {
+    this.#ports.scheduler.cancel(this.#handle);
+    this.#handle = undefined;
+    this.#deadlineNs = Number.POSITIVE_INFINITY;
+  }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs all polls of one client on the event loop. It has one doorbell, one immediate and two timers, however much is
+ * awaited. A turn only polls what was signalled, what is busy, and what has a producer that wakes nobody.
+ */
+import {
+  type Platform,
+  Sleeper,
+  type Topic,
+  type WakeFile,
+  type Watch,
+  type WatchKind,
+  WatchSet,
+} from '@aeron/core/internal';
+import { Alarm } from './alarm.ts';
+import { Interest, type Waiter } from './interest.ts';
+
+const TICK_MS = 1;
+
+export type PollerPorts = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<Platform, 'doorbells'>>;
+
+export interface Poll extends Waiter {
+  /** A no-op unless it is due. */
+  run(): void;
+}
+
+export class Poller {
+  readonly ports: PollerPorts;
+  /** Undefined if the driver wakes nobody. */
+  readonly file: WakeFile | undefined;
+  /** Any event of the driver, any image, and the window of any publication that has refused an offer. */
+  readonly anything: Interest;
+  /** Of the thread, if an agent runs the client. */
+  readonly agentWatches: WatchSet | undefined;
+  readonly #sleeper = new Sleeper();
+  readonly #due: Poll[] = [];
+  readonly #ticked = new Set<Poll>();
+  readonly #turn: Alarm;
+  readonly #tick: Alarm;
+  #fallbackTimer: unknown;
+  #isStarted = false;
+  #isCollecting = false;
+  #holdCount = 0;
+
+  constructor(ports: PollerPorts, file?: WakeFile, agentWatches?: WatchSet) {
+    const { scheduler } = ports;
+    this.ports = ports;
+    this.file = file;
+    this.agentWatches = agentWatches;
+    this.anything = this.newInterest();
+    this.#turn = new Alarm(scheduler, 0, () => this.#runTurn(false));
+    this.#tick = new Alarm(scheduler, TICK_MS, () => this.#runTurn(true));
+  }
+
+  /** Claims the doorbell on first use. */
+  get canBeWoken(): boolean {
+    if (!this.#isStarted) {
+      this.#start();
+    }
+    return this.#sleeper.doorbell !== undefined;
+  }
+
+  newInterest(): Interest {
+    return new Interest(this, new WatchSet(this.#sleeper, this.ports.clock));
+  }
+
+  /** Makes a topic wake those who wait for `interest` or for anything, and the agent that runs the client. */
+  watch(topic: Topic, kind: WatchKind, interest?: Interest): Watch {
+    const own = interest?.watch(topic, kind);
+    const common = this.anything.watch(topic, kind);
+    const ofAgent = this.agentWatches?.add(topic, kind);
+    return {
+      want: () => {
+        own?.want();
+        common.want();
+        ofAgent?.want();
+      },
+      close: () => {
+        own?.close();
+        common.close();
+        ofAgent?.close();
+      },
+    };
+  }
+
+  /** Runs a poll in the next turn of the event loop. */
+  runSoon(poll: Poll, keepAlive: boolean): void {
+    this.#due.push(poll);
+    if (!this.#isCollecting) {
+      this.#turn.set(keepAlive);
+    }
+  }
+
+removeFromTurn(poll: Poll): void {
+const index = this.#due.lastIndexOf(poll);
+if (index >= 0) {
+this.#due.splice(index, 1);
+}
+if (this.#due.length === 0 && this.#sleeper.fallAsleep()) {
+this.#turn.clear();
+}
+}
+
+  /** Makes the next turn keep the process alive. */
+  holdTurn(): void {
+    this.#turn.set(true);
+  }
+
+  /** Wakes a poll in a millisecond. */
+  addToTick(poll: Poll, keepAlive: boolean): void {
+    this.#ticked.add(poll);
+    this.#tick.set(keepAlive);
+  }
+
+  removeFromTick(poll: Poll): void {
+    if (this.#ticked.delete(poll) && this.#ticked.size === 0) {
+      this.#tick.clear();
+    }
+  }
+
+  /** Counts the sleeping polls that keep the process alive. */
+  hold(change: 1 | -1): void {
+    const wasHeld = this.#holdCount > 0;
+    this.#holdCount += change;
+    if (wasHeld !== this.#holdCount > 0) {
+      this.#sleeper.doorbell?.holdProcess(!wasHeld);
+    }
+  }
+
+  /** Releases the doorbell. Whoever still waits, polls from now on. */
+  close(): void {
+    this.ports.scheduler.cancel(this.#fallbackTimer);
+    this.#sleeper.fireAll();
+    this.#sleeper.close();
+    this.anything.notify();
+    this.file?.close();
+  }
+
+  #start(): void {
+    this.#isStarted = true;
+    if (this.#sleeper.slotIn(this.file) >= 0) {
+      this.#sleeper.listen(() => this.#runTurn(false));
+      this.#turn.set(true);
+      this.#startFallbackTimer();
+    }
+  }
+
+  #startFallbackTimer(): void {
+    const intervalMs = this.ports.doorbells?.fallbackIntervalMs ?? Number.POSITIVE_INFINITY;
+    const onTimer = (): void => {
+      this.#startFallbackTimer();
+      this.#sleeper.fireAll();
+      this.#runTurn(false);
+    };
+    if (Number.isFinite(intervalMs)) {
+      this.#fallbackTimer = this.ports.scheduler.after(intervalMs, onTimer, false);
+    }
+  }
+
+  #runTurn(isTick: boolean): void {
+    this.#isCollecting = true;
+    this.#sleeper.takeSignals();
+    if (isTick) {
+      for (const poll of this.#ticked) {
+        poll.wake();
+      }
+    }
+    this.#isCollecting = false;
+    try {
+      for (let count = this.#due.length; count > 0; count--) {
+        this.#due.shift()?.run();
+      }
+    } finally {
+      // Polls are left over if a listener of the application has thrown.
+      if (!this.#turn.isHeld && (!this.#sleeper.fallAsleep() || (this.#due.length > 0 && !this.#turn.isSet))) {
+        this.#turn.set(true);
+      }
+    }
+  }
+}

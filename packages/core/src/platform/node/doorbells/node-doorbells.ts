@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Doorbells as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
+import type { BellPush, Doorbell, Doorbells, WaitResult } from '../../ports.ts';
+import { tryLock } from '../file-lock.ts';
+import { Fifo } from './fifo.ts';
+import { type NativeCalls, nativeCalls } from './native-calls.ts';
+
+/** The umask decides, as for all files of a driver. */
+const MODE = 0o666;
+const NS_PER_S = 1_000_000_000;
+const POLLIN = 1;
+/** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
+const BELL = 0;
+const SOCKETS = 2;
+const EVENT_LOOP = 4;
+/** `ppoll` ignores it. */
+const NO_DESCRIPTOR = -1;
+
+/** Sockets that the event loop does not know. */
+export interface PolledSockets {
+  /** @returns a descriptor that is readable while one of them is; negative if there are none. */
+  prepareWait(): number;
+}
+
+export function nodeDoorbells(sockets: PolledSockets | undefined): Doorbells | undefined {
+  const native = nativeCalls();
+  return native && new NodeDoorbells(native, sockets);
+}
+
+class NodeDoorbells implements Doorbells {
+  readonly fallbackIntervalMs = 1000;
+  readonly #native: NativeCalls;
+  readonly #sockets: PolledSockets | undefined;
+  readonly #polled: Int32Array;
+  readonly #timespec = new Int32Array(4);
+
+  constructor(native: NativeCalls, sockets: PolledSockets | undefined) {
+    this.#native = native;
+    this.#sockets = sockets;
+    this.#polled = Int32Array.of(NO_DESCRIPTOR, POLLIN, NO_DESCRIPTOR, POLLIN, native.eventLoopDescriptor, POLLIN);
+  }
+
+  create(path: string): boolean {
+    return this.#native.mkfifo(path, MODE) === 0;
+  }
+
+  claim(path: string): Doorbell | undefined {
+    const fifo = Fifo.open(path, this.#native);
+    if (fifo === undefined || tryLock(fifo.descriptor) === 'locked') {
+      return fifo;
+    }
+    fifo.close();
+    return undefined;
+  }
+
+  open(path: string): BellPush | undefined {
+    return Fifo.open(path, this.#native);
+  }
+
+  yieldCore(): void {
+    this.#native.yieldCore();
+  }
+
+  readonly wait = (doorbell: Doorbell | undefined, timeoutNs: number): WaitResult => {
+    const fifo = doorbell as Fifo | undefined;
+    const polled = this.#polled;
+    polled[BELL] = fifo?.descriptor ?? NO_DESCRIPTOR;
+    polled[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    this.#timespec[0] = timeoutNs / NS_PER_S;
+    this.#timespec[2] = timeoutNs % NS_PER_S;
+    const count = this.#native.ppoll(polled, 3, this.#timespec, null);
+    if (count <= 0) {
+      return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
+    }
+    if (polled[BELL + 1] !== POLLIN) {
+      fifo?.drain();
+    }
+    return polled[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
+  };
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The owner of one doorbell: the thread of an agent, or the poller of a client. It passes signals on to its watches. */
+import type { Doorbell } from '../platform/ports.ts';
+import type { Berth, WakeFile } from './wake-file.ts';
+
+interface Listener {
+  fire(): void;
+}
+
+export class Sleeper {
+  /** By the key of their topic. */
+  readonly #listeners = new Map<number, Listener[]>();
+  #berth: Berth | undefined;
+  #mayClaim = true;
+  #isListening = false;
+
+  /** Undefined before the first `slotIn`, and if none was free. */
+  get doorbell(): Doorbell | undefined {
+    return this.#berth?.doorbell;
+  }
+
+  /** Claims a doorbell at the first call. @returns its slot, or -1 if the topics of this file can't wake this sleeper. */
+  slotIn(file: WakeFile | undefined): number {
+    if (this.#mayClaim && file !== undefined) {
+      this.#mayClaim = false;
+      this.#berth = file.claim();
+    }
+    const berth = this.#berth;
+    return berth !== undefined && berth.file.directory === file?.directory ? berth.slot : -1;
+  }
+
+  add(key: number, listener: Listener): void {
+    this.#listeners.set(key, [...(this.#listeners.get(key) ?? []), listener]);
+  }
+
+  remove(key: number, listener: Listener): void {
+    const others = this.#listeners.get(key)?.filter((other) => other !== listener) ?? [];
+    if (others.length === 0) {
+      this.#listeners.delete(key);
+    } else {
+      this.#listeners.set(key, others);
+    }
+  }
+
+  /** Makes the event loop call `onRing` when the doorbell rings. Idempotent. */
+  listen(onRing: () => void): void {
+    if (!this.#isListening && this.#berth !== undefined) {
+      this.#isListening = true;
+      this.#berth.doorbell.listen(onRing);
+    }
+  }
+
+  /** From now on a signal rings the doorbell. @returns false if there are signals to take first. */
+  fallAsleep(): boolean {
+    return this.#berth?.file.fallAsleep(this.#berth.slot) ?? true;
+  }
+
+  /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */
+  takeSignals(): boolean {
+    return this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) ?? false;
+  }
+
+  /** Fires all watches, in case a signal was lost. */
+  fireAll(): void {
+    for (const key of this.#listeners.keys()) {
+      this.#fire(key);
+    }
+  }
+
+  /** Idempotent. */
+  close(): void {
+    this.#mayClaim = false;
+    this.#berth?.doorbell.close();
+    this.#berth?.file.close();
+    this.#berth = undefined;
+  }
+
+  readonly #fire = (key: number): void => {
+    const listeners = this.#listeners.get(key);
+    for (let i = 0; listeners !== undefined && i < listeners.length; i++) {
+      listeners[i]?.fire();
+    }
+  };
+}
