@@ -54,6 +54,7 @@ describe('a driver in INVOKER mode', () => {
       'images',
       'loss-report.dat',
       'publications',
+      'wake',
     ]);
   });
 

@@ -22,7 +22,7 @@ import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { Polling } from './polling.ts';
-import { awaitDurable, awaitRecorded } from './recording/await-recorded.ts';
+import { awaitDurable } from './recording/await-recorded.ts';
 import { listRecordings, type RecordingFilter } from './recording/list-recordings.ts';
 import type { RecordOptions, SourceLocationName } from './recording/record-options.ts';
 import {
@@ -31,6 +31,7 @@ import {
   type ResumeOptions,
   resumeRecording,
 } from './recording/recorded-publication.ts';
+import { RecordedWaits } from './recording/recorded-waits.ts';
 import { type StartedRecording, startRecording } from './recording/start-recording.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
@@ -76,6 +77,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
   readonly #polling: Polling;
+  readonly #recorded = new RecordedWaits(this);
   #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
@@ -215,7 +217,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @throws AeronError ARCHIVE if the recording stops before the position; ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: ArchiveWaitOptions = {}): Promise<number> {
-    return awaitRecorded(this, recordingId, position, options);
+    this.#polling.wake();
+    return this.#recorded.wait(recordingId, position, options);
   }
 
   /**
@@ -263,6 +266,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#isClosed = true;
     this.#polling.stop();
     this.#link.close();
+    this.#recorded.close();
     if (this.config.aeron === undefined) {
       await this.#aeron.close();
     }
@@ -275,12 +279,12 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal Called by the event loop. */
   poll(): number {
-    return this.#link.poll();
+    return this.#link.poll() + this.#recorded.poll();
   }
 
   /** @internal */
   get isAwaited(): boolean {
-    return this.#waiterCount > 0 || this.#link.session?.isAwaited === true;
+    return this.#waiterCount > 0 || this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
   }
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {

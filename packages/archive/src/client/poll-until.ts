@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs polled, non-blocking code from the event loop. */
 import type { Aeron } from '@aeron/client';
-import { delay } from '@aeron/client/internal';
+import { EventLoopPace } from '@aeron/client/internal';
 import type { Task } from '@aeron/core/internal';
 import type { ArchiveSession } from './control/archive-session.ts';
 import { invokeAgents, type PollingConfig } from './polling.ts';
 
-const INTERVAL_MS = 1;
-
 /**
- * Calls `step` until it returns something.
+ * Calls `step` until it returns something: after each event of the driver, and once per millisecond.
  *
  * @returns what it returned. Rejects with what it threw, or with the reason of the signal.
  */
@@ -19,6 +17,7 @@ export async function pollUntil<T>(
   step: () => T | undefined,
   signal?: AbortSignal,
 ): Promise<T> {
+  const pace = new EventLoopPace(aeron.poller.anything, { eagerTurns: 0 });
   for (;;) {
     signal?.throwIfAborted();
     invokeAgents(aeron, config);
@@ -26,7 +25,7 @@ export async function pollUntil<T>(
     if (result !== undefined) {
       return result;
     }
-    await delay(config.platform.scheduler, INTERVAL_MS, signal);
+    await pace.untilNextPoll(0, true);
   }
 }
 

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls an archive client from the event loop. While something is awaited it polls soon. Otherwise it polls just often enough that the
+ * Polls an archive client from the event loop. While something is awaited every signal of its Aeron client makes it poll.
+ * Otherwise it polls just often enough that the
  * archive, which pings its clients, never finds the response stream full and ends the session.
  */
 import type { Aeron } from '@aeron/client';
+import { Alarm, EventLoopPace } from '@aeron/client/internal';
 import type { AgentInvoker, Platform } from '@aeron/core/internal';
 
-/** Rounds without work that follow each other as fast as the event loop turns. */
+/** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
 const EAGER_ROUNDS = 100;
-const AWAITING_INTERVAL_MS = 1;
+/** Also the precision of timeouts. */
 const IDLE_INTERVAL_MS = 20;
 
 /** What a client needs to run in the event loop. */
@@ -24,57 +26,83 @@ export interface Polled {
   poll(): number;
   /** Whether somebody waits for a result. Only then the process stays alive. */
   readonly isAwaited: boolean;
+  /** Connecting has steps that nobody signals. Default true. */
+  readonly isConnected?: boolean;
 }
 
 export class Polling {
   readonly #polled: Polled;
   readonly #config: PollingConfig;
   readonly #run = (): void => this.#poll();
-  #handle: unknown;
-  #idleRounds = 0;
+  readonly #pace: EventLoopPace;
+  readonly #timer: Alarm;
   #isStopped = false;
 
   constructor(polled: Polled, config: PollingConfig) {
     this.#polled = polled;
     this.#config = config;
-    this.#schedule();
+    this.#pace = new EventLoopPace(polled.aeron.poller.anything, { eagerTurns: EAGER_ROUNDS });
+    this.#timer = new Alarm(config.platform.scheduler, IDLE_INTERVAL_MS, () => {
+      this.#timer.set(false);
+      this.#pace.cancel();
+      this.#poll();
+    });
+    this.#timer.set(false);
   }
 
-  /** Polls soon, because something is awaited now. */
+  /** Polls soon, because what is awaited has changed. */
   wake(): void {
-    this.#idleRounds = 0;
-    this.#schedule();
+    if (this.#pace.isScheduled) {
+      this.#pace.wake();
+    } else if (!this.#isStopped) {
+      this.#pace.yieldTurn(this.#run);
+    }
+    this.#pace.expectWork();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#config.platform.scheduler.cancel(this.#handle);
+    this.#timer.clear();
+    this.#pace.cancel();
   }
 
   #poll(): void {
-    if (this.#polled.isAwaited) {
-      invokeAgents(this.#polled.aeron, this.#config);
-    }
     try {
-      this.#idleRounds = this.#polled.poll() > 0 ? 0 : this.#idleRounds + 1;
-    } finally {
-      this.#schedule(); // also when a listener of the application throws
+      while (this.#pollOnce()) {
+        // the pace wants another poll before it sleeps
+      }
+    } catch (error) {
+      this.wake(); // a listener of the application has thrown
+      throw error;
     }
   }
 
-  #schedule(): void {
-    const { scheduler } = this.#config.platform;
-    scheduler.cancel(this.#handle);
-    if (this.#isStopped) {
-      return;
+  /** @returns whether to poll again at once. */
+  #pollOnce(): boolean {
+    const polled = this.#polled;
+    const pace = this.#pace;
+    if (polled.isAwaited) {
+      invokeAgents(polled.aeron, this.#config);
     }
-    const { isAwaited } = this.#polled;
-    if (isAwaited && this.#idleRounds < EAGER_ROUNDS) {
-      this.#handle = scheduler.soon(this.#run);
-    } else {
-      this.#handle = scheduler.after(isAwaited ? AWAITING_INTERVAL_MS : IDLE_INTERVAL_MS, this.#run, isAwaited);
+    const workCount = polled.poll();
+    if (workCount > 0) {
+      pace.worked(workCount);
     }
+    if (this.#isStopped || pace.isScheduled || !polled.isAwaited) {
+      return false;
+    }
+    pace.interest = polled.aeron.poller.anything; // another one after the media driver was restarted
+    if (workCount > 0) {
+      pace.yieldTurn(this.#run);
+      return false;
+    }
+    return pace.idled(this.#run, polled.isConnected === false || hasInvokedAgents(polled.aeron, this.#config));
   }
+}
+
+/** Nobody signals when these have work. */
+export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: PollingConfig): boolean {
+  return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
 
 /** Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive. */

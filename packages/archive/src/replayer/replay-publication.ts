@@ -10,24 +10,30 @@ import {
   exclusivePosition,
   isConnected,
   LogBuffers,
+  logTopic,
   openExclusive,
   PublicationLog,
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, AtomicCounter, type CountersReader, type FileMapper } from '@aeron/core/internal';
+import { type AtomicBuffer, AtomicCounter, type Topic, type Watch } from '@aeron/core/internal';
+import type { ReplayServices } from './replay-session.ts';
 
 /** @source aeron-client/ExclusivePublication */
 export class ReplayPublication {
   readonly #buffers: LogBuffers;
   readonly #log: PublicationLog;
   readonly #limit: AtomicCounter;
+  readonly #dataTopic: Topic;
+  readonly #windowWatch: Watch | undefined;
 
   /** @throws AeronError if the log can't be mapped or is not a publication's. */
-  constructor(mapper: FileMapper, logFile: string, counters: CountersReader, limitId: number) {
+  constructor({ mapper, counters, wakeFile, watches }: ReplayServices, logFile: string, limitId: number) {
     this.#limit = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);
     openExclusive(this.#log);
+    this.#dataTopic = logTopic(wakeFile, this.#log.metadata, 'data');
+    this.#windowWatch = watches?.add(logTopic(wakeFile, this.#log.metadata, 'window'), 'on-demand');
   }
 
   get sessionId(): number {
@@ -60,6 +66,11 @@ export class ReplayPublication {
     return this.position < this.#limit.get();
   }
 
+  /** Makes the driver wake this thread when the limit moves. */
+  watchWindow(): void {
+    this.#windowWatch?.want();
+  }
+
   /** The term of the next frame; valid after `prepareBlock`. */
   get termBuffer(): AtomicBuffer {
     return this.#log.termBuffer;
@@ -77,6 +88,7 @@ export class ReplayPublication {
    */
   commitBlock(firstFrameLength: number, length: number): void {
     commitBlockExclusive(this.#log, firstFrameLength, length);
+    this.#dataTopic.signal();
   }
 
   /** Appends padding of `length` bytes, its header included. Longer padding than a message may be is split. */
@@ -86,9 +98,11 @@ export class ReplayPublication {
       appendPaddingExclusive(this.#log, frameLength - DATA_HEADER_BLOCK_LENGTH);
       remaining -= frameLength;
     }
+    this.#dataTopic.signal();
   }
 
   close(): void {
+    this.#windowWatch?.close();
     this.#buffers.close();
   }
 }

@@ -22,8 +22,12 @@ import {
   type AtomicBuffer,
   type Clock,
   type CountersReader,
+  counterTopic,
   type FileMapper,
   type Files,
+  type WakeFile,
+  type Watch,
+  type WatchSet,
 } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { findCorruptFrame } from '../checksum/frame-checksums.ts';
@@ -47,6 +51,8 @@ export interface ReplayServices {
   readonly mapper: FileMapper;
   readonly clock: Clock;
   readonly counters: CountersReader;
+  readonly wakeFile?: WakeFile | undefined;
+  readonly watches?: WatchSet | undefined;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
   /** Room for a frame header. */
@@ -66,6 +72,7 @@ export class ReplaySession {
   readonly #freshPages: FreshPages;
   readonly #reader: SegmentReader;
   readonly #deadlineNs: number;
+  readonly #limitWatch: Watch | undefined;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */
   #readLimit: number;
@@ -96,6 +103,9 @@ export class ReplaySession {
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, services);
     this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
+    if (typeof command.readLimit === 'object') {
+      this.#limitWatch = services.watches?.add(counterTopic(services.wakeFile, counters, command.readLimit.counterId));
+    }
   }
 
   get state(): ReplayState {
@@ -146,6 +156,7 @@ export class ReplaySession {
 
   close(): void {
     this.#state = 'ENDED';
+    this.#limitWatch?.close();
     this.#reader.close();
     this.#publication.close();
     this.#freshPages.close();
@@ -183,6 +194,7 @@ export class ReplaySession {
       return this.#refreshReadLimit() ? 1 : 0;
     }
     if (!this.#publication.hasWindow) {
+      this.#publication.watchWindow();
       return this.#awaitWindow();
     }
     this.#stallDeadlineNs = undefined;
@@ -335,7 +347,7 @@ export class ReplaySession {
 
 function openPublication(command: StartReplayCommand, services: ReplayServices): ReplayPublication {
   const { logFile, publicationLimitId, replayPosition, termBufferLength } = command;
-  const publication = new ReplayPublication(services.mapper, logFile, services.counters, publicationLimitId);
+  const publication = new ReplayPublication(services, logFile, publicationLimitId);
   if (publication.termLength !== termBufferLength || publication.position !== replayPosition) {
     const { termLength, position } = publication;
     publication.close();

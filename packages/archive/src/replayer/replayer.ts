@@ -53,7 +53,16 @@ export class Replayer implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#sessions.size === 0;
+    for (const { state } of this.#sessions.values()) {
+      if (state !== 'REPLAYING') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  get hasSessions(): boolean {
+    return this.#sessions.size > 0;
   }
 
   hasPendingWork(): boolean {

@@ -61,7 +61,9 @@ export class EventLoopPace implements Poll {
     const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
     this.interest = interest;
     this.#clock = clock;
-    this.#strategy = idleStrategy ?? new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxYields });
+    this.#strategy =
+      idleStrategy ??
+      new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxSpins: Math.min(DEFAULT_LIMITS.maxSpins, maxYields), maxYields });
     this.#alarm =
       this.#strategy === idleStrategy && idleStrategy.alias !== 'wake'
         ? new Alarm(scheduler, 0, () => this.run())
@@ -178,9 +180,9 @@ export class EventLoopPace implements Poll {
 
   cancel(): void {
     const awaited = this.#awaited;
-if (this.#callback !== undefined && awaited === undefined) {
-this.interest.poller.removeFromTurn(this);
-}
+    if (this.#callback !== undefined && awaited === undefined) {
+      this.interest.poller.removeFromTurn(this);
+    }
     this.#callback = undefined;
     this.#awaited = undefined;
     this.#alarm?.clear();

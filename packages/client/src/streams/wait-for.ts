@@ -62,7 +62,9 @@ export async function waitFor<T>(
       if (clock.nanoTime() >= deadlineNs) {
         throw new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
       }
-      timer.cover(deadlineNs);
+      if (!interest.isPolled) {
+        timer.cover(deadlineNs);
+      }
       await pace.untilNextPoll(0, conductor.isInvoked);
       conductor.service();
     }

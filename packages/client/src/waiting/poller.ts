@@ -4,6 +4,9 @@
  * awaited. A turn only polls what was signalled, what is busy, and what has a producer that wakes nobody.
  */
 import {
+  type CountersReader,
+  counterTopic,
+  NULL_COUNTER_ID,
   type Platform,
   Sleeper,
   type Topic,
@@ -41,6 +44,8 @@ export class Poller {
   #isStarted = false;
   #isCollecting = false;
   #holdCount = 0;
+  #counterId = NULL_COUNTER_ID;
+  #counterWatch: Watch | undefined;
 
   constructor(ports: PollerPorts, file?: WakeFile, agentWatches?: WatchSet) {
     const { scheduler } = ports;
@@ -83,6 +88,18 @@ export class Poller {
     };
   }
 
+  /** Makes a counter wake the agent that runs the client, instead of the last one. Idempotent. */
+  watchCounter(counters: CountersReader, counterId: number = NULL_COUNTER_ID): void {
+    if (counterId !== this.#counterId) {
+      this.#counterId = counterId;
+      this.#counterWatch?.close();
+      this.#counterWatch =
+        counterId === NULL_COUNTER_ID
+          ? undefined
+          : this.agentWatches?.add(counterTopic(this.file, counters, counterId));
+    }
+  }
+
   /** Runs a poll in the next turn of the event loop. */
   runSoon(poll: Poll, keepAlive: boolean): void {
     this.#due.push(poll);
@@ -91,15 +108,15 @@ export class Poller {
     }
   }
 
-removeFromTurn(poll: Poll): void {
-const index = this.#due.lastIndexOf(poll);
-if (index >= 0) {
-this.#due.splice(index, 1);
-}
-if (this.#due.length === 0 && this.#sleeper.fallAsleep()) {
-this.#turn.clear();
-}
-}
+  removeFromTurn(poll: Poll): void {
+    const index = this.#due.lastIndexOf(poll);
+    if (index >= 0) {
+      this.#due.splice(index, 1);
+    }
+    if (this.#due.length === 0 && this.#sleeper.fallAsleep()) {
+      this.#turn.clear();
+    }
+  }
 
   /** Makes the next turn keep the process alive. */
   holdTurn(): void {
@@ -132,6 +149,7 @@ this.#turn.clear();
     this.ports.scheduler.cancel(this.#fallbackTimer);
     this.#sleeper.fireAll();
     this.#sleeper.close();
+    this.#counterWatch?.close();
     this.anything.notify();
     this.file?.close();
   }

@@ -170,3 +170,8 @@ function ipcProblem(name: string, channel: string): string | undefined {
     ? undefined
     : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
 }
+
+/** Half the longest time between two duty cycles, because a node can skip its module for as long before it parks. */
+export function longestParkNs({ dormantParkPeriodNs, leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
+  return Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs) / 2;
+}

@@ -81,15 +81,15 @@ export const sessionSettings = settingsTable(
       check: (ticks) => ((ticks & (ticks - 1)) === 0 ? undefined : 'must be a power of two'),
       doc: 'Ticks of a turn of the timer wheel.',
     }),
-    idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'backoff', 'the consensus module'),
+    idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the consensus module'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     dormantParkPeriodNs: duration({
       property: 'aeron.cluster.dormant.park.period',
       default: '100ms',
       max: '100ms',
       doc:
-        'Park time of `aeron-cluster` while the log stands still, if it runs driver and module in one thread. A datagram ends it at once. ' +
-        "It can delay the first message of a client that uses the member's own media driver. With 0, only the idle strategy decides.",
+        'Longest time between two duty cycles of a consensus module with the idle strategy `wake`. It can delay the first ' +
+        "command of a Java or C client of the member's own media driver. At least 1 ms is used.",
     }),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',

@@ -2,13 +2,12 @@
 /**
  * A node of a cluster in a process that does nothing else, or only some of its parts. See ADR 50.
  *
- *     calling thread: media driver ─▶ archive ─▶ consensus module ──doorbell──▶ a worker thread for each service
+ *     calling thread: media driver ─▶ archive ─▶ consensus module ─▶ a worker thread for each service
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
-import { type CncFile, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   createIdleStrategy,
@@ -19,13 +18,10 @@ import {
   threadPlatform,
 } from '@aeron/core/internal';
 import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
-import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { longestParkNs, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
-import { Doorbell } from './doorbell.ts';
-import { DriverTraffic } from './driver-traffic.ts';
 import { NodeAgent } from './node-agent.ts';
-import { type NodeSources, withDefaults, withNodeDefaults, withoutSpinning } from './node-defaults.ts';
-import { NodeIdleStrategy } from './node-idle.ts';
+import { type NodeSources, withDefaults, withNodeDefaults } from './node-defaults.ts';
 import { endingOnlyByFailure, startRestartable } from './restartable.ts';
 import { startServiceThread } from './service-thread.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
@@ -70,8 +66,6 @@ class NodeParts {
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
-  #cnc: CncFile | undefined;
-  readonly #doorbell = new Doorbell();
   #module: ConsensusModule | undefined;
 
   constructor(options: ClusterNodeOptions) {
@@ -90,7 +84,7 @@ class NodeParts {
     const platform = nodePlatform(driver && platformOptions(driver));
     const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
-    this.#agent = new NodeAgent(this.#platform.clock);
+    this.#agent = new NodeAgent(this.#platform);
   }
 
   /** They close in reverse. */
@@ -131,16 +125,10 @@ class NodeParts {
   }
 
   async #startThread(): Promise<Part> {
-    const isWoken = this.#invokesDriver && this.#invokesArchive && this.#has('service');
-    const config = resolveConsensusModuleConfig(
-      isWoken ? withoutSpinning(this.#sources) : this.#sources,
-      this.#platform,
-    );
-    const agent = this.#agent;
-    const strategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
-    const idleStrategy = new NodeIdleStrategy(strategy, agent, this.#doorbell);
-    const thread = runAgent({ agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
-    return { closed: thread.closed, close: () => thread.close().finally(() => this.#cnc?.close()) };
+    const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const idleStrategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
+    const idling = { idleStrategy, dormantParkPeriodNs: longestParkNs(config) };
+    return runAgent({ agent: this.#agent, ...idling, errorHandler: this.#options.onError }, this.#platform, 'owner');
   }
 
   async #startDriver(): Promise<Part> {
@@ -148,8 +136,7 @@ class NodeParts {
       return MediaDriver.launch(this.#common);
     }
     const driver = await MediaDriver.launch({ ...this.#common, platform: this.#platform });
-    this.#cnc = mapCncFile(this.#platform, cncFilePath(driver.aeronDirectoryName));
-    this.#agent.addDriver(driver.invoker, new DriverTraffic(this.#cnc));
+    this.#agent.addDriver(driver.invoker);
     return driver;
   }
 
@@ -169,10 +156,8 @@ class NodeParts {
       ...this.#common,
       platform: this.#platform,
       callingThread: 'invoked',
-      ...(this.#has('service') && { wakeServices: (expectsAnswer: boolean) => this.#doorbell.ring(expectsAnswer) }),
     });
-    const { dormantParkPeriodNs, leaderHeartbeatIntervalNs } = module.config;
-    this.#agent.addModule(module.invoker, Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs));
+    this.#agent.addModule(module.invoker, longestParkNs(module.config));
     this.#module = module;
     return module;
   }
@@ -181,12 +166,11 @@ class NodeParts {
     const { serviceModules, serviceThreadModule, onError } = this.#options;
     const serviceModule = serviceModules[index];
     const options = {
-      ...(this.#has('module') ? withoutSpinning(this.#sources) : this.#sources),
+      ...this.#sources,
       ...(serviceModule !== undefined && { serviceModule }),
       ...(serviceModules.length > 1 && { serviceId: index }),
     };
-    const doorbell = this.#has('module') ? this.#doorbell.memory : undefined;
-    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options, doorbell }, onError);
+    const thread = await startServiceThread(this.#platform, serviceThreadModule, { options }, onError);
     return this.#has('module') ? endingOnlyByFailure(thread) : thread;
   }
 }

@@ -5,7 +5,7 @@ import { NodeAgent } from './node-agent.ts';
 const PARK_MS = 100;
 
 function dormantNode() {
-  const world = { nowMs: 1, hasData: false, hasNewStream: false, moduleWorkCount: 0 };
+  const world = { nowMs: 1, changeCount: 0, isArmed: true, pendingSyncCount: 0, moduleWorkCount: 0 };
   let ran: string[] = [];
   const part = (roleName: string): AgentInvoker => {
     const doWork = (): number => {
@@ -16,42 +16,39 @@ function dormantNode() {
     invoker.start();
     return invoker;
   };
-  const node = new NodeAgent({ nanoTime: () => world.nowMs * NS_PER_MS });
-  node.addDriver(part('driver'), { hasMovedData: () => world.hasData, hasNotifiedClients: () => world.hasNewStream });
+  const node = new NodeAgent({ clock: { nanoTime: () => world.nowMs * NS_PER_MS }, files: world, watches: world });
+  node.addDriver(part('driver'));
   node.addArchive(part('archive'));
   node.addModule(part('module'), PARK_MS * NS_PER_MS);
   node.doWork();
   /** @returns the parts that ran. */
   const cycle = (change: Partial<typeof world>): string => {
-    Object.assign(world, { hasData: false, hasNewStream: false, moduleWorkCount: 0 }, change);
+    Object.assign(world, { isArmed: true, pendingSyncCount: 0, moduleWorkCount: 0 }, change);
     ran = [];
     node.doWork();
     return ran.join();
   };
-  return { node, cycle };
+  return { cycle };
 }
 
 describe('a dormant node', () => {
   it('runs only the driver for heartbeats, and they do not postpone the turn of the others', () => {
-    const { node, cycle } = dormantNode();
+    const { cycle } = dormantNode();
     expect(cycle({ nowMs: 61 })).toBe('driver');
-    expect(node.dormantParkNs).toBe(40 * NS_PER_MS);
     expect(cycle({ nowMs: 101 })).toBe('driver,archive,module');
   });
 
   it('runs all parts when data arrives, until they have no more work', () => {
     const { cycle } = dormantNode();
-    expect(cycle({ hasData: true, moduleWorkCount: 1 })).toBe('driver,archive,module');
+    expect(cycle({ changeCount: 1, moduleWorkCount: 1 })).toBe('driver,archive,module');
     expect(cycle({})).toBe('driver,archive,module');
     expect(cycle({})).toBe('driver');
   });
 
-  it('stays awake for a while after a new stream', () => {
-    const { node, cycle } = dormantNode();
-    cycle({ hasNewStream: true });
-    expect(cycle({ nowMs: 50 })).toBe('driver,archive,module');
-    expect(node.dormantParkNs).toBe(0);
-    cycle({ nowMs: 200 });
-    expect(node.dormantParkNs).toBe(PARK_MS * NS_PER_MS);
+  it('runs all parts while work could go unsignalled, and when a sync has ended', () => {
+    const { cycle } = dormantNode();
+    expect(cycle({ isArmed: false, pendingSyncCount: 1 })).toBe('driver,archive,module');
+    expect(cycle({})).toBe('driver,archive,module');
+    expect(cycle({})).toBe('driver');
   });
 });

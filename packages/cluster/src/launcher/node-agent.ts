@@ -6,40 +6,37 @@
  * duty cycle with cold caches is what an idle node spends its time on.
  */
 import type { Agent } from '@aeron/core';
-import type { AgentInvoker, Clock } from '@aeron/core/internal';
-import type { DriverTraffic } from './driver-traffic.ts';
+import type { AgentInvoker, Clock, Files, WatchSet } from '@aeron/core/internal';
 
 /** The module works off a backlog before the others get their turn. Their system calls cost about the same for a short batch and a long one. */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
-/** A new stream is one step of a handshake. The next steps must not wait for a long park each. */
-const ALERT_NS = 100_000_000;
 
-type Traffic = Pick<DriverTraffic, 'hasMovedData' | 'hasNotifiedClients'>;
+interface Ports {
+  readonly clock: Pick<Clock, 'nanoTime'>;
+  readonly files: Pick<Files, 'pendingSyncCount'>;
+  readonly watches: Pick<WatchSet, 'changeCount' | 'isArmed'>;
+}
 
 export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
   /** The parts await promises while they start. */
   needsEventLoop = true;
-  /** Driver and archive always have streams in a cluster. They are as quiet as the consensus module is. */
-  isDormant = false;
-  readonly #clock: Pick<Clock, 'nanoTime'>;
+  readonly #ports: Ports;
   #driver: AgentInvoker | undefined;
-  #traffic: Traffic | undefined;
   #archive: AgentInvoker | undefined;
   #module: AgentInvoker | undefined;
   #dormantParkPeriodNs = 0;
-  #alertUntilNs = 0;
+  #changeCount = 0;
   /** Archive and module are not skipped after this time. */
   #turnDueNs = 0;
 
-  constructor(clock: Pick<Clock, 'nanoTime'>) {
-    this.#clock = clock;
+  constructor(ports: Ports) {
+    this.#ports = ports;
   }
 
-  addDriver(invoker: AgentInvoker, traffic: Traffic): void {
+  addDriver(invoker: AgentInvoker): void {
     this.#driver = invoker;
-    this.#traffic = traffic;
   }
 
   addArchive(invoker: AgentInvoker): void {
@@ -59,43 +56,49 @@ export class NodeAgent implements Agent {
     this.needsEventLoop = true;
   }
 
-  /** How long a dormant node may sleep from now on. */
-  get dormantParkNs(): number {
-    return this.isDormant ? this.#turnDueNs - this.#clock.nanoTime() : 0;
+  get isDormant(): boolean {
+    return this.#driver?.agent.isDormant !== false && this.#areOthersDormant;
+  }
+
+  onResume(): void {
+    for (const part of [this.#driver, this.#archive, this.#module]) {
+      if (part?.isRunning) {
+        part.agent.onResume?.();
+      }
+    }
   }
 
   doWork(): number {
-    const driverWorkCount = this.#invoke(this.#driver);
-    const nowNs = this.#clock.nanoTime();
-    const traffic = this.#traffic;
-    if (traffic?.hasNotifiedClients() !== false) {
-      this.#alertUntilNs = nowNs + ALERT_NS;
-    } else if (this.isDormant && !traffic.hasMovedData() && nowNs < this.#turnDueNs) {
+    const { clock, files, watches } = this.#ports;
+    const driverWorkCount = this.#driver?.invoke() ?? 0;
+    const nowNs = clock.nanoTime();
+    const { changeCount } = watches;
+    if (changeCount === this.#changeCount && watches.isArmed && nowNs < this.#turnDueNs && this.#areOthersDormant) {
       return driverWorkCount;
     }
-    const workCount = this.#invoke(this.#archive) + this.#invokeModule();
-    this.#turnDueNs = workCount > 0 ? nowNs : nowNs + this.#dormantParkPeriodNs;
-    this.isDormant =
-      this.#dormantParkPeriodNs > 0 && nowNs > this.#alertUntilNs && this.#module?.agent.isDormant === true;
+    this.#changeCount = changeCount;
+    const workCount = (this.#archive?.invoke() ?? 0) + this.#invokeModule();
+    this.#turnDueNs = workCount > 0 || files.pendingSyncCount > 0 ? nowNs : nowNs + this.#dormantParkPeriodNs;
     return driverWorkCount + workCount;
+  }
+
+  get #areOthersDormant(): boolean {
+    return (
+      this.#module?.isRunning === true &&
+      this.#module.agent.isDormant === true &&
+      this.#archive?.agent.isDormant !== false
+    );
   }
 
   #invokeModule(): number {
     let workCount = 0;
     for (let i = 0; i < MODULE_CYCLES; i++) {
-      const count = this.#invoke(this.#module);
+      const count = this.#module?.invoke() ?? 0;
       workCount += count;
       if (count < BACKLOG_WORK_COUNT) {
         break;
       }
     }
     return workCount;
-  }
-
-  #invoke(part: AgentInvoker | undefined): number {
-    if (this.isDormant) {
-      part?.agent.onResume?.();
-    }
-    return part?.invoke() ?? 0;
   }
 }

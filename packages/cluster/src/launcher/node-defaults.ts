@@ -2,7 +2,7 @@
 /** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
 
 import { archiveSettings } from '@aeron/archive/internal';
-import { environmentNameOf, resolveSettings } from '@aeron/core/internal';
+import { resolveSettings } from '@aeron/core/internal';
 
 /** The settings of all parts of a node. */
 export interface NodeSources {
@@ -10,20 +10,11 @@ export interface NodeSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-const IDLE_STRATEGY = 'aeron.cluster.idle.strategy';
-
 /** Two for the log, and one each for the snapshots of module and service. */
 const RESERVED_SEGMENTS = 4;
-const PARK_AT_ONCE = '0-0-1ms-1ms';
 
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };
-}
-
-/** For a thread that is woken up: spinning would take the processor from whoever it waits for. No effect if the user has chosen a strategy. */
-export function withoutSpinning(sources: NodeSources): NodeSources {
-  const chosen = sources.environment[environmentNameOf(IDLE_STRATEGY)] ?? sources.properties[IDLE_STRATEGY];
-  return chosen === undefined ? withDefaults(sources, { [`${IDLE_STRATEGY}.init.args`]: PARK_AT_ONCE }) : sources;
 }
 
 /** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */

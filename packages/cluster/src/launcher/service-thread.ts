@@ -16,16 +16,10 @@ import { assembleContainer } from '../service/assemble-container.ts';
 import type { ContainerSettingsOptions } from '../service/config/container-config.ts';
 import { containerSettings } from '../service/config/container-settings.ts';
 import { planContainer } from '../service/container-options.ts';
-import { Doorbell } from './doorbell.ts';
 import type { NodeSources } from './node-defaults.ts';
-
-/** The doorbell announces all work. Only the signs of life need a timer. */
-const DORMANT_PARK_PERIOD_NS = 400_000_000;
 
 export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;
-  /** Undefined if the consensus module runs in another process. */
-  readonly doorbell: SharedArrayBuffer | undefined;
 }
 
 /** @param module URL of bin/service-thread. @throws what `ClusteredServiceContainer.launch` throws. */
@@ -45,22 +39,15 @@ export function startServiceThread(
 
 /** The inside of the thread. */
 export async function runService({ data, onError }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
-  const { options, doorbell } = data;
-  const platform = threadPlatform(doorbell === undefined ? nodePlatform() : wokenBy(new Doorbell(doorbell)));
+  const { options } = data;
+  const platform = threadPlatform(nodePlatform());
   const plan = await planContainer({ ...options, platform, errorHandler: onError });
   if (plan.config.printConfiguration) {
     plan.notice(describeSettings(containerSettings, plan.config));
   }
-  const dormantParkPeriodNs = doorbell === undefined ? 0 : DORMANT_PARK_PERIOD_NS;
   const container = await assembleContainer(plan);
   // A message can make the service start a promise or a timer that fails. That would end each member, at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
-  return { server: await runServer({ ...container, dormantParkPeriodNs }, platform, 'owner') };
-}
-
-function wokenBy(doorbell: Doorbell): Platform {
-  const platform = nodePlatform();
-  const spawn = platform.threads.spawn.bind(platform.threads);
-  return { ...platform, threads: { spawn, mayBlock: true, park: (durationNs) => doorbell.wait(durationNs) } };
+  return { server: await runServer(container, platform, 'owner') };
 }

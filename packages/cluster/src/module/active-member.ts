@@ -6,7 +6,14 @@
  */
 
 import type { Authenticator, AuthorisationService, Subscription } from '@aeron/client';
-import { AgentTerminationError, isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  AgentTerminationError,
+  announcedCounterTopic,
+  isAeronError,
+  NS_PER_MS,
+  type Topic,
+  toError,
+} from '@aeron/core/internal';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
@@ -44,7 +51,6 @@ import { StatusDisplay } from './status-display.ts';
 import { StorageReserve } from './storage-reserve.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
-const DORMANT_AFTER_NS = 100_000_000;
 /** A longer time between two duty cycles is a stall. */
 const LONGEST_CYCLE_NS = 250_000_000;
 const TICK: Input = { type: 'tick' };
@@ -85,7 +91,7 @@ export class ActiveMember {
   #isStepping = false;
   #nowNs: number;
   #nextTickNs = 0;
-  #progressAtNs = 0;
+  readonly #commitTopic: Topic;
   readonly #awakeClock: AwakeClock;
 
   constructor(parts: MemberParts, started: StartedMember) {
@@ -94,6 +100,8 @@ export class ActiveMember {
     const { archive, recording, recovered } = started;
     this.#parts = parts;
     this.#started = started;
+    const { poller, countersReader } = services.aeron;
+    this.#commitTopic = announcedCounterTopic(poller.file, countersReader, counters.commitPosition.id);
     this.#nowNs = platform.clock.nanoTime();
     this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
@@ -169,7 +177,7 @@ export class ActiveMember {
     services.extension?.start(extensionControl(sessionContext, this.#clients));
   }
 
-  /** Whether only heartbeats are to be expected until a datagram arrives. A leader with timers has to watch the clock. */
+  /** Whether all work but heartbeats wakes the thread. A leader with timers has to watch the clock. */
   get isDormant(): boolean {
     const { electionState, moduleState, isAppending } = this.view;
     return (
@@ -178,7 +186,7 @@ export class ActiveMember {
       this.maintenance.isIdle &&
       this.#actions.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
-      this.#nowNs - this.#progressAtNs > DORMANT_AFTER_NS &&
+      this.#clients.isIdle &&
       !(isAppending && this.#parts.state.timers.size > 0)
     );
   }
@@ -197,7 +205,6 @@ export class ActiveMember {
     const progress = this.#watch.poll();
     if (progress !== undefined) {
       workCount++;
-      this.#progressAtNs = nowNs;
       this.submit(progress);
     }
     if (nowNs >= this.#nextTickNs) {
@@ -206,7 +213,7 @@ export class ActiveMember {
     }
     this.#clients.sendNews();
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
-    publishCommitPosition(this.#context, this.view);
+    publishCommitPosition(this.#context, this.view, this.#commitTopic);
     return workCount;
   }
 

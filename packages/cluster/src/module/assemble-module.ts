@@ -10,6 +10,7 @@ import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import { longestParkNs } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
@@ -103,7 +104,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
   const { markFile, errors, recordingLog, nodeState } = holdings;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
-    ServiceLink.open(aeron, config, plan.wakeServices),
+    ServiceLink.open(aeron, config),
     MemberInbox.open(aeron, config),
   ]);
   const counters = await addModuleCounters(aeron, config);
@@ -152,6 +153,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
     agent: new ConsensusModuleAgent(parts, markFile, archiveConfig),
+    dormantParkPeriodNs: longestParkNs(config),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

@@ -16,7 +16,9 @@ import { type StartedMember, startMember } from './start/start-member.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
 /** While the thread of a dormant member sleeps between the duty cycles. */
-const DORMANT_SLOW_WORK_INTERVAL_NS = 250_000_000;
+const DORMANT_SLOW_WORK_INTERVAL_NS = 100_000_000;
+/** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
+const ALERT_NS = 100_000_000;
 const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 
 export class ConsensusModuleAgent implements Agent {
@@ -29,6 +31,7 @@ export class ConsensusModuleAgent implements Agent {
   #member: ActiveMember | undefined;
   #lastSlowWorkNs = Number.NEGATIVE_INFINITY;
   #hasRested = false;
+  #alertUntilNs = 0;
   #lastCycleNs = Number.POSITIVE_INFINITY;
   #maxCycleNs = 0;
   #markFileAtNs = 0;
@@ -57,7 +60,7 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#member?.isDormant === true;
+    return this.#lastSlowWorkNs >= this.#alertUntilNs && this.#member?.isDormant === true;
   }
 
   onResume(): void {
@@ -69,8 +72,12 @@ export class ConsensusModuleAgent implements Agent {
     const nowNs = this.#parts.services.platform.clock.nanoTime();
     let workCount = 0;
     this.#measureCycle(nowNs);
-    const intervalNs = this.#hasRested ? DORMANT_SLOW_WORK_INTERVAL_NS : SLOW_WORK_INTERVAL_NS;
-    this.#hasRested = false;
+    const { aeron } = this.#parts.services;
+    if (aeron.hasDriverEvents) {
+      this.#alertUntilNs = nowNs + ALERT_NS;
+      workCount += this.#invokeClient();
+    }
+    const intervalNs = this.#hasRested && this.isDormant ? DORMANT_SLOW_WORK_INTERVAL_NS : SLOW_WORK_INTERVAL_NS;
     if (nowNs >= this.#lastSlowWorkNs + intervalNs) {
       workCount += this.#slowWork(nowNs);
     }
@@ -95,14 +102,21 @@ export class ConsensusModuleAgent implements Agent {
     }
   }
 
-  #slowWork(nowNs: number): number {
-    this.#lastSlowWorkNs = nowNs;
-    const { aeron, events, platform } = this.#parts.services;
-    events.refresh();
+  #invokeClient(): number {
+    const { aeron } = this.#parts.services;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       throw new AgentTerminationError('the media driver of this member is gone');
     }
+    return workCount;
+  }
+
+  #slowWork(nowNs: number): number {
+    this.#lastSlowWorkNs = nowNs;
+    this.#hasRested = false;
+    const { events, platform } = this.#parts.services;
+    events.refresh();
+    const workCount = this.#invokeClient();
     if (nowNs >= this.#markFileAtNs) {
       this.#markFileAtNs = nowNs + MARK_FILE_INTERVAL_NS;
       this.#markFile.updateActivity(platform.clock.epochMs());

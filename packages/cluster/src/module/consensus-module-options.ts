@@ -30,8 +30,6 @@ export interface ConsensusModuleWiring {
    * nothing runs until the application calls `module.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
-  /** Called when the services have something new to read, so that the application can wake up their threads. `expectsAnswer` is true on the leader. */
-  readonly wakeServices?: (expectsAnswer: boolean) => void;
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */
   readonly authenticator?: Authenticator;
   /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
@@ -60,7 +58,6 @@ export interface ConsensusModulePlan {
   readonly onError: ErrorHandler;
   readonly notice: (text: string) => void;
   readonly callingThread: ThreadUse | 'invoked';
-  readonly wakeServices: ConsensusModuleWiring['wakeServices'];
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
   readonly extension: ConsensusModuleExtension | undefined;
@@ -91,7 +88,6 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     errorHandler,
     notice = (text) => console.error(text),
     callingThread = 'guest',
-    wakeServices,
     authenticator,
     authorisationService,
     extension,
@@ -109,7 +105,6 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     platform,
     notice,
     callingThread,
-    wakeServices,
     signal,
     extension: await resolveExtension(config, extension),
     onError: errorHandler ?? ((error) => notice(`consensus module: ${consoleText(error)}`)),

@@ -55,7 +55,7 @@ export class ConsensusModule implements AsyncDisposable {
     const { config, notice, callingThread } = plan;
     plan.signal?.throwIfAborted();
     const platform = threadPlatform(plan.platform);
-    const server = await assembleModule({ ...plan, platform });
+    const server = await assembleModule(callingThread === 'invoked' ? plan : { ...plan, platform });
     const running =
       callingThread === 'invoked' ? invokeServer(server) : await runServer(server, platform, callingThread);
     if (config.printConfiguration) {

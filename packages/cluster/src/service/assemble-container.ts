@@ -34,7 +34,7 @@ import { LogReader } from './log/log-reader.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { ServiceTap } from './observe/service-tap.ts';
-import { ServiceAgent } from './service-agent.ts';
+import { DORMANT_PARK_PERIOD_NS, ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import { ServiceFailures } from './service-failures.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
@@ -148,6 +148,7 @@ async function assemble(
   return {
     failures,
     agent: new ServiceAgent(parts, markFile),
+    dormantParkPeriodNs: DORMANT_PARK_PERIOD_NS,
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

@@ -9,7 +9,8 @@ const TICK_INTERVAL_NS = 1_000_000;
 const SIGN_OF_LIFE_INTERVAL_MS = 1000;
 /** Background work that fails would fail in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-const CYCLES_UNTIL_DORMANT = 50;
+/** All work of a dormant service is signalled. Only its signs of life need a timer. */
+export const DORMANT_PARK_PERIOD_NS = 250_000_000;
 
 export class ServiceAgent implements Agent {
   readonly roleName: string;
@@ -22,7 +23,6 @@ export class ServiceAgent implements Agent {
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
   /** What the task waits for. */
   #step = '';
-  #idleCycles = 0;
 
   constructor(parts: ServiceParts, markFile: MarkFile) {
     this.roleName = parts.config.serviceName;
@@ -35,8 +35,7 @@ export class ServiceAgent implements Agent {
   /** Whether all further work comes from the consensus module. */
   get isDormant(): boolean {
     const { service, sessions, link } = this.#parts;
-    const isWaiting =
-      this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && this.#idleCycles > CYCLES_UNTIL_DORMANT;
+    const isWaiting = this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
     return isWaiting && link.isClear && !sessions.isBusy && service.doBackgroundWork === undefined;
   }
 
@@ -60,14 +59,13 @@ export class ServiceAgent implements Agent {
     cycleTracker.measureAndUpdate(nowNs);
     try {
       this.#life.workCount = 0;
-      let workCount = nowNs >= this.#nextTickNs ? this.#tick(nowNs) : 0;
-      workCount += link.flush();
+      let workCount = nowNs >= this.#nextTickNs || this.#parts.aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
+      workCount += this.#parts.requests.poll() + link.flush();
       this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
       tap.digests?.poll(nowNs);
       this.#parts.entries.versions.poll(nowNs, this.#parts.readiness);
-      this.#idleCycles = workCount > 0 ? 0 : this.#idleCycles + 1;
       return workCount;
     } catch (error) {
       throw isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error));
@@ -99,9 +97,9 @@ export class ServiceAgent implements Agent {
   }
 
   #tick(nowNs: number): number {
-    const { aeron, clock, requests } = this.#parts;
+    const { aeron, clock } = this.#parts;
     this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-    aeron.conductorAgentInvoker?.invoke();
+    const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       const reason = aeron.closeReason?.message ?? 'its Aeron client was closed';
       throw new AgentTerminationError(`the service has lost its media driver: ${reason}`);
@@ -115,7 +113,7 @@ export class ServiceAgent implements Agent {
       this.#nextSignOfLifeMs = nowMs + SIGN_OF_LIFE_INTERVAL_MS;
       this.#markFile.updateActivity(nowMs);
     }
-    return requests.poll();
+    return workCount;
   }
 }
 

@@ -86,6 +86,8 @@ export class ServiceLife {
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
   commitPosition: ReadableCounter | undefined;
+  /** Whether committed entries were unread after the last poll. The service polls for those. */
+  isBehind = false;
   /** Whether `onStart` has succeeded. */
   hasStarted = false;
   readonly snapshots: ServiceSnapshots;
@@ -108,6 +110,7 @@ export class ServiceLife {
       allocated(findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId)),
     );
     this.commitPosition = new ReadableCounter(counters, counterId);
+    aeron.poller.watchCounter(counters, counterId);
     yield* this.#recover();
     this.hasStarted = true;
     for (;;) {
@@ -322,7 +325,9 @@ export class ServiceLife {
       return 1; // there is more, but not now
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
+    image.dataWatch.close(); // an entry is of no use before it is committed
     const fragments = reader.poll(image, limitPosition);
+    this.isBehind = image.position < limitPosition;
     this.workCount += fragments;
     if (entries.snapshotRequest !== undefined) {
       const { flags } = entries.snapshotRequest;

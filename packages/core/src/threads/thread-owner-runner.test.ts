@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
 import { AgentTerminationError } from '../errors/aeron-error.ts';
+import type { Doorbells, WaitResult } from '../platform/ports.ts';
+import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 
 const PARK_NS = 1_000_000;
@@ -11,7 +13,7 @@ function newFixture(
   doWork: (pass: number) => number = () => 0,
   needsEventLoop = () => false,
   hasSockets = () => false,
-  rest: { isResting: () => boolean; hasPendingWork: () => boolean } | undefined = undefined,
+  rest: { wait: () => WaitResult; hasPendingWork: () => boolean } | undefined = undefined,
 ) {
   let nowNs = 0;
   let pass = 0;
@@ -48,16 +50,17 @@ function newFixture(
       needsEventLoop,
       idleStrategy: new FixedIdleStrategy('test', idleAnswer),
       errorHandler: (error) => errors.push(error),
-      ...(rest !== undefined && {
-        dormancy: {
-          get isResting() {
-            return rest.isResting();
-          },
-          parksPerTurn: 5,
-        },
-      }),
+      sleeper: rest && new Sleeper(),
     },
     {
+      doorbells:
+        rest &&
+        ({
+          wait: (_bell, durationNs) => {
+            wait(durationNs);
+            return rest.wait();
+          },
+        } as Doorbells),
       clock: { nanoTime: () => nowNs, epochMs: () => 0 },
       scheduler: {
         soon: (callback, keepAlive) => {
@@ -120,26 +123,29 @@ describe('ThreadOwnerRunner', () => {
     expect(new Set(fixture.waits)).toEqual(new Set([PARK_NS]));
   });
 
-  it('asks a resting agent for pending work after each park, and resumes duty cycles when it has some', () => {
-    let isResting = false;
-    const pending = [false, false, false, false, false, false, true];
-    const rest = { isResting: () => isResting, hasPendingWork: () => pending.shift() ?? false };
-    const never = () => false;
-    const fixture = newFixture(20 * PARK_NS, () => 0, never, never, rest);
+  it.each([
+    ['a wake-up', ['timeout', 'woken'], [false], 2],
+    ['pending work', [], [false, false, true], 3],
+    ['100 ms', [], [], 5],
+  ] as [string, WaitResult[], boolean[], number][])(
+    'sleeps without duty cycles until %s',
+    (_what, results, pending, waitCount) => {
+      const rest = { wait: () => results.shift() ?? 'timeout', hasPendingWork: () => pending.shift() ?? false };
+      const fixture = newFixture(20 * PARK_NS, undefined, undefined, undefined, rest);
+      fixture.runner.start();
+      fixture.turn();
+      expect([fixture.passes(), fixture.waits.length, fixture.life.at(-1)]).toEqual([2, waitCount, 'resume']);
+    },
+  );
+
+  it('returns to the event loop as soon as that has events', () => {
+    const fixture = newFixture(PARK_NS, undefined, undefined, undefined, {
+      wait: () => 'event-loop',
+      hasPendingWork: () => true,
+    });
     fixture.runner.start();
     fixture.turn();
-    expect([fixture.passes(), fixture.parks.length]).toEqual([1, 1]);
-    isResting = true;
-    fixture.turn();
-    expect([fixture.passes(), fixture.parks.length, fixture.turns.length]).toEqual([2, 6, 1]);
-    fixture.turn();
-    expect([fixture.passes(), fixture.parks.length]).toEqual([2, 8]);
-    expect(fixture.life).toEqual(['start', ...Array(7).fill('check'), 'resume']);
-    isResting = false;
-    fixture.turn();
-    fixture.turn();
-    expect([fixture.passes(), fixture.parks.length]).toEqual([4, 10]);
-    expect(fixture.life).toHaveLength(9);
+    expect([fixture.passes(), fixture.waits.length, fixture.turns.length]).toEqual([1, 1, 1]);
   });
 
   it('does not park between duty cycles that did work, and yields if the idle strategy says so', () => {

@@ -33,6 +33,7 @@ export class WakeIdleStrategy implements IdleStrategy {
   readonly #spin: Spin;
   #parkNs = FIRST_PARK_NS;
   #lastFallbackNs = 0;
+  #changeCount = 0;
 
   constructor(options: WakeIdleOptions, ports: Pick<Platform, 'clock' | 'doorbells'>) {
     this.#options = options;
@@ -42,12 +43,18 @@ export class WakeIdleStrategy implements IdleStrategy {
 
   idle(workCount: number): number {
     const { watches, maySpin } = this.#options;
-    const isSignalled = watches.sleeper.takeSignals();
     if (workCount > 0) {
       this.reset();
       return IDLE_CONTINUE;
     }
-    if (isSignalled || (maySpin && !watches.isPolled && this.#spin.goOn()) || watches.arm()) {
+    if (maySpin && !watches.isPolled && this.#spin.goOn()) {
+      return IDLE_CONTINUE;
+    }
+    watches.sleeper.takeSignals();
+    watches.arm();
+    const { changeCount } = watches;
+    if (changeCount !== this.#changeCount) {
+      this.#changeCount = changeCount;
       return IDLE_CONTINUE;
     }
     return this.#park();

@@ -173,6 +173,13 @@ export function counterTopic(file: WakeFile | undefined, counters: CountersReade
   return file?.topicAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_TOPIC;
 }
 
+/** For the writer of the counter, who then must signal each change. */
+export function announcedCounterTopic(file: WakeFile | undefined, counters: CountersReader, counterId: number): Topic {
+  const topic = counterTopic(file, counters, counterId);
+  topic.isAnnounced = true;
+  return topic;
+}
+
 function tryMap({ mapper }: Ports, path: string): MappedFile | undefined {
   try {
     return mapper.map(path, { access: 'read-write' });

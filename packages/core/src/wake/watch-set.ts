@@ -43,6 +43,7 @@ export class WatchSet {
   #wanted: Entry[] = [];
   #wantedCount = 0;
   #sureAtNs = 0;
+  #changeCount = 0;
 
   constructor(sleeper: Sleeper, clock: Pick<Clock, 'nanoTime'>) {
     this.sleeper = sleeper;
@@ -54,6 +55,7 @@ export class WatchSet {
     const fire = (): void => {
       if (entry.state === 'armed') {
         this.#reset(entry);
+        this.#countChange();
         onSignal?.();
       }
     };
@@ -79,7 +81,25 @@ export class WatchSet {
         this.#reset(entry);
       }
     }
+    if (mustPoll) {
+      this.#countChange();
+    }
     return mustPoll;
+  }
+
+  /** Changes whenever a watch is armed or signalled. An agent may only skip duty cycles while it stays the same. */
+  get changeCount(): number {
+    this.sleeper.takeSignals();
+    return this.#changeCount;
+  }
+
+  /** Whether any new work would be signalled. */
+  get isArmed(): boolean {
+    return this.#wantedCount === 0;
+  }
+
+  #countChange(): void {
+    this.#changeCount = (this.#changeCount + 1) & 0xfffffff;
   }
 
   #tryArm(entry: Entry): boolean {
@@ -114,6 +134,9 @@ export class WatchSet {
   }
 
   #close(entry: Entry): void {
+    if (entry.state === 'closed') {
+      return;
+    }
     entry.state = 'closed';
     this.sleeper.remove(entry.topic.key, entry);
     this.#wanted = this.#wanted.slice(0, this.#wantedCount).filter((other) => other !== entry);

@@ -68,16 +68,13 @@ describe('a new client', () => {
     expect(countersOf(driver, 11)).toEqual([CLIENT]);
   });
 
-  it('wakes a dormant conductor, which is dormant again when the client is gone', () => {
+  it('keeps the conductor awake until its command is done', () => {
     const driver = new ConductorHarness();
-    driver.elapse(3000);
-    expect(driver.conductor.isDormant).toBe(true);
     addPublication(driver);
-    expect(driver.conductor.isDormant).toBe(false);
+    expect(driver.conductor.isDormant).toBe(true);
     driver.send('CLIENT_CLOSE', { clientId: CLIENT, correlationId: -1 });
-    driver.settle();
     expect(driver.conductor.isDormant).toBe(false);
-    driver.elapse(10_000);
+    driver.settle();
     expect(driver.conductor.isDormant).toBe(true);
   });
 

@@ -4,8 +4,13 @@
  * down the replay and nothing else. Other work of the event loop gets its turn about once a millisecond.
  */
 import type { Message } from '@aeron/client';
-import { EventLoopPace } from '@aeron/client/internal';
+import { DeadlineTimer, EventLoopPace, onAbort } from '@aeron/client/internal';
 import type { ArchiveClient } from '../archive-client.ts';
+import { hasInvokedAgents } from '../polling.ts';
+
+/** A source has timers and promises that nobody signals. They are rare while messages arrive. */
+const FIRST_PAUSE_NS = 1_000_000;
+const LONGEST_PAUSE_NS = 20_000_000;
 
 export interface MessageSource {
   /** The next message, if there is one. The one before has been dealt with then. */
@@ -22,6 +27,13 @@ export async function* pullMessages(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {
   const pace = new EventLoopPace(client.aeron.poller.anything);
+  const { platform } = client.config;
+  let pauseNs = FIRST_PAUSE_NS;
+  const timer = new DeadlineTimer(platform, () => {
+    pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+    pace.wake();
+  });
+  const removeListener = onAbort(signal, () => pace.wake());
   try {
     for (;;) {
       signal?.throwIfAborted();
@@ -35,20 +47,28 @@ export async function* pullMessages(
         if (!source.work()) {
           return undefined;
         }
-        await nextTurn(pace, message === undefined);
+        pace.interest = client.aeron.poller.anything;
+        timer.cover(platform.clock.nanoTime() + pauseNs);
+        await nextTurn(
+          pace,
+          message === undefined,
+          !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
+        );
       }
     }
   } finally {
     pace.cancel();
+    timer.clear();
+    removeListener();
     await source.close();
   }
 }
 
-function nextTurn(pace: EventLoopPace, wasIdle: boolean): Promise<void> {
+function nextTurn(pace: EventLoopPace, wasIdle: boolean, mustPoll: boolean): Promise<void> {
   return new Promise((resolve) => {
     if (!wasIdle) {
       pace.yieldTurn(resolve);
-    } else if (pace.idled(resolve)) {
+    } else if (pace.idled(resolve, mustPoll)) {
       resolve();
     }
   });

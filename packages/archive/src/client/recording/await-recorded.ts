@@ -1,34 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Waits until an archive has written a stream up to a position, or until that would survive a power failure. */
-import { NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import type { ArchiveClient } from '../archive-client.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
-import { RecordingPos } from '../recording-pos.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
 import { queryUntil } from './query-until.ts';
 
-/** @returns how far the recording has got, at least `position`. */
-export async function awaitRecorded(
+/** @param session in which the wait began. @returns how far the recording has got, at least `position`. */
+export async function queryRecorded(
   client: ArchiveClient,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
+  session: ArchiveSession | undefined,
 ): Promise<number> {
   const facts = `recordingId=${recordingId} position=${position}`;
   const query = async (): Promise<number | undefined> => {
-    const counted = recordedByCounter(client, recordingId);
-    if (counted !== undefined) {
-      return counted >= position ? counted : undefined;
-    }
     const stopPosition = await client.getStopPosition(recordingId, options);
     const recorded =
       stopPosition === NULL_VALUE ? await client.getRecordingPosition(recordingId, options) : stopPosition;
     checkNotStoppedBefore(position, stopPosition, facts);
     return recorded >= position ? recorded : undefined;
   };
-  return await queryUntil(client, withinOneSession(client, facts, query), options, () => {
-    return new AeronError('TIMEOUT', `not recorded in time: ${facts} timeoutMs=${options.timeoutMs}`);
-  });
+  return await queryUntil(client, withinOneSession(client, facts, query, session), options, () =>
+    notRecordedInTime(recordingId, position, options),
+  );
+}
+
+export function notRecordedInTime(
+  recordingId: number,
+  position: number,
+  { timeoutMs }: ArchiveWaitOptions,
+): AeronError {
+  return new AeronError(
+    'TIMEOUT',
+    `not recorded in time: recordingId=${recordingId} position=${position} timeoutMs=${timeoutMs}`,
+  );
 }
 
 /** @returns how much of the recording is durable, at least up to `position`. */
@@ -54,8 +62,13 @@ export async function awaitDurable(
 }
 
 /** An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer proves nothing. */
-function withinOneSession<T>(client: ArchiveClient, facts: string, query: () => Promise<T>): () => Promise<T> {
-  let { session } = client;
+function withinOneSession<T>(
+  client: ArchiveClient,
+  facts: string,
+  query: () => Promise<T>,
+  first = client.session,
+): () => Promise<T> {
+  let session = first;
   const check = (): void => {
     session ??= client.session;
     if (session !== client.session && !client.isClosed) {
@@ -78,16 +91,4 @@ function checkNotStoppedBefore(position: number, stopPosition: number, facts: st
     const problem = 'the recording has stopped before this position';
     throw new AeronError('ARCHIVE', `${problem}: stopPosition=${stopPosition} ${facts}`);
   }
-}
-
-/** The quickest way, for an active recording of an archive that uses the same media driver. */
-function recordedByCounter({ aeron, archiveId }: ArchiveClient, recordingId: number): number | undefined {
-  if (aeron.isClosed) {
-    return undefined;
-  }
-  const { countersReader } = aeron;
-  const counterId = RecordingPos.findCounterIdByRecording(countersReader, recordingId, archiveId);
-  const position = counterId === NULL_COUNTER_ID ? NULL_VALUE : countersReader.getCounterValue(counterId);
-  // The counter may have been given away while it was read.
-  return RecordingPos.isActive(countersReader, counterId, recordingId) ? position : undefined;
 }

@@ -42,6 +42,7 @@ export class ArchiveConductor implements Agent {
   readonly #onReplayerReply = (reply: ReplayerReply): void => this.#archive.replays.onReply(reply);
   readonly #idlePauseNs: number;
   #pauseDeadlineNs = Number.NEGATIVE_INFINITY;
+  #changeCount: number | undefined;
   #tickDeadlineNs = Number.NEGATIVE_INFINITY;
   #activityDeadlineNs = Number.NEGATIVE_INFINITY;
 
@@ -61,14 +62,15 @@ export class ArchiveConductor implements Agent {
     this.#dutyCycle = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
   }
 
-  /** True without clients, and with nothing under way. */
   get isDormant(): boolean {
-    return !this.#controlSessions.hasClients && this.#archive.services.sessions.areDormant;
+    const { sessions, recorder, replayer } = this.#archive.services;
+    return sessions.areDormant && !recorder.hasUnsent && !replayer.hasUnsent;
   }
 
   hasPendingWork(): boolean {
     const { platform, aeron } = this.#archive.services;
     return (
+      this.#controlSessions.hasClients ||
       !this.#recorderReplies.isEmpty ||
       !this.#replayerReplies.isEmpty ||
       platform.clock.nanoTime() > this.#activityDeadlineNs ||
@@ -86,21 +88,23 @@ export class ArchiveConductor implements Agent {
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */
   doWork(): number {
-    const { platform, sessions, recorder, replayer } = this.#archive.services;
+    const { platform, aeron, sessions, recorder, replayer } = this.#archive.services;
     const nowNs = platform.clock.nanoTime();
-    if (nowNs < this.#pauseDeadlineNs) {
+    const changeCount = aeron.poller.agentWatches?.changeCount;
+    const hasNews =
+      changeCount !== this.#changeCount || !this.#recorderReplies.isEmpty || !this.#replayerReplies.isEmpty;
+    if (nowNs < this.#pauseDeadlineNs && !hasNews) {
       return 0;
     }
+    this.#changeCount = changeCount;
     this.#dutyCycle.measureAndUpdate(nowNs);
-    let workCount = nowNs > this.#tickDeadlineNs ? this.#onTick(nowNs) : 0;
+    let workCount = nowNs > this.#tickDeadlineNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
     workCount += recorder.flush() + replayer.flush();
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
     this.isPausing = workCount === 0 && this.#idlePauseNs > 0;
-    if (this.isPausing) {
-      this.#pauseDeadlineNs = nowNs + this.#idlePauseNs;
-    }
+    this.#pauseDeadlineNs = this.isPausing ? nowNs + this.#idlePauseNs : nowNs;
     return workCount;
   }
 

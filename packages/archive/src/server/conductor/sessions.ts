@@ -8,7 +8,7 @@ export interface Session {
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and forgotten. */
   readonly isDone: boolean;
-  /** Whether one step a second is enough at the moment. Default: false. */
+  /** Whether all its work either wakes the thread or can wait for 100 ms. Default: false. */
   readonly isDormant?: boolean;
   /** Reports the failure to the client that waits for the session. `close` follows. */
   fail?(error: Error): void;

@@ -31,7 +31,13 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
       : config[`${thread}IdleStrategyInitArgs`];
   const strategy = createIdleStrategy(name ?? config.idleStrategy, { initArgs });
   const isDefaultBackoff = strategy instanceof BackoffIdleStrategy && initArgs === undefined;
-  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF) : strategy;
+  return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
+}
+
+/** Timers wake no thread, and a sync must not be late by much. */
+export function longestParkNs(config: ThreadConfig & { readonly fileSyncIntervalNs: number }): number {
+  const { dormantParkPeriodNs, fileSyncIntervalNs } = config;
+  return fileSyncIntervalNs > 0 ? Math.min(dormantParkPeriodNs, fileSyncIntervalNs / 10) : dormantParkPeriodNs;
 }
 
 /** Each strategy must take its arguments. */

@@ -36,7 +36,7 @@ export const threadSettings = settingsTable(
       default: 'classic',
       doc: 'Names of the threads: classic (archive-conductor) or new (aeron-ar-cnd).',
     }),
-    idleStrategy: idleStrategySetting(IDLE, 'backoff', 'the thread of the conductor, or of all agents,'),
+    idleStrategy: idleStrategySetting(IDLE, 'wake', 'the thread of the conductor, or of all agents,'),
     idleStrategyInitArgs: idleStrategyArgsSetting(IDLE),
     recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE, undefined, 'the thread of the recorder'),
     recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE),
@@ -46,8 +46,8 @@ export const threadSettings = settingsTable(
       property: 'aeron.archive.dormant.park.period',
       default: '20ms',
       doc:
-        'Park time of an archive without clients, recordings and replays, if its idle strategy parks for 1 ms or more. It can delay the ' +
-        'first request. 0: the time of the idle strategy.',
+        'Longest sleep of a thread with the idle strategy `wake`. It can delay timers, and on a Java or C driver the first ' +
+        'request. At least 1 ms is used.',
     }),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),

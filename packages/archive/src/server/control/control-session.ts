@@ -164,6 +164,10 @@ export class ControlSession implements Session, SessionProxy {
     this.end(`failed: ${error.message}`, true);
   }
 
+  get isDormant(): boolean {
+    return this.#state.current === 'ACTIVE' && !this.isBlocked && !this.order.isWaiting;
+  }
+
   doWork(nowNs: number): number {
     if (this.facts.image.isClosed) {
       this.end('request image is gone');

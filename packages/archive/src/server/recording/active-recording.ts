@@ -114,6 +114,10 @@ export class ActiveRecording implements Session {
     );
   }
 
+  get isDormant(): boolean {
+    return this.#state.current === 'RECORDING' && this.#services.recordingEvents === undefined;
+  }
+
   doWork(nowNs: number): number {
     if (this.#state.current !== 'INIT') {
       return this.#announceProgress();

@@ -106,6 +106,10 @@ export class RecordingSubscription implements Session {
     this.#request.fail(error);
   }
 
+  get isDormant(): boolean {
+    return this.#subscription !== undefined && this.#images.length === 0;
+  }
+
   doWork(nowNs: number): number {
     if (this.#isStopped) {
       return 0;
@@ -120,6 +124,7 @@ export class RecordingSubscription implements Session {
     const images = this.#images.splice(0);
     for (const image of images) {
       this.#hasHadImage = true;
+      image.dataWatch.close(); // the recorder watches the log
       this.#record(image);
     }
     return images.length;

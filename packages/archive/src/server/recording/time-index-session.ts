@@ -8,6 +8,7 @@ import type { ActiveRecording } from './active-recording.ts';
 const INTERVAL_NS = 1e9;
 
 export class TimeIndexSession implements Session {
+  readonly isDormant = true;
   readonly #services: ArchiveServices;
   readonly #recording: ActiveRecording;
   readonly #joinPosition: number;

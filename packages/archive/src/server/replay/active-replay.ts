@@ -127,6 +127,10 @@ export class ActiveReplay implements Session {
     this.#request.fail(this.#publication === undefined ? new ArchiveError('GENERIC', text) : error);
   }
 
+  get isDormant(): boolean {
+    return this.#publication !== undefined;
+  }
+
   doWork(nowNs: number): number {
     if (this.#publication !== undefined || this.isDone || this.facts.isRecordingStarting()) {
       return 0;

@@ -2,7 +2,20 @@
 /** The agents beside the conductor, and the queues between them. They run in its thread or in threads of their own. */
 
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
-import { AgentOutbox, type AgentProxy, type AgentQueues, CompositeAgent, type Platform } from '@aeron/core/internal';
+import {
+  AgentOutbox,
+  type AgentProxy,
+  type AgentQueues,
+  announcedCounterTopic,
+  CompositeAgent,
+  NO_TOPIC,
+  type Platform,
+  type RingQueueMemory,
+  RingQueues,
+  type Topic,
+  threadWatches,
+  type WakeFile,
+} from '@aeron/core/internal';
 import { Recorder } from '../../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-commands.ts';
 import { Replayer } from '../../replayer/replayer.ts';
@@ -34,19 +47,24 @@ export interface AgentServices {
   readonly counters: CountersReader;
   readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
+  readonly wakeFile: WakeFile | undefined;
   /** Takes errors that concern no client. */
   readonly onError: ErrorHandler;
 }
 
 /** @param hasThreadToItself whether nothing else in its thread is urgent. */
 export function createRecorder(
-  { platform, config, counters, fileIoCounterIds, queues, onError }: AgentServices,
+  { platform, config, counters, fileIoCounterIds, queues, wakeFile, onError }: AgentServices,
   hasThreadToItself: () => boolean,
 ): Agent {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-recorder'), replies: outbox(queues.proxy('from-recorder')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.recorder);
-  return new Recorder({ files, mapper, clock, counters, fileIo, config, hasThreadToItself }, ends, onError);
+  return new Recorder(
+    { files, mapper, clock, counters, fileIo, config, hasThreadToItself, wakeFile, watches: threadWatches(platform) },
+    ends,
+    onError,
+  );
 }
 
 export function createReplayer({
@@ -55,20 +73,44 @@ export function createReplayer({
   counters,
   fileIoCounterIds,
   queues,
+  wakeFile,
   onError,
-}: AgentServices): Agent {
+}: AgentServices): Replayer {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
-  return new Replayer({ files, mapper, clock, counters, fileIo, config }, ends, onError);
+  return new Replayer(
+    { files, mapper, clock, counters, fileIo, config, wakeFile, watches: threadWatches(platform) },
+    ends,
+    onError,
+  );
 }
 
 /** All agents as one, for the modes with a single thread. */
 export function createSharedAgent(services: AgentServices, conductor: ArchiveConductor): Agent {
   const replayer = createReplayer(services);
-  const recorder = createRecorder(services, () => conductor.isPausing && replayer.isDormant === true);
+  const recorder = createRecorder(services, () => conductor.isPausing && !replayer.hasSessions);
   // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have ended.
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
+}
+
+/** The queues between threads. A command wakes its receiver, by the topic of a counter that this agent owns. */
+export function threadQueues(
+  memory: RingQueueMemory<ArchiveQueueContents>,
+  cycles: ServerCounters['cycles'],
+  { platform, wakeFile, counters }: Pick<AgentServices, 'platform' | 'wakeFile' | 'counters'>,
+): AgentQueues<ArchiveQueueContents> {
+  const receivers = {
+    'to-recorder': cycles.recorder,
+    'to-replayer': cycles.replayer,
+    'from-recorder': cycles.conductor,
+    'from-replayer': cycles.conductor,
+  };
+  const topicOf = (name: keyof ArchiveQueueContents): Topic => {
+    const counterId = receivers[name]?.maxCycleTime;
+    return counterId === undefined ? NO_TOPIC : announcedCounterTopic(wakeFile, counters, counterId);
+  };
+  return new RingQueues<ArchiveQueueContents>(memory, topicOf, threadWatches(platform));
 }
 
 /** A command that finds the queue full waits for room. The archive has no counter for this. */

@@ -15,7 +15,6 @@ import {
   createRingQueueMemory,
   INT32_MAX,
   type MarkFile,
-  RingQueues,
   type Server,
   ServerErrors,
   startWithMarkFile,
@@ -32,14 +31,20 @@ import { ArchiveIdCheck } from '../checks/archive-id-check.ts';
 import { checkEndpoints } from '../checks/endpoint-check.ts';
 import { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import { Sessions } from '../conductor/sessions.ts';
-import { threadIdleStrategy } from '../config/idle-strategies.ts';
+import { longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
 import { ControlSessions } from '../control/control-sessions.ts';
 import { type ArchiveStorage, openStorage } from '../open-storage.ts';
 import { hasRetention, Retention } from '../segments/retention.ts';
 import { createOperations } from '../server-operations.ts';
 import { addServerCounters } from '../status/server-counters.ts';
 import { agentThreadPlans } from './agent-thread.ts';
-import { ARCHIVE_QUEUE_NAMES, type ArchiveQueueContents, createSharedAgent, outbox } from './archive-agents.ts';
+import {
+  ARCHIVE_QUEUE_NAMES,
+  type ArchiveQueueContents,
+  createSharedAgent,
+  outbox,
+  threadQueues,
+} from './archive-agents.ts';
 import type { ArchiveSetup } from './archive-setup.ts';
 import { addControlSubscriptions, addRecordingEvents, connectToDriver } from './connect-to-driver.ts';
 
@@ -99,7 +104,10 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
     counters.repairedRecordings.set(holdings.storage.repairCount);
     const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
     const isDedicated = config.threadingMode === 'DEDICATED';
-    const queues = isDedicated ? new RingQueues(queueMemory) : new ThreadLocalQueues<ArchiveQueueContents>();
+    const thread = { platform, wakeFile: aeron.poller.file, counters: aeron.countersReader };
+    const queues = isDedicated
+      ? threadQueues(queueMemory, counters.cycles, thread)
+      : new ThreadLocalQueues<ArchiveQueueContents>();
     const recordingEvents = await addRecordingEvents(aeron, config);
     const operations = createOperations(newServices(setup, holdings, { archiveId, counters, queues, recordingEvents }));
     if (hasRetention(config)) {
@@ -122,9 +130,8 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       events.log('START', { version: VERSION });
     }
     const agentServices = {
-      platform,
+      ...thread,
       config,
-      counters: aeron.countersReader,
       fileIoCounterIds: counters.fileIo,
       queues,
       onError,
@@ -133,7 +140,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       archiveId,
       agent: isDedicated ? conductor : createSharedAgent(agentServices, conductor),
       idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
-      dormantParkPeriodNs: config.dormantParkPeriodNs,
+      dormantParkPeriodNs: longestParkNs(config),
       threads,
       onError,
       close: () => release(holdings),

@@ -18,7 +18,8 @@ export class LogWatch {
 
   /** @returns the positions if one has changed. */
   poll(): LogProgress | undefined {
-    const { reader, recording } = this.#context;
+    const { aeron, reader, recording } = this.#context;
+    aeron.poller.watchCounter(aeron.countersReader, recording.counterId);
     const recordedPosition = recording.position;
     const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
     if (recordedPosition === this.#recordedPosition && polledPosition === this.#polledPosition) {

@@ -44,8 +44,6 @@ export type ToolRequestHandlers = Pick<
 >;
 
 export class ServiceLink {
-  /** Tells services in this process that there is something new for them. */
-  readonly wake: (expectsAnswer: boolean) => void;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -53,8 +51,7 @@ export class ServiceLink {
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
 
-  private constructor(publication: ExclusivePublication, subscription: Subscription, wake: ServiceLink['wake']) {
-    this.wake = wake;
+  private constructor(publication: ExclusivePublication, subscription: Subscription) {
     this.#publication = publication;
     this.#subscription = subscription;
   }
@@ -62,14 +59,13 @@ export class ServiceLink {
   static async open(
     aeron: Aeron,
     config: Pick<ConsensusModuleConfig, 'controlChannel' | 'serviceStreamId' | 'consensusModuleStreamId'>,
-    wake: ServiceLink['wake'] = () => undefined,
   ): Promise<ServiceLink> {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
     const [publication, subscription] = await Promise.all([
       aeron.addExclusivePublication(controlChannel, serviceStreamId),
       aeron.addSubscription(controlChannel, consensusModuleStreamId),
     ]);
-    return new ServiceLink(publication, subscription, wake);
+    return new ServiceLink(publication, subscription);
   }
 
   /** Whoever handles the requests. Set once, before the first `poll`. */
@@ -114,9 +110,7 @@ export class ServiceLink {
 
   /** @returns false if the services do not take the message now. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
-    const isSent = this.#writer.send(this.#publication, name, fields);
-    this.wake(false);
-    return isSent;
+    return this.#writer.send(this.#publication, name, fields);
   }
 }
 

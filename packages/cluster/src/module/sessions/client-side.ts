@@ -19,6 +19,11 @@ export class ClientSide {
     this.#ingress = new Ingress(context, new ClientRequests(context, this.#connecting, this.#open, trySnapshot));
   }
 
+  /** Whether no client is connecting, or waits for a session event. */
+  get isIdle(): boolean {
+    return this.#connecting.isIdle && this.#open.isIdle;
+  }
+
   /** There is a leader: this member, or another one to which clients are sent. */
   open({
     isLeader,

@@ -33,6 +33,11 @@ export class ConnectingClients {
     this.#onOpened = onOpened;
   }
 
+  /** Whether no client is connecting. */
+  get isIdle(): boolean {
+    return this.#clients.length === 0;
+  }
+
   onConnectRequest(
     request: Omit<ConnectRequest, 'clusterSessionId'> & { readonly version: number },
     encodedCredentials: Uint8Array,

@@ -53,6 +53,11 @@ export class OpenClients {
     this.#context = context;
   }
 
+  /** Whether all session events were sent. */
+  get isIdle(): boolean {
+    return this.#untold.size === 0 && this.#farewells.length === 0;
+  }
+
   /** Takes over a client that has just got its session. */
   add({ sessionId, stream, principal = NO_PRINCIPAL, request }: ConnectingClient): void {
     const { clientInfo, ingressSessionId, sourceIdentity } = request;

@@ -119,7 +119,7 @@ const work = settingsTable(
       min: 1,
       doc: 'Most fragments of the log in a duty cycle.',
     }),
-    idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'backoff', 'the service'),
+    idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.service.cycle.threshold',

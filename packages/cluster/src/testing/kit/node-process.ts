@@ -6,7 +6,6 @@ import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { type AgentInvoker, AtomicCounter, invokeServer, toError } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { DriverTraffic } from '../../launcher/driver-traffic.ts';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { endingOnlyByFailure, startRestartable } from '../../launcher/restartable.ts';
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
@@ -22,6 +21,7 @@ import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/observe/service-observer.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
+import { DriverTraffic } from './driver-traffic.ts';
 import { Duty } from './duty.ts';
 import type { Timeline } from './timeline.ts';
 
