@@ -81,11 +81,15 @@ export class Recorder implements Agent {
   }
 
   get isDormant(): boolean {
-    return this.#sessions.length === 0;
+    return !this.#queues.replies.hasUnsent;
   }
 
   hasPendingWork(): boolean {
-    return !this.#queues.commands.isEmpty || this.#services.clock.nanoTime() >= this.#nextWatchNs;
+    return (
+      !this.#queues.commands.isEmpty ||
+      this.#sessions.length > 0 ||
+      this.#services.clock.nanoTime() >= this.#nextWatchNs
+    );
   }
 
   doWork(): number {
@@ -156,7 +160,7 @@ export class Recorder implements Agent {
         emptyPolls = length > 0 ? 0 : emptyPolls + 1;
         isLate ||= session.writtenNs - nowNs > BUSY_CYCLE_NS;
       }
-    } while (mayGoOn && totalLength > 0 && emptyPolls < EMPTY_POLLS_MAX && !isLate && !this.isDormant);
+    } while (mayGoOn && totalLength > 0 && emptyPolls < EMPTY_POLLS_MAX && !isLate && this.#sessions.length > 0);
     for (const session of this.#sessions) {
       if (session.writtenNs >= nowNs) {
         this.#durable.onWritten(session.recordingId, session.position);

@@ -16,22 +16,22 @@ import {
   LogBuffers,
   scanTermBlock,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type CountersReader, type FileMapper, syncFile } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type FileMapper, syncFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { StartRecordingCommand } from './recorder-commands.ts';
 import type { RecordingGeometry } from './recording-sync.ts';
+import { RecordingTopics, type TopicServices } from './recording-topics.ts';
 import { type SegmentServices, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
 
 /** What all recordings share. */
-export interface RecordingServices extends SegmentServices {
+export interface RecordingServices extends SegmentServices, TopicServices {
   readonly mapper: FileMapper;
-  readonly counters: CountersReader;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength' | 'fileSyncLevel'>;
 }
@@ -44,6 +44,7 @@ export class RecordingSession {
   readonly #services: RecordingServices;
   readonly #log: LogBuffers;
   readonly #writer: SegmentWriter;
+  readonly #topics: RecordingTopics;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
   #isEnded = false;
@@ -55,7 +56,7 @@ export class RecordingSession {
     this.#services = services;
     this.#subscriberPosition = new GuardedCounter(services.counters, command.subscriberPosition);
     this.#recordingPosition = new GuardedCounter(services.counters, command.recordingPosition);
-    this.#log = LogBuffers.map(services.mapper, command.logFile, 'read-only');
+    this.#log = LogBuffers.map(services.mapper, command.logFile, services.wakeFile ? 'read-write' : 'read-only');
     try {
       const termBufferLength = this.#log.termLength;
       checkSegmentLength(segmentFileLength, termBufferLength);
@@ -68,6 +69,7 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
+    this.#topics = new RecordingTopics(services, this.#log.metadata, command.recordingPosition.counterId);
   }
 
   get recordingId(): number {
@@ -111,6 +113,8 @@ export class RecordingSession {
     const endNs = clock.nanoTime();
     this.#recordingPosition.set(writer.position, endNs);
     this.#isEnded = !this.#subscriberPosition.set(writer.position, endNs);
+    this.#topics.recorded.signal();
+    this.#topics.onConsumed(offset, length);
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
     return length;
@@ -136,6 +140,7 @@ export class RecordingSession {
   }
 
   close(): void {
+    this.#topics.close();
     this.#log.close();
     this.#writer.close(); // last, because it throws if the disk fails
   }

@@ -132,6 +132,11 @@ export class Recording {
     }
   }
 
+  /** Of the counter with its position, while it is active. */
+  get counterId(): number | undefined {
+    return this.#hasStopped ? undefined : this.#counterId;
+  }
+
   get #isActive(): boolean {
     return RecordingPos.isActive(this.#archive.aeron.countersReader, this.#counterId, this.#recordingId);
   }

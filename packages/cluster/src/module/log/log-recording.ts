@@ -29,6 +29,11 @@ export class LogRecording {
     return this.#position;
   }
 
+  /** Of the counter with that position, while the log is recorded. */
+  get counterId(): number | undefined {
+    return this.#extension?.counterId;
+  }
+
   /** Why the recording has stopped although nobody asked for it; undefined if it has not. */
   get failure(): string | undefined {
     const failure = this.#extension?.failure;

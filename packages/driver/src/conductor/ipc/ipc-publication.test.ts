@@ -32,7 +32,9 @@ class Environment {
       subscriptionLinks: this.subscriptionLinks,
       sessionIds: { remove: note('ended') },
       natives: { free: note('free log') },
+      resources: {},
       clientProxy: {
+        wakeClients: () => undefined,
         send: (name: string) => note(name.replace(/^ON_|_IMAGE$/g, '').toLowerCase())(),
         onPublicationError: ({ message }: { readonly message: string }) => note(`rejected ${message}`)(),
       },
