@@ -164,6 +164,13 @@ export class EventLoopPace implements Poll {
     }
   }
 
+  /** Calls the scheduled callback before it returns. */
+  runNow(): void {
+    const callback = this.#callback;
+    this.cancel();
+    callback?.();
+  }
+
   /** Call this when work is expected soon. If nobody will signal it, the idle strategy starts again. */
   expectWork(): void {
     const callback = this.#callback;

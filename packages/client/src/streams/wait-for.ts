@@ -48,7 +48,7 @@ export async function waitFor<T>(
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   const pace = new EventLoopPace(interest, { eagerTurns: 0 });
   const timer = new DeadlineTimer(conductor, () => pace.wake());
-  const removeListener = onAbort(signal, () => interest.notify());
+  const removeListener = onAbort(signal, () => pace.runNow());
   try {
     for (;;) {
       signal?.throwIfAborted();

@@ -11,6 +11,7 @@ import { nodePlatform } from '../node/node-platform.ts';
 import { clockConformance, schedulerConformance } from './clock-conformance.ts';
 import { datagramsConformance } from './datagrams-conformance.ts';
 import { diagnosticsConformance } from './diagnostics-conformance.ts';
+import { doorbellsConformance } from './doorbells-conformance.ts';
 import { filesConformance } from './files-conformance.ts';
 import { hostConformance, namesConformance, threadsConformance } from './host-conformance.ts';
 import { mapperConformance } from './mapper-conformance.ts';
@@ -51,6 +52,9 @@ for (const transport of ['batch', 'offload'] as const) {
 }
 hostConformance('node', make);
 diagnosticsConformance('node', make);
+if (process.platform === 'linux') {
+  doorbellsConformance('node', make);
+}
 namesConformance('node', make);
 threadsConformance('node', make, {
   echo: join(__dirname, 'fixtures', 'echo-thread.mjs'),

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
+import { Sleeper } from './sleeper.ts';
+import { Spin } from './spin.ts';
+import { SLEEPER_COUNT } from './topic.ts';
+import { namedTopic, WakeFile } from './wake-file.ts';
+import { WatchSet } from './watch-set.ts';
+
+const DIRECTORY = '/dev/shm/aeron';
+
+function scene() {
+  const world = new SimulatedWorld(1);
+  const producer = world.platform('host');
+  const topic = namedTopic(WakeFile.create(producer, DIRECTORY), 'events');
+  const addSleeper = () => {
+    const platform = world.platform('host');
+    const watches = new WatchSet(new Sleeper(), platform.clock);
+    const onSignal = jest.fn();
+    watches.add(namedTopic(WakeFile.open(platform, DIRECTORY), 'events'), 'standing', onSignal);
+    watches.arm();
+    return { platform, watches, sleeper: watches.sleeper, onSignal };
+  };
+  const signal = (count: number): void => {
+    for (let i = 0; i < count; i++) {
+      topic.signal();
+    }
+  };
+  return { world, producer, topic, addSleeper, signal };
+}
+
+describe('a topic', () => {
+  it('keeps a thread from falling asleep that it has signalled since arming, without a ring', () => {
+    const { producer, addSleeper, signal } = scene();
+    const { sleeper, onSignal } = addSleeper();
+    signal(1);
+    expect([sleeper.fallAsleep(), producer.doorbells.ringCount]).toEqual([false, 0]);
+    sleeper.takeSignals();
+    expect([onSignal.mock.calls.length, sleeper.fallAsleep()]).toEqual([1, true]);
+  });
+
+  it.each([
+    [1, false],
+    [1000, true],
+  ])('asks for a second look only if its producer has dropped the fence: %i signals', (count, isUnsure) => {
+    const { world, addSleeper, signal } = scene();
+    const both = [addSleeper(), addSleeper()];
+    world.step(1e6);
+    expect(both.map(({ watches }) => [watches.arm(), watches.arm()].join())).toEqual(['true,false', 'true,false']);
+    signal(count);
+    for (const { sleeper, watches } of both) {
+      sleeper.takeSignals();
+      expect([watches.arm(), watches.isUnsure]).toEqual([true, isUnsure]);
+    }
+  });
+
+  it('rings each sleeper once; one more polls, until a sleeper is killed', () => {
+    const { producer, addSleeper, signal } = scene();
+    const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
+    expect(all.every(({ sleeper, watches }) => sleeper.fallAsleep() && !watches.isPolled)).toBe(true);
+    expect(addSleeper().watches.isPolled).toBe(true);
+    all[40]?.platform.crash();
+    signal(10);
+    expect(producer.doorbells.ringCount).toBe(SLEEPER_COUNT);
+    expect(addSleeper().watches.isPolled).toBe(false);
+  });
+
+  it('works again after the fall-back, whatever was written to its memory', () => {
+    const { world, producer, topic, addSleeper, signal } = scene();
+    const { sleeper, watches, onSignal } = addSleeper();
+    const { memory, memoryOffset, length } = producer.mapper.map(`${DIRECTORY}/wake/wake.dat`, {
+      access: 'read-write',
+    });
+    const words = new Int32Array(memory, memoryOffset, length / 4);
+    for (const garbage of [() => 0, () => -1, () => world.random.nextInt32()]) {
+      words.set(words.map(garbage));
+      signal(1);
+      sleeper.fireAll();
+      watches.arm();
+      expect(watches.isPolled).toBe(true);
+      topic.isAnnounced = true;
+      sleeper.takeSignals();
+      watches.arm();
+      onSignal.mockClear();
+      signal(1);
+      sleeper.takeSignals();
+      expect(onSignal).toHaveBeenCalledTimes(1);
+    }
+  });
+});
+
+describe('spinning', () => {
+  /** @returns in how many of 640 pauses between work there was a spin. */
+  function spinCount(pauseNs: number, yieldNs: number): number {
+    let nowNs = 0;
+    const yieldCore = (): void => {
+      nowNs += yieldNs;
+    };
+    const spin = new Spin({ nanoTime: () => nowNs }, { yieldCore });
+    return Array.from({ length: 640 }).filter(() => {
+      const startNs = nowNs;
+      spin.onWork();
+      while (nowNs < startNs + pauseNs && spin.goOn()) {
+        // the yield moves the clock
+      }
+      const hasSpun = nowNs > startNs;
+      nowNs = Math.max(nowNs, startNs + pauseNs);
+      return hasSpun;
+    }).length;
+  }
+
+  it('goes on while it pays, and becomes rare otherwise', () => {
+    expect(spinCount(10_000, 1000)).toBe(640);
+    expect(spinCount(20e6, 1000)).toBeLessThan(20);
+  });
+
+  it('stops when another thread needs the core', () => {
+    expect(spinCount(10_000, 3e6)).toBe(1);
+  });
+});

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Separate simulated processes with their real runners and idle strategies. The fall-back timer is off, and servers park
+ * for seconds. So a lost wake-up shows as a call that takes too much virtual time.
+ */
+import { Archive } from '@aeron/archive';
+import { Aeron } from '@aeron/client';
+import { NS_PER_MS } from '@aeron/core/internal';
+import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+
+const TURN_NS = 10_000;
+const PROPERTIES = {
+  'aeron.driver.dormant.park.period': '2s',
+  'aeron.archive.dormant.park.period': '2s',
+  // These would limit the park period.
+  'aeron.timer.interval': '5s',
+  'aeron.rcv.status.message.timeout': '2s',
+  // Small, so that windows fill and terms end.
+  'aeron.term.buffer.length': '64k',
+  'aeron.ipc.term.buffer.length': '64k',
+  'aeron.archive.segment.file.length': '128k',
+  'aeron.counters.buffer.length': '1m',
+  'aeron.archive.dir': '/var/archive',
+};
+
+export class SleepyWorld {
+  readonly world: SimulatedWorld;
+  readonly errors: Error[] = [];
+  readonly #processes: SimulatedPlatform[] = [];
+
+  constructor(seed: number) {
+    this.world = new SimulatedWorld(seed, { loopTurnNs: TURN_NS });
+  }
+
+  get ringCount(): number {
+    return this.#processes.reduce((sum, { doorbells }) => sum + doorbells.ringCount, 0);
+  }
+
+  /** Options for a new process. */
+  process(host: string) {
+    const platform = this.world.platform(host);
+    platform.doorbells.fallbackIntervalMs = Number.POSITIVE_INFINITY;
+    this.#processes.push(platform);
+    return { platform, errorHandler: (error: Error) => void this.errors.push(error) };
+  }
+
+  server(host: string) {
+    return { ...this.process(host), properties: PROPERTIES, callingThread: 'guest', notice: () => undefined } as const;
+  }
+
+  driver(host: string): Promise<MediaDriver> {
+    return this.within(100, MediaDriver.launch(this.server(host)));
+  }
+
+  archive(host: string): Promise<Archive> {
+    return this.within(100, Archive.launch(this.server(host)));
+  }
+
+  client(host: string): Aeron {
+    return Aeron.connectNow(this.process(host));
+  }
+
+  /** @throws Error if the promise is pending after this much virtual time. */
+  async within<T>(limitMs: number, promise: Promise<T>): Promise<T> {
+    let isSettled = false;
+    const onSettled = (): void => {
+      isSettled = true;
+    };
+    promise.then(onSettled, onSettled);
+    await this.pass(limitMs, () => isSettled);
+    if (!isSettled) {
+      throw new Error(`a wake-up was lost: seed=${this.world.seed} limitMs=${limitMs} errors=${this.errors}`);
+    }
+    return await promise;
+  }
+
+  /** As `within`, for a call that finds all processes asleep. */
+  async afterPause<T>(limitMs: number, call: () => Promise<T>): Promise<T> {
+    await this.pass(5);
+    return await this.within(limitMs, call());
+  }
+
+  /** @returns how many callbacks the event loops have run. */
+  async pass(durationMs: number, isOver = () => false): Promise<number> {
+    const endNs = this.world.nowNs + durationMs * NS_PER_MS;
+    let total = 0;
+    await new Promise(setImmediate);
+    while (this.world.nowNs < endNs && !isOver()) {
+      const count = this.world.step(TURN_NS);
+      total += count;
+      if (count > 0) {
+        await new Promise(setImmediate);
+      }
+    }
+    return total;
+  }
+}
