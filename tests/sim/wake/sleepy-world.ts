@@ -54,7 +54,7 @@ export class SleepyWorld {
   }
 
   archive(host: string): Promise<Archive> {
-    return this.within(100, Archive.launch(this.server(host)));
+    return this.within(100, Archive.launch({ ...this.server(host), threadingMode: 'SHARED' }));
   }
 
   client(host: string): Aeron {
