@@ -14,7 +14,7 @@ class TallyService implements ClusteredService {
   async onStart(cluster: Cluster, snapshot: SnapshotMessages | undefined): Promise<void> {
     this.#cluster = cluster;
     for await (const message of snapshot ?? []) {
-      this.state = JSON.parse(message.text());
+      Object.assign(this.state, JSON.parse(message.text()));
     }
   }
 
