@@ -7,7 +7,7 @@ import { count, hasReported, createCounter as service } from './counter-service.
 jest.setTimeout(240_000);
 
 it('a catch-up shows in counters, and begins again if it stands still', () =>
-  simulate({ service }, async (cluster) => {
+  simulate({ service, properties: { 'aeron.cluster.leader.heartbeat.timeout': '2s' } }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
     const late = cluster.nodes.find((node) => node !== leader) as SimulatedNode;

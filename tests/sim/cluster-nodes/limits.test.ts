@@ -37,8 +37,11 @@ it('ten services restart from their snapshots', () =>
     await cluster.until(() => cluster.nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)));
   }));
 
+/** A member that starts waits this long for an absent one. */
+const QUICK_START = { 'aeron.cluster.leader.heartbeat.timeout': '2s', 'aeron.cluster.startup.canvass.timeout': '4s' };
+
 it('messages of three services are applied once over many terms, and an absent member catches up on all of them', () =>
-  simulate({ service: [service, service, service], seed }, async (cluster) => {
+  simulate({ service: [service, service, service], seed, properties: QUICK_START }, async (cluster) => {
     const client = await cluster.connect();
     cluster.nodes[2]?.kill();
     for (let kills = 0; kills < LEADER_KILLS; kills++) {

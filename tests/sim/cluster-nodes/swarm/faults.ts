@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The kinds of fault, as a table. */
+import { ClusterTool } from '@aeron/cluster';
 import type { FaultName, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { Vandal } from './vandal.ts';
@@ -33,6 +34,22 @@ const ofKit = (name: FaultName): Fault => ({ begin: ({ cluster, node }) => clust
 export const FAULTS = {
   kill: { ...ofKit('kill'), isMasked: true },
   stop: { ...ofKit('stop'), isMasked: true },
+  'step-down': {
+    begin: ({ cluster, node }) => {
+      const platform = cluster.world.platform((cluster.leader ?? node).host.name);
+      cluster.note('a hand-over is requested');
+      // Other faults may defeat the command. What counts is what the cluster does.
+      new ClusterTool('/data/cluster', { platform, print: () => undefined })
+        .run('step-down')
+        .catch((error) => cluster.note(`no hand-over: ${error.message}`));
+    },
+    isMasked: true,
+  },
+  clock: { begin: ({ node, random }) => node.stepClock(random.nextBetween(-4000, 4000)) },
+  'clients-cut': {
+    begin: ({ cluster, node, random }) =>
+      random.chance(0.5) ? cluster.cut('clients', node) : cluster.cut(node, 'clients'),
+  },
   move: ofKit('move'),
   power: {
     begin: ({ node, random }) => node.losePower(random.pick(['random', 'lost'] as const)),

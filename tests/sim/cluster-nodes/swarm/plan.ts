@@ -39,19 +39,6 @@ const SHIPPED_LENGTHS = {
   'aeron.cluster.log.channel': undefined,
 };
 
-const SHIPPED_TIMING = Object.fromEntries(
-  [
-    'aeron.timer.interval',
-    'aeron.image.liveness.timeout',
-    'aeron.publication.connection.timeout',
-    'aeron.publication.linger.timeout',
-    SYNC_LEVEL,
-    'aeron.cluster.leader.heartbeat.timeout',
-    'aeron.cluster.startup.canvass.timeout',
-    'aeron.cluster.election.timeout',
-  ].map((name) => [name, undefined]),
-);
-
 const LOADS = [
   { messagesPerStep: 1, messageLengths: [16] },
   { messagesPerStep: 1, messageLengths: [16, 16, 100, 1500] },
@@ -80,7 +67,7 @@ export function choosePlan(seed: number): Plan {
     faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
     uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
     properties: {
-      ...SHIPPED_TIMING,
+      [SYNC_LEVEL]: undefined,
       ...(random.chance(0.03) && SHIPPED_LENGTHS),
       ...settings,
     },
@@ -91,6 +78,7 @@ function chooseSettings(random: SeededRandom): Plan['properties'] {
   return {
     ...(random.chance(0.3) && { [SYNC_LEVEL]: random.pick(['0', '0', '0', '2']) }),
     ...(random.chance(0.3) && { 'aeron.cluster.timer.service.supplier': random.pick(['wheel', 'heap']) }),
+    ...(random.chance(0.2) && { 'aeron.cluster.snapshot.log.length': '256k' }),
     ...(random.chance(0.6) && {
       'aeron.cluster.retention.snapshots': random.pick(['1', '2']),
       'aeron.cluster.retention.interval': '200ms',

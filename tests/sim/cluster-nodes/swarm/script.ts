@@ -26,7 +26,6 @@ export class Script {
   readonly #vandal: Vandal;
   /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
   readonly #damaged = new Map<SimulatedNode, unknown>();
-  #permitsLoss = false;
   #highestPosition = 0;
 
   constructor(cluster: TallyCluster, plan: Plan) {
@@ -121,7 +120,7 @@ export class Script {
       this.#supervisor.excuse(node);
     }
     if (fault.cutsPower && this.#plan.properties[SYNC_LEVEL] === '0') {
-      this.#permitsLoss = true;
+      this.#supervisor.permitsLoss = true;
       cluster.permitLoss();
     }
     if (fault.isDamage || cluster.random.chance(0.7)) {
@@ -183,7 +182,7 @@ export class Script {
         nodes.every(({ services }) => services.every(({ isComplete }) => isComplete)) &&
         new Set(nodes.map(({ services }) => JSON.stringify(services.map(({ state }) => state)))).size === 1,
     );
-    if (load.conflict !== undefined && !this.#permitsLoss) {
+    if (load.conflict !== undefined && !this.#supervisor.permitsLoss) {
       throw new Error(`an answered message was lost: ${load.conflict}`);
     }
   }

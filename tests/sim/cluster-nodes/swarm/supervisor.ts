@@ -6,10 +6,13 @@ const CHECK_INTERVAL_MS = 250;
 const RESTART_DELAY_MS = 2000;
 /** Errors that no fault explains: programming errors, and alarms about divergence. */
 const FORBIDDEN = /^(AssertionError|TypeError|ReferenceError)|diverged/;
+const REFUSAL = 'the leader lacks committed entries';
 
 export class Supervisor {
   /** Nodes that stay down. */
   readonly held = new Set<SimulatedNode>();
+  /** Then a member may have applied what the others have lost. It raises an alarm, and an operator restarts it. */
+  permitsLoss = false;
   readonly #cluster: SimulatedCluster;
   /** Nodes with a fault that may end them. After the fault, only the process that has met it is excused. */
   readonly #excuses = new Map<SimulatedNode, 'any process' | 'this process'>();
@@ -61,12 +64,17 @@ export class Supervisor {
   }
 
   #check(node: SimulatedNode): void {
-    const forbidden = [...node.errors.splice(0), node.failure].find(isForbidden);
+    const errors = node.errors.splice(0);
+    const refusal = errors.find(({ message }) => message.includes(REFUSAL));
+    const forbidden = [...errors, node.failure].find(isForbidden) ?? (this.permitsLoss ? undefined : refusal);
     if (forbidden !== undefined) {
       throw new Error(`member ${node.id} reports: ${forbidden.stack}`, { cause: forbidden });
     }
     if (node.failure !== undefined && !this.#excuses.has(node)) {
       throw new Error(`member ${node.id} has failed: ${node.failure.message}`, { cause: node.failure });
+    }
+    if (refusal !== undefined) {
+      node.kill();
     }
   }
 }
