@@ -10,6 +10,7 @@ const PROGRAMS = [
   'cluster-service',
   'driver-collections',
   'duplex',
+  'everyday',
   'first-message',
   'heap-check',
   'ping',
@@ -19,6 +20,7 @@ const PROGRAMS = [
   'streams',
   'subscriber',
   'turns',
+  'web-server',
 ];
 
 export default defineConfig({
@@ -33,7 +35,7 @@ export default defineConfig({
   platform: 'node',
   target: 'node20',
   splitting: false,
-  external: ['zeromq'],
+  external: ['zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom'],
   sourcemap: true,
   clean: true,
   tsconfig: 'tsconfig.json',

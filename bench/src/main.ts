@@ -8,6 +8,7 @@ import { runMicro } from './micro-runner.ts';
 import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { prepareReference, REFERENCE_VERSION } from './reference/maven.ts';
+import { writeChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
 import { mergeResults, type Results, writeResults } from './report/results.ts';
 import { rowsOf } from './report/rows.ts';
@@ -22,6 +23,7 @@ const COMMANDS = {
   help: () => say(HELP),
   list: () => say(WORKLOADS.flatMap(({ metrics }) => metrics.slice(0, 1).map(({ id }) => id)).join('\n')),
   docs: () => say(`wrote ${writeDocs(ROOT)}`),
+  chart: async ({ chart }: Options) => say(`wrote ${await writeChart(ROOT, chart ?? '')}`),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
   run,
@@ -50,7 +52,7 @@ async function run(options: Options): Promise<number> {
   if (workloads.length === 0) {
     throw new Error(`--only matches no workload: ${options.only.join(',')}`);
   }
-  const reference = options.isOursAlone ? { missing: 'it was left out by --ours' } : prepareReference();
+  const reference = referenceFor(options, workloads);
   const contender = referenceContender(reference);
   console.log(describeMachine());
   const facts = {
@@ -65,6 +67,13 @@ async function run(options: Options): Promise<number> {
   console.log(`\n${textTable(rowsOf(workloads, samples), contender !== undefined)}`);
   write(options, { facts, samples });
   return samples.hasFailures ? 1 : 0;
+}
+
+function referenceFor({ isOursAlone }: Options, workloads: readonly Workload[]): ReturnType<typeof prepareReference> {
+  if (isOursAlone) {
+    return { missing: 'it was left out by --ours' };
+  }
+  return workloads.every(({ isOursOnly }) => isOursOnly) ? { missing: 'no workload uses it' } : prepareReference();
 }
 
 function write({ json, record }: Options, results: Results): void {

@@ -11,6 +11,7 @@ export const HELP = `npm run bench -- [options]
   --json FILE     also writes everything that was measured
   --record NAME   the same into bench/results/NAME.json, beside what other parts of the run put there; with --node into nodes/NAME.md
   --docs          measures nothing: writes the tables of docs/performance.md from bench/results
+  --chart FILE    measures nothing: draws the chart of the README from the results of --only everyday
   --node LIST     compares Node versions, such as 20,22,24,26, which are installed for it
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
   --list          names the workloads`;
@@ -24,7 +25,8 @@ export interface Options {
   readonly record: string | undefined;
   readonly node: readonly string[] | undefined;
   readonly micro: string | undefined;
-  readonly command: 'run' | 'help' | 'list' | 'docs' | 'node' | 'micro';
+  readonly chart: string | undefined;
+  readonly command: 'run' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro';
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -36,6 +38,7 @@ export function parseOptions(args: readonly string[]): Options {
       quick: { type: 'boolean', default: false },
       json: { type: 'string' },
       record: { type: 'string' },
+      chart: { type: 'string' },
       only: { type: 'string' },
       ours: { type: 'boolean', default: false },
       rounds: { type: 'string' },
@@ -53,13 +56,14 @@ export function parseOptions(args: readonly string[]): Options {
     throw new Error(`--record must be a name of letters, digits, dots and dashes: ${values.record}`);
   }
   const base = values.quick ? QUICK : FULL;
-  const flags = ['help', 'list', 'docs', 'micro'] as const;
+  const flags = ['help', 'list', 'docs', 'chart', 'micro'] as const;
   const command = flags.find((flag) => values[flag]) ?? (values.node === undefined ? 'run' : 'node');
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: roundsOf(values.rounds) },
     isQuick: values.quick,
     only: listOf(values.only ?? ''),
     isOursAlone: values.ours,
+    chart: values.chart,
     json: values.json,
     record: values.record,
     node: values.node === undefined ? undefined : listOf(values.node),

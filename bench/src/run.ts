@@ -57,7 +57,7 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
       for (const run of withPeers ? (workload.peers ?? []) : []) {
         const reason = missing.has(run.peer) ? 'known' : missingPeer(run.peer);
         if (reason === undefined) {
-          await note(run.peer, () => runPeer(run, scale));
+          await note(run.peer, () => ('run' in run ? run.run(scale) : runPeer(run, scale)));
         } else if (!missing.has(run.peer)) {
           missing.add(run.peer);
           process.stderr.write(`${run.peer} is not measured: ${reason}\n`);

@@ -19,6 +19,8 @@ export type ProgramName =
   | 'streams'
   | 'first-message'
   | 'churn'
+  | 'everyday'
+  | 'web-server'
   | 'cluster-client'
   | 'archive'
   | 'recording';
@@ -113,6 +115,12 @@ export function otherCheckout(root: string | undefined): Pick<Contender, 'name' 
 /** Resolved at run time, because the packages can differ from those at build time. */
 function aeronmd(): string {
   return join(dirname(createRequire(import.meta.url).resolve('@aeron/driver')), 'bin', 'aeronmd.js');
+}
+
+/** The command `aeron-archive`, with its driver. */
+export function aeronArchive(properties: DriverProperties): Command {
+  const path = join(dirname(createRequire(import.meta.url).resolve('@aeron/archive')), 'bin', 'aeron-archive.js');
+  return { command: process.execPath, args: [path, ...defines(properties)], endsBySignal: true };
 }
 
 function aeronCluster(): string {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Alternatives to Aeron for Node programs, and how to run them. */
+
+import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,7 +11,7 @@ import type { PeerRun } from '../workloads/workload.ts';
 import { freePort } from './places.ts';
 import { Program, type Values } from './program.ts';
 
-export const PEERS = ['dgram', 'MessageChannel', 'zeromq.js'] as const;
+export const PEERS = ['dgram', 'MessageChannel', 'zeromq.js', 'NATS'] as const;
 
 export type PeerName = (typeof PEERS)[number];
 
@@ -17,6 +19,9 @@ const PROGRAM = join(dirname(fileURLToPath(import.meta.url)), 'peer.js');
 
 /** @returns the reason why it can't be measured here, or undefined. */
 export function missingPeer(peer: PeerName): string | undefined {
+  if (peer === 'NATS' && spawnSync('nats-server', ['--version']).status !== 0) {
+    return 'nats-server is not on the PATH (go install github.com/nats-io/nats-server/v2@v2.15.3)';
+  }
   if (peer !== 'zeromq.js') {
     return undefined;
   }

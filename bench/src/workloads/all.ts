@@ -5,6 +5,7 @@ import { cluster } from './cluster.ts';
 import { disturbance } from './disturbance.ts';
 import { driverLife } from './driver-life.ts';
 import { eventLog } from './event-log.ts';
+import { everyday } from './everyday.ts';
 import { groups } from './groups.ts';
 import { ipcCosts } from './ipc-costs.ts';
 import { ipcRoundTrips } from './ipc-round-trips.ts';
@@ -33,4 +34,5 @@ export const WORKLOADS: readonly Workload[] = [
   ...eventLog,
   ...archive,
   ...cluster,
+  ...everyday,
 ];

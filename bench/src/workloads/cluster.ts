@@ -81,7 +81,7 @@ const idleCluster: Workload = {
 export const cluster: readonly Workload[] = [busyCluster, idleCluster];
 
 /** In % of a core. */
-async function loadOf(member: Program, durationMs: number): Promise<number> {
+export async function loadOf(member: Program, durationMs: number): Promise<number> {
   const before = processFootprint(member.pid);
   await sleep(durationMs);
   if (member.hasEnded) {

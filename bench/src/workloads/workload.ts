@@ -41,7 +41,7 @@ export interface Workload {
   readonly isOursOnly?: boolean;
   readonly variants?: readonly Variant[];
   /** The alternatives, and how to measure them. */
-  readonly peers?: readonly PeerRun[];
+  readonly peers?: readonly (PeerRun | { readonly peer: PeerName; run(scale: Scale): Promise<Values> })[];
   /** @returns a value for each metric id. */
   run(stage: Stage): Promise<Values>;
 }

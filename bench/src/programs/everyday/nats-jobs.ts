@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The everyday jobs with NATS: core requests, JetStream, and JetStream with three replicas that sync each write. */
+import { writeFileSync } from 'node:fs';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { connect, type NatsConnection } from '@nats-io/transport-node';
+import { freePort } from '../../contenders/places.ts';
+import { text } from '../arguments.ts';
+import { type Call, onceStarted, type Site } from './site.ts';
+
+const SUBJECT = 's';
+const TIMEOUT = { timeout: 20_000 };
+
+export const NATS_JOBS = {
+  ipc: requests,
+  udp: requests,
+  archive: (site: Site) => stored(site, 1),
+  cluster: (site: Site) => stored(site, 3),
+};
+
+export async function respondByNats(): Promise<void> {
+  const connection = await connect({ servers: text('server') });
+  connection.subscribe(SUBJECT, { callback: (_error, message) => void message.respond(message.data) });
+}
+
+async function requests(site: Site): Promise<Call> {
+  const connection = await startServers(site, 1);
+  site.startResponder({ system: 'nats', server: connection.getServer() });
+  return (message) => connection.request(SUBJECT, message, TIMEOUT);
+}
+
+async function stored(site: Site, replicaCount: number): Promise<Call> {
+  const connection = await startServers(site, replicaCount);
+  const stream = { name: SUBJECT, subjects: [SUBJECT], num_replicas: replicaCount };
+  await onceStarted(async () => (await jetstreamManager(connection, { timeout: 1500 })).streams.add(stream));
+  const client = jetstream(connection, TIMEOUT);
+  return (message) => client.publish(SUBJECT, message);
+}
+
+async function startServers(site: Site, count: number): Promise<NatsConnection> {
+  const addresses = (): Promise<string[]> =>
+    Promise.all(Array.from({ length: count }, async () => `127.0.0.1:${await freePort()}`));
+  const [listens, routes] = [await addresses(), await addresses()];
+  for (const [id, listen] of listens.entries()) {
+    const config = {
+      server_name: `n${id}`,
+      listen,
+      jetstream: { store_dir: `${site.disk}/${id}`, ...(count > 1 && { sync_interval: 'always' }) },
+      ...(count > 1 && {
+        cluster: { name: 'c', listen: routes[id], routes: routes.map((route) => `nats://${route}`) },
+      }),
+    };
+    writeFileSync(`${site.disk}/${id}.conf`, JSON.stringify(config, undefined, 1));
+    site.start({ command: 'nats-server', args: ['-c', `${site.disk}/${id}.conf`], endsBySignal: true });
+  }
+  return site.own(await onceStarted(() => connect({ servers: listens.slice(0, 1) })));
+}

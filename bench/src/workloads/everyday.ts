@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a program gets that uses `await` and default settings, beside NATS doing the same job. */
+import { Agent, get } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ours } from '../contenders/contender.ts';
+import { freePort } from '../contenders/places.ts';
+import { Program, type Values } from '../contenders/program.ts';
+import { timeCalls } from '../programs/everyday/call-times.ts';
+import { onceStarted } from '../programs/everyday/site.ts';
+import { median } from '../report/samples.ts';
+import { loadOf } from './cluster.ts';
+import type { Scale } from './scale.ts';
+import type { Metric, RunningDriver, Workload } from './workload.ts';
+
+const GROUP = 'Everyday programs';
+const SUBSCRIPTIONS = 1000;
+const HTTP_TURNS = 20;
+
+/** The targets are ours divided by NATS. */
+export const EVERYDAY_JOBS = [
+  { job: 'ipc', name: 'request over IPC', targets: { single: 0.2, paced: 0.6, cpu: 1.5, rate: 10 } },
+  { job: 'udp', name: 'request over UDP', targets: { single: 1, paced: 1.25, cpu: 1.5, rate: 5 } },
+  { job: 'archive', name: 'publish until recorded', targets: { single: 0.5, paced: 0.8, cpu: 1.5, rate: 10 } },
+  { job: 'cluster', name: 'cluster request, synced', targets: { single: 1, paced: 1, cpu: 1.5, rate: 5 } },
+] as const;
+
+export const EVERYDAY_MEASURES = [
+  { key: 'single', name: 'one at a time', unit: 'µs', isMoreBetter: false },
+  { key: 'paced', name: 'one every 20 ms', unit: 'µs', isMoreBetter: false },
+  { key: 'cpu', name: 'CPU meanwhile', unit: '% of a core', isMoreBetter: false },
+  { key: 'rate', name: '1,000 in flight', unit: 'k calls/s', isMoreBetter: true },
+  { key: 'memory', name: 'memory', unit: 'MiB', isMoreBetter: false },
+] as const;
+
+const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
+  const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isMoreBetter }): Metric => {
+    const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isMoreBetter };
+    if (key === 'memory') {
+      return metric;
+    }
+    const ratio = isMoreBetter ? targets[key] : Number((1 / targets[key]).toFixed(2));
+    return { ...metric, targets: { '': { peer: { name: 'NATS', ratio } } } };
+  });
+  return {
+    group: GROUP,
+    metrics,
+    isOursOnly: true,
+    peers: [{ peer: 'NATS', run: (scale) => runJob('nats', job, scale) }],
+    run: ({ scale }) => runJob('ours', job, scale),
+  };
+});
+
+const idleSubscriptions: Workload = {
+  group: GROUP,
+  isOursOnly: true,
+  metrics: [
+    atMost(1, 'everyday.idle.program', '1,000 idle subscriptions: the program', '% of a core'),
+    atMost(1, 'everyday.idle.driver', '1,000 idle subscriptions: its driver', '% of a core'),
+    atMost(1.1, 'everyday.idle.http', 'p99 of an HTTP server with them, relative to one without', 'x'),
+  ],
+  run: (stage) => stage.withDriver({}, (driver) => measureIdle(driver, stage.scale)),
+};
+
+export const everyday: readonly Workload[] = [...jobs, idleSubscriptions];
+
+function atMost(limit: number, id: string, name: string, unit: string): Metric {
+  return { id, name, unit, isMoreBetter: false, targets: { '': { atMost: limit } } };
+}
+
+async function runJob(system: 'ours' | 'nats', job: string, { warmUpMs, windowMs }: Scale): Promise<Values> {
+  const result = await new Program(
+    ours.program('everyday', { role: 'main', system, job, warmUpMs, windowMs }, {}),
+  ).result();
+  return Object.fromEntries(Object.entries(result).map(([key, value]) => [`everyday.${job}.${key}`, value]));
+}
+
+async function measureIdle(driver: RunningDriver, { settleMs, idleMs, windowMs }: Scale): Promise<Values> {
+  const [plain, holding] = [await startServer(driver, 0), await startServer(driver, SUBSCRIPTIONS)];
+  try {
+    await sleep(settleMs);
+    const [program, ofDriver] = await Promise.all([loadOf(holding.program, idleMs), loadOf(driver.program, idleMs)]);
+    const ratios: number[] = [];
+    // Short turns, so that both servers meet the same machine.
+    for (let turn = 0; turn < HTTP_TURNS; turn++) {
+      const without = await timeCalls(plain.call, 1, windowMs / 10);
+      ratios.push((await timeCalls(holding.call, 1, windowMs / 10)).p99Us / without.p99Us);
+    }
+    return { 'everyday.idle.program': program, 'everyday.idle.driver': ofDriver, 'everyday.idle.http': median(ratios) };
+  } finally {
+    await Promise.all([plain.program.stop(), holding.program.stop()]);
+  }
+}
+
+async function startServer(driver: RunningDriver, subscriptions: number) {
+  const options = { host: '127.0.0.1', port: await freePort(), agent: new Agent({ keepAlive: true }) };
+  const program = driver.start('web-server', { port: options.port, subscriptions });
+  const call = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      get(options, (response) => response.resume().once('end', resolve)).once('error', reject);
+    });
+  await onceStarted(call);
+  return { program, call };
+}
