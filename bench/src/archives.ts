@@ -3,7 +3,7 @@
  * Compares archives side by side. They run at the same time on one driver, and one client measures them in short turns. So each ratio
  * comes from two measurements that met the same machine.
  *
- *     node bench/dist/archives.js [--before CHECKOUT] [--directory PARENT] [--only NAME,…] LENGTH…
+ *     node bench/dist/archives.js [--before CHECKOUT] [--directory PARENT] [--only NAME,…] [--java-driver] LENGTH…
  *
  * CHECKOUT is a built clone of another commit, whose archive is measured too. PARENT is the folder for the recordings, by default in shared
  * memory. Each archive needs up to 2 GB there.
@@ -73,13 +73,23 @@ const MEASUREMENTS: readonly Measurement[] = [
 
 const { values: options, positionals: lengths } = parseArgs({
   allowPositionals: true,
-  options: { before: { type: 'string' }, directory: { type: 'string' }, only: { type: 'string' } },
+  options: {
+    before: { type: 'string' },
+    directory: { type: 'string' },
+    only: { type: 'string' },
+    'java-driver': { type: 'boolean' },
+  },
 });
 const reference = referenceContender(prepareReference());
 const contenders = [reference, otherCheckout(options.before), ours].filter((contender) => contender !== undefined);
 
+const driver = options['java-driver'] ? reference : ours;
+if (driver === undefined) {
+  throw new Error('--java-driver needs Java 17 and Maven');
+}
+
 for (const length of lengths) {
-  await createStage(ours, QUICK, {}).withDriver({}, ({ directory }) => compare(directory, Number(length)));
+  await createStage(driver, QUICK, {}).withDriver({}, ({ directory }) => compare(directory, Number(length)));
 }
 
 async function compare(directory: string, length: number): Promise<void> {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Building blocks of log text. Escapes external input, so that it can't end a quoted text or start a new line. */
 import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
+import { NS_PER_S } from '@aeron/core/internal';
 
 /** Replaces the rest of a record that ends too early. */
 export const CUT = '...';
 
-const NS_PER_S = 1_000_000_000;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
 
 /** Formats a time as `[seconds.nnnnnnnnn]`. */

@@ -6,6 +6,7 @@
 
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
+import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
 
 /** Ids that look for a recording of any archive take this in place of an archive id. */
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
@@ -34,7 +35,11 @@ export const RecordingPos = Object.freeze({
 
   /** Whether the counter still shows this recording. */
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
-    return readKey(counters, counterId)?.recordingId === recordingId;
+    // Called in duty cycles, so it reads only the id, with which the key begins.
+    return (
+      isRecordingCounter(counters, counterId) &&
+      counters.metadataBuffer.getInt64(counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET) === recordingId
+    );
   },
 });
 
@@ -53,12 +58,15 @@ function findCounterId(
 }
 
 function readKey(counters: CountersReader, counterId: number): RecordingCounterKey | undefined {
-  if (
-    counterId === NULL_COUNTER_ID ||
-    counters.getCounterState(counterId) !== CounterState.ALLOCATED ||
-    counters.getCounterTypeId(counterId) !== ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
-  ) {
-    return undefined;
-  }
-  return readRecordingCounterKey(counters.getCounterKey(counterId));
+  return isRecordingCounter(counters, counterId)
+    ? readRecordingCounterKey(counters.getCounterKey(counterId))
+    : undefined;
+}
+
+function isRecordingCounter(counters: CountersReader, counterId: number): boolean {
+  return (
+    counterId !== NULL_COUNTER_ID &&
+    counters.getCounterState(counterId) === CounterState.ALLOCATED &&
+    counters.getCounterTypeId(counterId) === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
+  );
 }

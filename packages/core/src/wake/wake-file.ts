@@ -18,7 +18,7 @@ const TOPIC_NAMES = ['events', 'conductor', 'sender', 'receiver', 'native'] as c
 export type TopicName = (typeof TOPIC_NAMES)[number];
 
 /** Also covers the topics in logs. A client that finds another version polls. */
-const VERSION = 1;
+const WAKE_FILE_VERSION = 1;
 const COUNTER_TOPIC_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
@@ -72,7 +72,7 @@ export class WakeFile {
     for (const name of TOPIC_NAMES) {
       namedTopic(file, name).isAnnounced = true;
     }
-    file.#words[0] = VERSION;
+    file.#words[0] = WAKE_FILE_VERSION;
     return file;
   }
 
@@ -82,7 +82,10 @@ export class WakeFile {
     const probe = ports.doorbells?.open(`${directory}/0`);
     probe?.close();
     const mapped = probe && tryMap(ports, `${directory}/wake.dat`);
-    if (mapped?.length === FILE_WORDS * 4 && new Int32Array(mapped.memory, mapped.memoryOffset, 1)[0] === VERSION) {
+    if (
+      mapped?.length === FILE_WORDS * 4 &&
+      new Int32Array(mapped.memory, mapped.memoryOffset, 1)[0] === WAKE_FILE_VERSION
+    ) {
       return new WakeFile(ports, directory, mapped);
     }
     mapped?.unmap();

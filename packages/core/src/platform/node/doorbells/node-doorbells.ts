@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Doorbells as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
 import type { BellPush, Doorbell, Doorbells, WaitResult } from '../../ports.ts';
+import { NS_PER_S } from '../../time-units.ts';
+import { POLLIN } from '../datagram/batch/linux-constants.ts';
 import { tryLock } from '../file-lock.ts';
 import { Fifo } from './fifo.ts';
 import { type NativeCalls, nativeCalls } from './native-calls.ts';
 
 /** The umask decides, as for all files of a driver. */
 const MODE = 0o666;
-const NS_PER_S = 1_000_000_000;
-const POLLIN = 1;
 /** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
 const BELL = 0;
 const SOCKETS = 2;

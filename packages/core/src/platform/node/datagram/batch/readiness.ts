@@ -6,13 +6,13 @@
  * @hot
  */
 import { performance } from 'node:perf_hooks';
+import { NS_PER_S } from '../../../time-units.ts';
 import { EPOLL_CTL_ADD, EPOLLIN, POLLIN } from './linux-constants.ts';
 import { NativeBlock } from './native-block.ts';
 import { type NativeSockets, systemCallError } from './native-sockets.ts';
 
 /** EPOLL_CLOEXEC */
 const CLOSE_ON_EXEC = 0x80000;
-const NS_PER_S = 1_000_000_000;
 /** `struct pollfd`, `struct timespec` and `struct epoll_event`. */
 const POLL_DESCRIPTOR = 0;
 const POLL_EVENTS = 4;
