@@ -70,6 +70,30 @@ describe('a hand-over', () => {
   });
 });
 
+it.each([3, 5])('%d members on a slow network replace each dead leader with one ballot', (memberCount) => {
+  const cluster = started(memberCount, { settings: { ...DEFAULTS, shortestLeaderTimeoutMs: 1500 } });
+  cluster.network.delayMaxMs = 80;
+  for (let termId = 1; termId <= 30; termId++) {
+    cluster.kill(cluster.leaders[0]?.memberId ?? -1);
+    cluster.runUntil(() => cluster.leaders.length > 0, 3000, 'a leader');
+    expect(cluster.leaders[0]?.rules.leadershipTermId).toBe(termId);
+    cluster.reunite();
+  }
+});
+
+it('keeps a leader that commits nothing because its followers are replaying their logs', () => {
+  const cluster = started(3);
+  for (const memberId of [1, 2]) {
+    cluster.kill(memberId);
+    cluster.start(memberId);
+    cluster.member(memberId).service.speed = 0;
+  }
+  const entry = cluster.write(0);
+  cluster.run(3000);
+  expect(cluster.isApplied(entry)).toBe(false);
+  expect(cluster.member(0).rules).toMatchObject({ isAppending: true, leadershipTermId: 0 });
+});
+
 describe('a member with a new disk', () => {
   /** Only members 0 and 1 have the entry. */
   function commitWithout2(cluster: ScriptedCluster) {

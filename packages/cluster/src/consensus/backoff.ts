@@ -27,6 +27,10 @@ export class Backoff {
     return this.#settings.electionTimeoutMs * 2 ** doublings;
   }
 
+  get hasBallotExpired(): boolean {
+    return this.#expiredBallotCount > 0;
+  }
+
   /** A paused member neither campaigns nor follows. It still votes. */
   isPaused(nowMs: number): boolean {
     return nowMs < this.#pausedUntilMs;

@@ -29,6 +29,11 @@ export class FailureDetector {
     return this.#peers.hasReference ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
   }
 
+  /** The member has had a leader, and does not keep the reference's timing. */
+  get isQuickFailover(): boolean {
+    return this.#heardTermId !== undefined && this.timeoutMs < this.#settings.leaderHeartbeatTimeoutMs;
+  }
+
   isLeaderSilent(nowMs: number): boolean {
     return nowMs - this.#heardMs >= this.timeoutMs;
   }

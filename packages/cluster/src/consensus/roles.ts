@@ -7,7 +7,8 @@ import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 export class Elector {
   readonly name = 'ELECTOR';
   readonly sinceMs: number;
-  nominationDelayMs = 0;
+  /** Drawn for each nomination. */
+  randomDelayMs = 0;
   /** This leader has ended its term itself, so nobody waits for its opinion. Otherwise -1. */
   departedLeaderId = NULL_VALUE;
   /** A leader of the reference has only empty terms between this member's last term and `termId`. */

@@ -47,13 +47,13 @@ export const CANVASS: StateRules = {
 export const NOMINATE: StateRules = {
   ...comparing,
   enter: (member) => {
-    member.asElector.nominationDelayMs = (member.settings.random() * member.backoff.ballotTimeoutMs) / 2;
+    member.asElector.randomDelayMs = (member.settings.random() * member.backoff.ballotTimeoutMs) / 2;
   },
   tick: (member) => {
     if (!hasPreVotes(member)) {
       member.enter('CANVASS', 'has lost its support');
     } else if (
-      (member.hasBeenInStateFor(member.asElector.nominationDelayMs) && !holdsBack(member)) ||
+      (member.hasBeenInStateFor(nominationDelayMs(member)) && !holdsBack(member)) ||
       successorId(member) === member.memberId
     ) {
       member.enter('CANDIDATE_BALLOT', 'nobody else stood');
@@ -91,6 +91,23 @@ export const FOLLOWER_BALLOT: StateRules = {
     }
   },
 };
+
+/**
+ * Followers lose their leader at the same moment, and a split vote costs a whole ballot. So in a quick failover the
+ * newest log goes first, and of equal logs the lowest id. That member waits only until it has heard the others.
+ */
+function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers, settings }: Member): number {
+  if (!detector.isQuickFailover || backoff.hasBallotExpired) {
+    return asElector.randomDelayMs;
+  }
+  const goesFirst = peers.all.every(
+    (peer) =>
+      peer.log === undefined ||
+      peer.memberId === asElector.departedLeaderId ||
+      (compareLogs(log.end, peer.log) || peer.memberId - memberId) > 0,
+  );
+  return goesFirst ? settings.electionStatusIntervalMs : settings.electionTimeoutMs / 2 + asElector.randomDelayMs;
+}
 
 function begin(member: Member): void {
   if (member.peers.all.length > 0) {

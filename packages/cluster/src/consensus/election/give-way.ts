@@ -59,16 +59,13 @@ export function defersToOthers(member: Member): boolean {
 /** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
 export function problemOf(member: Member): string | undefined {
   const { electionState, role, settings } = member;
-  if (role.name === 'ELECTOR') {
-    return role.refusal?.reason;
+  if (role.name === 'ELECTOR' && role.refusal !== undefined) {
+    return role.refusal.reason;
   }
-  if (electionState !== 'CLOSED') {
-    return undefined;
+  if (member.isStorageLow && (role.name === 'LEADER' || electionState !== 'CLOSED')) {
+    return 'the member has less free disk space than aeron.cluster.storage.reserve';
   }
-  if (role.name === 'LEADER' && member.isStorageLow) {
-    return 'the leader is low on disk space and takes no messages';
-  }
-  if (member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
+  if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
   }
   return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
