@@ -38,6 +38,8 @@ const NIGHTLY_STEPS = [
   ),
   step('simulation', 'npm run sim -- --first random --minutes 30 --workers 2', 40),
   step('chaos', 'npm run chaos -- --minutes 30', 40),
+  step('search', 'npx tsx tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0', 20),
+  step('elections', 'npm run sim -- --scenario elections --minutes 5', 10),
   step('chaos-five', 'npm run chaos -- --minutes 10 --members 5', 20),
 ];
 

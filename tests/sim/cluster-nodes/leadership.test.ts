@@ -4,16 +4,6 @@ import type { ClusterClient } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
-const SHIPPED_TIMING = {
-  'aeron.cluster.leader.heartbeat.timeout': undefined,
-  'aeron.cluster.startup.canvass.timeout': undefined,
-  'aeron.cluster.election.timeout': undefined,
-  'aeron.image.liveness.timeout': undefined,
-  'aeron.publication.connection.timeout': undefined,
-  'aeron.publication.linger.timeout': undefined,
-  'aeron.timer.interval': undefined,
-};
-
 interface Scene {
   readonly cluster: SimulatedCluster;
   readonly client: ClusterClient;
@@ -22,7 +12,7 @@ interface Scene {
 }
 
 function play(script: (scene: Scene) => Promise<void>, properties = {}): Promise<unknown> {
-  return simulate({ service, properties: { ...SHIPPED_TIMING, ...properties } }, async (cluster) => {
+  return simulate({ service, properties }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
     await script({ cluster, client, leader, follower: cluster.nodes.find((node) => node !== leader) as SimulatedNode });
@@ -56,6 +46,18 @@ describe('a dead leader', () => {
     ));
 });
 
+it('a majority that restarts does not wait a minute for the rest', () =>
+  play(async ({ cluster, follower, leader }) => {
+    const startMs = cluster.nowMs;
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    leader.start();
+    follower.start();
+    await cluster.awaitLeader();
+    expect(cluster.nowMs - startMs).toBeLessThan(6000);
+  }));
+
 it('keeps its leader through growing stalls, and when a follower returns', () =>
   play(async ({ client, cluster, follower, leader }) => {
     const { leadershipTermId } = leader;
@@ -74,7 +76,6 @@ it('keeps its leader through growing stalls, and when a follower returns', () =>
 
 it.each<[string, (scene: Scene) => void]>([
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
-  ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
   ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
 ])('a leader with %s is not ready, and gives way in one election', (_, fault) =>

@@ -56,6 +56,10 @@ export interface DerivedModuleSettings {
   readonly leaderHeartbeatTimeoutNs: number;
   /** How early our own members may give up a silent leader. Equal to the heartbeat timeout if that is set. */
   readonly shortestLeaderTimeoutNs: number;
+  /** 60 s unless it is set. */
+  readonly startupCanvassTimeoutNs: number;
+  /** Takes its place for a member that has a log and only our own peers. Shorter only if neither timeout is set. */
+  readonly restartCanvassTimeoutNs: number;
   /** By id. */
   readonly members: readonly ClusterMember[];
   /** This member. */
@@ -73,6 +77,7 @@ export type ConsensusModuleConfig = Omit<
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
 
 const REFERENCE_HEARTBEAT_TIMEOUT_NS = 10e9;
+const REFERENCE_CANVASS_TIMEOUT_NS = 60e9;
 const SHORTEST_TIMEOUT_NS = 1.5e9;
 const SHORTEST_TIMEOUT_INTERVALS = 7.5;
 
@@ -110,13 +115,26 @@ export function resolveConsensusModuleConfig(
     replicationChannel:
       settings.replicationChannel ??
       `aeron:udp?endpoint=${ChannelUri.replacePortWithWildcard(member.archiveEndpoint) ?? member.archiveEndpoint}`,
-    leaderHeartbeatTimeoutNs: settings.leaderHeartbeatTimeoutNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS,
-    shortestLeaderTimeoutNs:
-      settings.leaderHeartbeatTimeoutNs ??
-      Math.max(SHORTEST_TIMEOUT_NS, SHORTEST_TIMEOUT_INTERVALS * settings.leaderHeartbeatIntervalNs),
+    ...electionTimeouts(settings),
     members,
     member,
   });
+}
+
+/** A timeout that is set has the reference's meaning. Only the defaults are shorter among our own members. */
+function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
+  const {
+    leaderHeartbeatIntervalNs,
+    leaderHeartbeatTimeoutNs: heartbeatNs,
+    startupCanvassTimeoutNs: canvassNs,
+  } = settings;
+  const shortestNs = Math.max(SHORTEST_TIMEOUT_NS, SHORTEST_TIMEOUT_INTERVALS * leaderHeartbeatIntervalNs);
+  return {
+    leaderHeartbeatTimeoutNs: heartbeatNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS,
+    shortestLeaderTimeoutNs: heartbeatNs ?? shortestNs,
+    startupCanvassTimeoutNs: canvassNs ?? REFERENCE_CANVASS_TIMEOUT_NS,
+    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * shortestNs : REFERENCE_CANVASS_TIMEOUT_NS),
+  };
 }
 
 function findMember(
@@ -150,8 +168,9 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
 }
 
 /** A member that starts must hear a silent leader's cluster elect a new one before it takes part itself. */
-function canvassProblem({ startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs }: Settings): string | undefined {
-  return Math.floor(startupCanvassTimeoutNs / (leaderHeartbeatTimeoutNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS)) >= 2
+function canvassProblem(settings: Settings): string | undefined {
+  const { startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs } = electionTimeouts(settings);
+  return Math.floor(startupCanvassTimeoutNs / leaderHeartbeatTimeoutNs) >= 2
     ? undefined
     : 'aeron.cluster.startup.canvass.timeout must be at least twice aeron.cluster.leader.heartbeat.timeout';
 }

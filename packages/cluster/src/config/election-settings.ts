@@ -11,8 +11,9 @@ export const electionSettings = settingsTable(
     }),
     startupCanvassTimeoutNs: duration({
       property: 'aeron.cluster.startup.canvass.timeout',
-      default: '60s',
-      doc: 'How long a member that starts waits for all others, before a majority is enough for an election.',
+      doc:
+        'How long a member that starts waits for all others, before a majority is enough for an election. ' +
+        'Unset: 60s, or 3s if it has a log, all members are ours, and the heartbeat timeout is unset too.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',

@@ -39,6 +39,8 @@ export interface ConsensusSettings {
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
   readonly startupCanvassTimeoutMs: number;
+  /** Takes its place if the member has a log, and knows of no peer of the reference. */
+  readonly restartCanvassTimeoutMs?: number;
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;

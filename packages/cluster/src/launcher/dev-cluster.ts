@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All nodes of a cluster on one machine, each in a process of its own, so that one can be killed to see what happens. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { createHash } from 'node:crypto';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
@@ -74,7 +74,8 @@ export class DevCluster {
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
   const base = defaultAeronDirectory(host);
-  const hasRoom = base.startsWith(SHARED_MEMORY) && files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
+  const hasRoom =
+    base.startsWith(SHARED_MEMORY) && files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   return hasRoom ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
 }

@@ -17,6 +17,7 @@ export function consensusSettings(
     memberIds: config.members.map(({ id }) => id),
     appointedLeaderId: config.appointedLeaderId,
     startupCanvassTimeoutMs: config.startupCanvassTimeoutNs / NS_PER_MS,
+    restartCanvassTimeoutMs: config.restartCanvassTimeoutNs / NS_PER_MS,
     electionTimeoutMs: config.electionTimeoutNs / NS_PER_MS,
     electionStatusIntervalMs: config.electionStatusIntervalNs / NS_PER_MS,
     leaderHeartbeatTimeoutMs: config.leaderHeartbeatTimeoutNs / NS_PER_MS,

@@ -134,11 +134,11 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 
 /**
  * At once if all members would vote for it. Silent ones get some time, because they may have a leader or a newer log:
- * `startupCanvassTimeoutMs` when a cluster starts, later as long as a leader may be silent.
+ * `firstCanvassMs` after a start, later as long as a leader may be silent.
  */
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
-  const { appointedLeaderId, memberId, startupCanvassTimeoutMs } = member.settings;
+  const { appointedLeaderId, memberId } = member.settings;
   if (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId) {
     return false;
   }
@@ -146,10 +146,14 @@ function canCampaign(member: Member): boolean {
     return false;
   }
   const isUnanimous = peers.all.every((peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer));
-  const hasWaited = member.isFirstCanvass
-    ? member.hasBeenInStateFor(startupCanvassTimeoutMs)
-    : detector.isLeaderSilent(nowMs);
+  const hasWaited =
+    detector.isLeaderSilent(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
   return successorId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
+}
+
+function firstCanvassMs({ log, peers, settings }: Member): number {
+  const { startupCanvassTimeoutMs, restartCanvassTimeoutMs = startupCanvassTimeoutMs } = settings;
+  return log.appendPosition > 0 && !peers.hasReference ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
 }
 
 /** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
