@@ -10,7 +10,7 @@ import {
   clusterMarkFileOptions,
   writeClusterMarkFile,
 } from '@aeron/cluster/files/cluster-mark-file';
-import { NodeStateFile } from '@aeron/cluster/files/node-state-file';
+import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { type AtomicBuffer, claimMarkFile, type Platform } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
@@ -96,15 +96,17 @@ describe('recording.log', () => {
 });
 
 describe('node-state.dat', () => {
+  const options = { canRepair: false, onError: () => undefined };
+
   it('of the reference is understood', () => {
     const { files } = newPlatform();
     files.write(`${DIRECTORY}/node-state.dat`, goldenRow(golden, 'node-state.dat').bytes);
-    expect(new NodeStateFile(files, DIRECTORY).candidateTermId).toBe(5);
+    expect(new MemberFiles(files, DIRECTORY, options).candidateTermId).toBe(5);
   });
 
   it('is written as the reference does', () => {
     const platform = newPlatform();
-    const state = new NodeStateFile(platform.files, DIRECTORY);
+    const state = new MemberFiles(platform.files, DIRECTORY, options);
     const lines = (name: string): string[] => goldenLines(goldenRow(golden, name));
     expect(goldenLines(contentOf(platform, 'node-state.dat'))).toEqual(lines('node-state-new.dat'));
     state.propose(5, 1920, NOW_MS);

@@ -147,7 +147,7 @@ it('does not lose entries that only a stopped member still has', () =>
     await site.expectEqualServices();
   }));
 
-it('says what is missing after a purge by hand, and the advice helps', () =>
+it('says what is missing after a purge by hand, and repairs it', () =>
   onSite({}, async (site) => {
     const { cluster, followers, leader } = site;
     await followers[0].stop();
@@ -159,6 +159,5 @@ it('says what is missing after a purge by hand, and the advice helps', () =>
     await cluster.until(() =>
       followers[0].errors.some(({ message }) => message.includes('lacks log that this member needs')),
     );
-    followers[0].wipeDisk();
     await site.expectEqualServices();
   }));

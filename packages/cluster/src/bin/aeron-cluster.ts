@@ -128,6 +128,7 @@ async function runDevCluster({
     print: (line) => console.log(line),
   });
   console.log(`ingress endpoints: ${cluster.ingressEndpoints}`);
+  process.on('SIGUSR2', () => signal.aborted || cluster.revive());
   signal.addEventListener('abort', () => void cluster.close());
   return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;
 }

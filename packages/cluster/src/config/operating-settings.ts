@@ -40,7 +40,7 @@ export const operatingSettings = settingsTable(
     rejoinEnabled: boolean({
       property: 'aeron.cluster.rejoin.enabled',
       default: true,
-      doc: 'Whether a member with an empty directory first asks the others and copies their snapshots. With false it votes at once, which can lose committed entries.',
+      doc: 'Whether a member with an empty or damaged directory first asks the others and copies their snapshots. With false a damaged one stops, and an empty one votes at once, which can lose committed entries.',
     }),
   },
   'Hand-over, retention and disk replacement',

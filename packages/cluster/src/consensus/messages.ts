@@ -153,6 +153,7 @@ export interface DiskReport {
   /** Latest term in which the sender has voted or taken part. */
   readonly candidateTermId: number;
   readonly logStartPosition: number;
+  readonly logLeadershipTermId: number;
   readonly logPosition: number;
   readonly initialTermId: number;
   readonly termBufferLength: number;

@@ -8,16 +8,16 @@ import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
 import type { ConsensusSettings } from './consensus-rules.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import { coveredPosition } from './plan-retention.ts';
-import { quorumSize } from './quorum.ts';
+import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
 export type PeerDisk = Pick<
   DiskReport,
   'candidateTermId' | 'isRejoining' | 'logPosition' | 'logStartPosition' | 'snapshots'
 >;
 
-export interface Survey {
+export interface Survey<Disk = PeerDisk> {
   /** One for each other member that has answered within the last election timeout. */
-  readonly disks: readonly PeerDisk[];
+  readonly disks: readonly Disk[];
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
@@ -50,6 +50,29 @@ export function planRejoin(settings: Settings, survey: Survey): RejoinPlan | und
   const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
   const logPosition = chooseStart(disks, isComplete ? coveredPosition(disks) : 0);
   return logPosition === undefined ? undefined : { isRejoining, candidateTermId, logPosition };
+}
+
+/**
+ * Whether the intact members have all that a damaged member may have helped to commit. Until then it keeps what it has.
+ *
+ * @param logEnd of the damaged log, if it is known.
+ */
+export function hasIntactCopy(
+  memberCount: number,
+  { disks, hasReferenceMember, leadershipTermId }: Survey<PeerDisk & LogEnd>,
+  logEnd: LogEnd | undefined,
+): boolean {
+  const intact = disks.filter(({ isRejoining }) => !isRejoining);
+  return (
+    intact.length > memberCount - quorumSize(memberCount) ||
+    (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0)) ||
+    (hasReferenceMember && leadershipTermId !== NULL_VALUE)
+  );
+}
+
+/** Whether a member may begin a repair that can wait: the others have a quorum, or all of them are there. */
+export function maySitOut(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
+  return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
 function mayFoundCluster({ memberIds, startupCanvassTimeoutMs }: Settings, { disks, waitedMs }: Survey): boolean {

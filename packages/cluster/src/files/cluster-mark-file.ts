@@ -43,6 +43,8 @@ export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | '
   /** Only of a CONTAINER. */
   readonly serviceId: number;
   readonly markDirectory: string;
+  /** The directory is known to be that of a member. Then a wrong type or version is damage, and is overwritten. */
+  readonly isOwn?: boolean;
   /** Bytes. */
   readonly errorBufferLength: number;
   /** Of the media driver, in bytes. */
@@ -79,7 +81,7 @@ export function clusterMarkFileOptions(facts: ClusterMarkFileFacts): MarkFileOpt
     layout: LAYOUT,
     length: Math.ceil((HEADER_LENGTH + errorBufferLength) / filePageSize) * filePageSize,
     writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
-    checkExisting: (buffer) => checkExisting(buffer, component),
+    checkExisting: (buffer) => (facts.isOwn ? oldLayoutOf(buffer) : checkExisting(buffer, component)),
     failedVersion: FAILED_VERSION,
   };
 }
@@ -150,5 +152,9 @@ function checkExisting(buffer: AtomicBuffer, component: ClusterComponent): MarkF
     const versions = `version=${formatVersion(version)} expected=${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
     throw new AeronError('FILE_ACCESS', `the cluster directory has an incompatible version: ${versions}`);
   }
-  return layout === LAYOUT ? undefined : OLD_LAYOUT;
+  return oldLayoutOf(buffer);
+}
+
+function oldLayoutOf(buffer: AtomicBuffer): MarkFileLayout | undefined {
+  return existingLayout(buffer) === LAYOUT ? undefined : OLD_LAYOUT;
 }

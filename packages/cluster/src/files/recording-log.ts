@@ -11,7 +11,8 @@ import {
   RECORDING_LOG_ENTRY_ENTRY_TYPE_OFFSET,
   RECORDING_LOG_ENTRY_LOG_POSITION_OFFSET,
 } from '@aeron/codecs/cluster';
-import { AeronError, AtomicBuffer, assert, type Files, type OpenFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, assert, type Files } from '@aeron/core/internal';
+import type { EntryFile } from './memory-file.ts';
 import {
   CONSENSUS_MODULE_ID,
   compareEntries,
@@ -44,15 +45,20 @@ interface StoredEntry {
 }
 
 export class RecordingLog {
-  readonly #file: OpenFile;
+  readonly #file: EntryFile;
   /** In the order of use. */
   #stored: StoredEntry[] = [];
 
-  /** Opens the file, or creates an empty one. @throws AeronError FILE_ACCESS if it is damaged. */
-  constructor(files: Files, clusterDirectory: string) {
+  /**
+   * Opens the file, or creates an empty one.
+   *
+   * @param file replaces the file on the disk. A member's changes go through `MemberFiles`.
+   * @throws AeronError FILE_ACCESS if it is damaged.
+   */
+  constructor(files: Files, clusterDirectory: string, file?: EntryFile) {
     const path = `${clusterDirectory}/${RECORDING_LOG_NAME}`;
     const isNew = files.kind(path) === 'none';
-    this.#file = files.open(path, 'open-or-create');
+    this.#file = file ?? files.open(path, 'open-or-create');
     try {
       if (isNew) {
         files.syncDirectory(clusterDirectory);
@@ -264,7 +270,7 @@ function isSameSnapshot(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
   );
 }
 
-export function readAll(file: OpenFile): StoredEntry[] {
+export function readAll(file: EntryFile): StoredEntry[] {
   const fileLength = file.length(); // once, because a running member may append while a tool reads
   const content = AtomicBuffer.allocate(alignEntry(fileLength));
   const length = file.read(0, content.bytes, 0, fileLength);
@@ -287,7 +293,7 @@ function readEntry(content: AtomicBuffer, offset: number, path: string): Recordi
   try {
     return decodeEntry(content, offset);
   } catch (error) {
-    const advice = 'restore the file from a backup, or start the member with an empty directory';
+    const advice = 'a member repairs the file when it starts';
     throw new AeronError(
       'FILE_ACCESS',
       `damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`,

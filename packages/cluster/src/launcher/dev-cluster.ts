@@ -41,22 +41,32 @@ export class DevCluster {
   readonly ingressEndpoints: string;
   /** Resolves when all nodes have ended, with whether all of them did so in order. */
   readonly ended: Promise<boolean>;
-  readonly #nodes: readonly ChildProcess[];
+  readonly #nodes: ChildProcess[];
+  readonly #start: (id: number) => ChildProcess;
 
   constructor(options: DevClusterOptions) {
     const { nodeCount, basePort, print } = options;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
-    this.#nodes = members.map(({ id }) => startNode(id, formatClusterMembers(members), options));
-    this.ended = Promise.all(
-      this.#nodes.map(async (node, id) => {
-        const status = await new Promise((resolve) =>
-          node.once('exit', (code, signal) => resolve(signal ?? `status ${code}`)),
-        );
-        print(`node ${id} has ended: ${status}`);
-        return node.exitCode === 0;
-      }),
-    ).then((ends) => ends.every(Boolean));
+    let onEnded: (isInOrder: boolean) => void;
+    this.ended = new Promise((resolve) => {
+      onEnded = resolve;
+    });
+    this.#start = (id) =>
+      startNode(id, formatClusterMembers(members), options).once('exit', (code, signal) => {
+        print(`node ${id} has ended: ${signal ?? `status ${code}`}`);
+        if (this.#nodes.every(hasEnded)) {
+          onEnded(this.#nodes.every(({ exitCode }) => exitCode === 0));
+        }
+      });
+    this.#nodes = members.map(({ id }) => this.#start(id));
+  }
+
+  /** Starts the nodes again that have ended. */
+  revive(): void {
+    for (const [id, node] of this.#nodes.entries()) {
+      this.#nodes[id] = hasEnded(node) ? this.#start(id) : node;
+    }
   }
 
   /** Ends all nodes in order, or by force if that takes too long. */
@@ -78,6 +88,10 @@ function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions
     base.startsWith(SHARED_MEMORY) && files.usableSpace(SHARED_MEMORY) >= nodeCount * SHARED_LENGTH_PER_NODE;
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 8);
   return hasRoom ? `${base}-dev-${name}-${id}` : `${directory}/node${id}/driver`;
+}
+
+function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
 }
 
 function startNode(id: number, clusterMembers: string, options: DevClusterOptions): ChildProcess {

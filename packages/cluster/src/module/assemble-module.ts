@@ -20,8 +20,8 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { NodeStateFile } from '../files/node-state-file.ts';
-import { RecordingLog } from '../files/recording-log.ts';
+import { MemberFiles } from '../files/member-files.ts';
+import { hasStateCopy } from '../files/state-directory.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
@@ -31,6 +31,7 @@ import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import { MemberProgresses } from './members/member-progress.ts';
+import { canRepair } from './repair/request-repair.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
 
@@ -44,8 +45,7 @@ export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent };
 interface Holdings {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
-  readonly recordingLog: RecordingLog;
-  readonly nodeState: NodeStateFile;
+  readonly memberFiles: MemberFiles;
 }
 
 export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
@@ -55,7 +55,14 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
   const facts = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
   files.createDirectories(clusterDirectoryName);
   files.createDirectories(markDirectory);
-  const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice, signal });
+  const options = clusterMarkFileOptions({
+    ...facts,
+    isOwn: hasStateCopy(files, clusterDirectoryName),
+    errorBufferLength,
+    filePageSize: FILE_PAGE_SIZE,
+    notice,
+    signal,
+  });
   return startWithMarkFile(platform, options, async (markFile) => {
     linkClusterMarkFile(files, facts, clusterDirectoryName);
     if (config.deleteClusterOnStart) {
@@ -64,14 +71,12 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       }
     }
     const errors = new ServerErrors(markFile, platform.clock, plan);
-    const recordingLog = new RecordingLog(files, clusterDirectoryName);
-    try {
-      const nodeState = new NodeStateFile(files, clusterDirectoryName, candidateTermOfMarkFile(markFile));
-      return await connect(plan, { markFile, errors, recordingLog, nodeState });
-    } catch (error) {
-      recordingLog.close();
-      throw error;
-    }
+    const memberFiles = new MemberFiles(files, clusterDirectoryName, {
+      canRepair: canRepair(config),
+      initialTermId: candidateTermOfMarkFile(markFile),
+      onError: errors.onError,
+    });
+    return connect(plan, { markFile, errors, memberFiles });
   });
 }
 
@@ -101,7 +106,7 @@ async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<M
 
 async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Aeron): Promise<ModuleServer> {
   const { config, platform, authenticator, authorisationService, notice } = plan;
-  const { markFile, errors, recordingLog, nodeState } = holdings;
+  const { markFile, errors, memberFiles } = holdings;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
     ServiceLink.open(aeron, config),
@@ -117,8 +122,8 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     platform,
     aeron,
     clusterClock,
-    recordingLog,
-    nodeState,
+    recordingLog: memberFiles.recordingLog,
+    memberFiles,
     counters,
     readiness: new Readiness(counters.problems, notice),
     events,
@@ -158,8 +163,7 @@ async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Ae
     onError,
     close: () => {
       servedDirectory.close();
-      recordingLog.close();
-      nodeState.close();
+      memberFiles.close();
       void aeron.close();
       errors.close();
       markFile.close(); // last: from then on another member may use the directory

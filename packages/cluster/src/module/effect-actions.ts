@@ -69,14 +69,14 @@ export class EffectActions {
   }
 
   carryOut(effect: Effect): void {
-    const { catchupReplays, config, nodeState, platform, recording, serviceLink, streams } = this.#context;
+    const { catchupReplays, config, memberFiles, platform, recording, serviceLink, streams } = this.#context;
     const { links, status, toggle } = this.#targets;
     switch (effect.type) {
       case 'send':
         links.send(effect.memberId, this.#complete(effect.message));
         break;
       case 'storeCandidateTerm':
-        nodeState.propose(effect.candidateTermId, effect.logPosition, platform.clock.epochMs());
+        memberFiles.propose(effect.candidateTermId, effect.logPosition, platform.clock.epochMs());
         break;
       case 'storeTerm': {
         const { leadershipTermId, termBaseLogPosition } = effect;

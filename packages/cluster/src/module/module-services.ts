@@ -5,7 +5,7 @@ import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
 import type { Platform } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
-import type { NodeStateFile } from '../files/node-state-file.ts';
+import type { MemberFiles } from '../files/member-files.ts';
 import type { RecordingLog } from '../files/recording-log.ts';
 import type { ClusterClock } from '../state/cluster-clock.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
@@ -20,7 +20,7 @@ export interface ModuleServices {
   readonly aeron: Aeron;
   readonly clusterClock: ClusterClock;
   readonly recordingLog: RecordingLog;
-  readonly nodeState: NodeStateFile;
+  readonly memberFiles: MemberFiles;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
   readonly events: ClusterEvents;

@@ -19,6 +19,18 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
   return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
 }
 
+/** @returns how much of a recording is on the disk; undefined if the archive is the reference's, which can't tell. */
+export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
+  const request = archive.request('DurablePositionRequest', { recordingId });
+  try {
+    // The reference ignores the first request, and answers the second.
+    yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
+    return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
+  } finally {
+    archive.abandon(request);
+  }
+}
+
 /** The counter of an active recording. */
 export function findRecordingCounter(
   { aeron, archiveId }: ArchiveSession,

@@ -24,6 +24,7 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
+import { hasStateCopy } from '../files/state-directory.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
 import { Readiness } from '../status/readiness.ts';
 import { Cluster, type LogState } from './cluster.ts';
@@ -52,7 +53,14 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
   const facts = { component: 'CONTAINER', serviceId, markDirectory } as const;
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(markDirectory);
-  const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice, signal });
+  const options = clusterMarkFileOptions({
+    ...facts,
+    isOwn: hasStateCopy(platform.files, clusterDirectoryName),
+    errorBufferLength,
+    filePageSize: FILE_PAGE_SIZE,
+    notice,
+    signal,
+  });
   return startWithMarkFile(platform, options, async (markFile) => {
     linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);

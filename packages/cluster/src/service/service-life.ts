@@ -28,6 +28,7 @@ import {
   toError,
   until,
 } from '@aeron/core/internal';
+import { restartOnDamage } from '../recordings/restart-on-damage.ts';
 import { withArchive } from '../recordings/with-archive.ts';
 import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
 import type { Readiness } from '../status/readiness.ts';
@@ -141,7 +142,9 @@ export class ServiceLife {
       if (recordingId === undefined) {
         yield* this.#start(undefined);
       } else {
-        yield* withArchive(aeron, archiveConfig, (archive) => this.#load(archive, recordingId));
+        yield* withArchive(aeron, archiveConfig, (archive) =>
+          restartOnDamage(archive, this.#load(archive, recordingId)),
+        );
       }
     } catch (error) {
       failure = toError(error);

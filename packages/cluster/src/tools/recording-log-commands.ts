@@ -4,6 +4,7 @@ import { AeronError, syncFile } from '@aeron/core/internal';
 import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { latestSnapshots, snapshotSets } from '../files/snapshot-sets.ts';
+import { STATE_COPY_NAMES } from '../files/state-copy.ts';
 import { type IndexedEntry, readRecordingLog, replaceRecordingLog } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';
@@ -46,6 +47,9 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
     files.write(`${path}.bak`, files.read(path));
     syncFile(files, `${path}.bak`);
     if (snapshots === undefined) {
+      for (const name of files.list(directory).filter((each) => STATE_COPY_NAMES.some((copy) => copy === each))) {
+        files.deleteFile(`${directory}/${name}`); // they would restore the file
+      }
       files.deleteFile(path);
     } else {
       replaceRecordingLog(

@@ -73,9 +73,9 @@ export class RuleEvents {
   }
 
   #positions() {
-    const { nodeState, recording, recordingLog } = this.#context;
+    const { memberFiles, recording, recordingLog } = this.#context;
     return {
-      candidateTermId: nodeState.candidateTermId,
+      candidateTermId: memberFiles.candidateTermId,
       leadershipTermId: this.#view.leadershipTermId,
       logPosition: this.#view.commitPosition,
       logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE,

@@ -19,6 +19,7 @@ export function* closeLog(context: LogContext, effect: CloseLog): Task<LogClosed
   streams.subscription = undefined;
   yield* recording.stop();
   if (truncatePosition >= 0) {
+    context.memberFiles.limitDurable(truncatePosition);
     yield* recording.truncate(truncatePosition);
     recordingLog.truncate(truncateTermId, truncatePosition);
   }

@@ -10,6 +10,7 @@ export const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   type: 'DiskReport',
   candidateTermId: NULL_VALUE,
   logStartPosition: 0,
+  logLeadershipTermId: NULL_VALUE,
   logPosition: 0,
   initialTermId: 0,
   termBufferLength: 0,

@@ -3,7 +3,10 @@
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
+import { maySitOut } from '../../consensus/plan-rejoin.ts';
 import type { LogContext } from '../log/log-context.ts';
+import { DamageWatch } from '../repair/damage-watch.ts';
+import { canRepair, requestRepair } from '../repair/request-repair.ts';
 import type { StartedMember } from '../start/start-member.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
@@ -15,6 +18,7 @@ export class Maintenance {
   readonly #view: ConsensusView;
   readonly #started: StartedMember;
   readonly #survey: DiskSurvey;
+  readonly #damageWatch: DamageWatch;
   readonly #stepDowns = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #stepDownFailure: string | undefined;
@@ -28,6 +32,7 @@ export class Maintenance {
     this.#view = view;
     this.#started = started;
     this.#survey = new DiskSurvey(context, started.links);
+    this.#damageWatch = new DamageWatch(context, view, new DiskSurvey(context, started.links));
   }
 
   get isLeader(): boolean {
@@ -66,10 +71,11 @@ export class Maintenance {
 
   onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
     if (message.type === 'DiskQuery') {
-      const { links, rejoinFile } = this.#started;
-      reportDisk(this.#context, links, message, { hasReferencePeer, isRejoining: rejoinFile.exists });
+      const { isRejoining } = this.#context.memberFiles.state;
+      reportDisk(this.#context, this.#started.links, message, { hasReferencePeer, isRejoining });
     } else {
       this.#survey.onMessage(message);
+      this.#damageWatch.survey.onMessage(message);
     }
   }
 
@@ -78,12 +84,13 @@ export class Maintenance {
   }
 
   onElectionCompleted(): void {
-    this.#started.rejoinFile.set(false);
+    this.#damageWatch.onElectionCompleted();
     this.#gapCheckAtNs = undefined;
   }
 
   /** Every few milliseconds. */
   poll(nowNs: number): void {
+    this.#damageWatch.poll(nowNs);
     this.#stepDowns.poll();
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
@@ -95,6 +102,7 @@ export class Maintenance {
   }
 
   close(): void {
+    this.#damageWatch.close();
     this.#stepDowns.close();
     this.#diskTasks.close();
   }
@@ -150,11 +158,11 @@ export class Maintenance {
           (each) => each.logStartPosition > recording.position,
         )) {
           const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
-          const advice =
-            'let a member with a longer log lead, or start this member with empty cluster and archive directories';
-          onError(
-            new AeronError('CLUSTER', `member ${memberId} lacks log that this member needs: ${facts}; ${advice}`),
-          );
+          const reason = `member ${memberId} lacks log that this member needs: ${facts}`;
+          if (canRepair(config) && maySitOut(config.members.length, reports)) {
+            throw requestRepair(this.#context, reason);
+          }
+          onError(new AeronError('CLUSTER', `${reason}; start all members, or let one with a longer log lead`));
         }
       },
       reject: this.#report,

@@ -53,8 +53,10 @@ export function* purge(
     .map(({ id }) => reports.find(({ memberId }) => memberId === id) ?? { memberId: id, snapshots: [] });
   const plan = planRetention(positions, snapshotCount, coveredPosition(disks), log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
-  const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !plan.keptPositions.includes(logPosition));
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
+  // While the log begins at 0, only the snapshots that it was seeded with tell that it lacks the history before it.
+  const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
+  const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
     yield* deleteSnapshots(context, old);
     if (newStartPosition > log.startPosition) {

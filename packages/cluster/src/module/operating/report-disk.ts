@@ -14,14 +14,15 @@ export function reportDisk(
   query: DiskQuery,
   status: Pick<DiskReport, 'hasReferencePeer' | 'isRejoining'>,
 ): void {
-  const { archive, config, nodeState, onError, recording, recordingLog } = context;
+  const { archive, config, memberFiles, onError, recording, recordingLog } = context;
   const send = (logStartPosition: number): void =>
     links.send(query.memberId, {
       type: 'DiskReport',
       correlationId: query.correlationId,
       memberId: config.clusterMemberId,
-      candidateTermId: Math.max(nodeState.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? -1),
+      candidateTermId: Math.max(memberFiles.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? -1),
       logStartPosition,
+      logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1,
       logPosition: recording.position,
       snapshots: usableSnapshots(context, logStartPosition),
       ...recording.format,

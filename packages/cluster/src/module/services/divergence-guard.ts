@@ -13,6 +13,7 @@ import { DivergedFile } from '../../files/diverged-file.ts';
 import { restartRequest } from '../../restart-request.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
+import { requestRepair } from '../repair/request-repair.ts';
 
 const TOPIC = 'divergence';
 /** How long a snapshot waits for the vote. Other members may need much longer to write theirs. */
@@ -164,7 +165,10 @@ export class DivergenceGuard {
       }
       recordingLog.sync();
       this.#file.set(own.logPosition);
-      //REPAIR
+      // A majority must never discard its logs together.
+      if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
+        return requestRepair(this.#services, reason);
+      }
     } catch (error) {
       onError(toError(error));
     }

@@ -22,7 +22,7 @@ import type { SessionCloseReason, SessionRecord } from '../../state/session-tabl
 import { checkCompatible, type EntryFormat } from '../compatibility.ts';
 import type { WriteMessage } from './record-snapshot.ts';
 
-const SNAPSHOT_TYPE_ID = 1;
+export const SNAPSHOT_TYPE_ID = 1;
 const FRAGMENT_LIMIT = 10;
 /** In place of a close reason: the session is open. */
 const NO_REASON = -(2 ** 31);

@@ -4,7 +4,7 @@
 import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
 import { addPublication } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, parseSize, type Task, until } from '@aeron/core/internal';
+import { assert, parseSize, type Task, until } from '@aeron/core/internal';
 import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
 import { Recording } from '../../recordings/recording.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
@@ -19,9 +19,7 @@ export interface FoundLog {
 export function* findLog(services: ModuleServices, archive: ArchiveSession): Task<FoundLog> {
   const recordingId = services.recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(services, archive));
   const descriptor = yield* describeRecording(archive, recordingId);
-  if (descriptor === undefined) {
-    throw lostLog(recordingId);
-  }
+  assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   explainOtherFormat(services, descriptor);
   const position = yield* stopRecording(archive, recordingId);
   const { startPosition } = descriptor;
@@ -62,12 +60,4 @@ function explainOtherFormat({ config, notice }: ModuleServices, { termBufferLeng
 
 function formatOf({ initialTermId, termBufferLength, mtuLength }: RecordingDescriptor) {
   return { initialTermId, termBufferLength, mtuLength };
-}
-
-function lostLog(recordingId: number): AeronError {
-  const advice =
-    'restore the archive, or start the member with an empty cluster directory to get the state from the others';
-  return new AeronError('AERON', `the archive does not have the log: recordingId=${recordingId}; ${advice}`, {
-    category: 'FATAL',
-  });
 }

@@ -5,7 +5,7 @@ import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/consensus-rules.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
-import { RejoinFile } from '../../files/rejoin-file.ts';
+import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
@@ -18,8 +18,8 @@ import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
 import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
-import { EmptyStart, needsEmptyStart } from './empty-start.ts';
 import { findLog } from './find-log.ts';
+import { prepareDisk } from './prepare-disk.ts';
 
 const NONE = -1;
 
@@ -31,7 +31,6 @@ export interface StartedMember {
   /** An extension has none. */
   readonly serviceProgress?: ServiceProgress;
   readonly links: MemberLinks;
-  readonly rejoinFile: RejoinFile;
 }
 
 /** @param connect polls the connection to the archive of this member. */
@@ -50,22 +49,21 @@ export function* startMember(
   },
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
-  const { aeron, config, counters, nodeState, platform, recordingLog } = services;
+  const { aeron, config, counters, memberFiles, platform, recordingLog } = services;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const links = new MemberLinks(services);
-  const rejoinFile = new RejoinFile(platform.files, config.clusterDirectoryName);
-  let hasAwaitedMembers = false;
-  if (needsEmptyStart(services, rejoinFile)) {
-    const emptyStart = new EmptyStart(services, archive, links, consensusSubscription);
-    hasAwaitedMembers = yield* polling(emptyStart, emptyStart.run(rejoinFile));
-  }
+  const hasAwaitedMembers = yield* prepareDisk(services, archive, links, consensusSubscription);
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
   yield* polling(archive, fetchStandbySnapshots(services, archive));
   const extent = { startPosition, stopPosition: recording.position };
-  const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, nodeState.candidateTermId);
+  const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
   removeLostTerms(services, plan.recovered);
   const { snapshots } = plan;
-  const recovered = { ...plan.recovered, hasAwaitedMembers, isRejoining: config.rejoinEnabled && rejoinFile.exists };
+  const recovered = {
+    ...plan.recovered,
+    hasAwaitedMembers,
+    isRejoining: config.rejoinEnabled && memberFiles.state.isRejoining,
+  };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
     services.clusterClock.advanceTo(snapshotTime(services, plan));
@@ -75,7 +73,8 @@ export function* startMember(
       logPosition: snapshots.logPosition,
       nowMs: platform.clock.nanoTime() / NS_PER_MS,
     };
-    const trailing = yield* polling(archive, loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target));
+    const loading = loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target);
+    const trailing = yield* polling(archive, restartOnDamage(archive, loading));
     if (services.extension !== undefined) {
       services.extension.loadedSnapshot = trailing;
     }
@@ -87,7 +86,6 @@ export function* startMember(
       recording,
       recovered,
       links,
-      rejoinFile,
       serviceWatch: new ServiceWatch(aeron.countersReader, []),
     };
   }
@@ -105,7 +103,7 @@ export function* startMember(
     // A single member has no successor.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
-    return { archive, recording, recovered, serviceWatch, serviceProgress, links, rejoinFile };
+    return { archive, recording, recovered, serviceWatch, serviceProgress, links };
   } finally {
     counter.close();
   }

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1002;
-const BLOCK_LENGTH = 56;
+const BLOCK_LENGTH = 64;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -215,6 +215,7 @@ export interface DiskReportFields {
   readonly mtuLength: number;
   readonly isRejoining: boolean;
   readonly hasReferencePeer: boolean;
+  readonly logLeadershipTermId: number;
   readonly snapshots: readonly DiskReportSnapshotsFields[];
 }
 
@@ -323,7 +324,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 44, value);
   }
 
-  /** The sender started with an empty disk and has not caught up. */
+  /** The sender started with an empty or damaged disk and has not caught up. */
   get isRejoining(): boolean {
     return this.buffer.getInt32(this.offset + 48) === 1;
   }
@@ -339,6 +340,15 @@ export class DiskReportFlyweight implements SbeFlyweight {
 
   set hasReferencePeer(value: boolean) {
     this.buffer.putInt32(this.offset + 52, value ? 1 : 0);
+  }
+
+  /** Last term of the log. */
+  get logLeadershipTermId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 56);
+  }
+
+  set logLeadershipTermId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 56, value);
   }
 
   readonly #snapshots = new DiskReportSnapshots();
@@ -359,7 +369,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 56;
+    const required = 64;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -384,6 +394,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
       mtuLength: this.mtuLength,
       isRejoining: this.isRejoining,
       hasReferencePeer: this.hasReferencePeer,
+      logLeadershipTermId: this.logLeadershipTermId,
       snapshots: Array.from(this.snapshots, (element) => element.toObject()),
     };
   }
@@ -401,6 +412,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.mtuLength = values.mtuLength;
     this.isRejoining = values.isRejoining;
     this.hasReferencePeer = values.hasReferencePeer;
+    this.logLeadershipTermId = values.logLeadershipTermId;
     this.snapshots.addAll(values.snapshots);
     return this;
   }

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Before a member votes, it verifies all that it will load: one set of snapshots, and the log after it. */
+import type { ArchiveSession } from '@aeron/archive';
+import type { Task } from '@aeron/core/internal';
+import type { LogExtent } from '../../consensus/plan-recovery.ts';
+import type { LogEnd } from '../../consensus/quorum.ts';
+import type { Damage } from '../../files/state-copy.ts';
+import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
+import { listDamage, verifyRecording } from '../../recordings/damage.ts';
+import type { ModuleServices } from '../module-services.ts';
+import { SNAPSHOT_TYPE_ID } from '../snapshots/module-snapshot.ts';
+import { firstMarker, lastLoggedTerm } from './cross-checks.ts';
+import { damageText, invalidateBase, type RecoveryBase, recoveryBases } from './recovery-base.ts';
+import { canRepair } from './request-repair.ts';
+
+/** Damage that only other members can repair. */
+export interface Finding {
+  readonly reason: string;
+  /** Covers all that the member has confirmed. Undefined if that is unknown. */
+  readonly logEnd: LogEnd | undefined;
+}
+
+interface StoredLog extends LogExtent {
+  readonly recordingId: number;
+}
+
+const NO_LOG: StoredLog = { recordingId: -1, startPosition: 0, stopPosition: 0 };
+
+/** Falls back to older snapshots where that is enough. Otherwise it changes nothing. */
+export function* inspectDisk(services: ModuleServices, archive: ArchiveSession): Task<Finding | undefined> {
+  const { state } = services.memberFiles;
+  const term = services.recordingLog.terms.at(-1);
+  let log = NO_LOG;
+  if (term !== undefined) {
+    const { recordingId } = term;
+    const descriptor = yield* describeRecording(archive, recordingId);
+    if (descriptor === undefined) {
+      return { reason: `the archive does not have the log: recordingId=${recordingId}`, logEnd: undefined };
+    }
+    log = { ...descriptor, stopPosition: yield* stopRecording(archive, recordingId) };
+  }
+  const damage = checkLength(services, log) ?? state.damage ?? (yield* checkContent(services, archive, log));
+  const logEnd = { logLeadershipTermId: term?.leadershipTermId ?? -1, logPosition: log.stopPosition };
+  return damage && { reason: damage.reason, logEnd: damage.isLogEndKnown && !state.isRejoining ? logEnd : undefined };
+}
+
+/** Finds an archive directory that is older than the cluster directory. */
+function checkLength({ memberFiles }: ModuleServices, { stopPosition }: StoredLog): Damage | undefined {
+  const { durablePosition } = memberFiles.state;
+  const reason = `the log has lost committed entries: stopPosition=${stopPosition} expected=${durablePosition}`;
+  return stopPosition < durablePosition ? { reason, isLogEndKnown: false } : undefined;
+}
+
+function* checkContent(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
+  const unusable = new Map<RecoveryBase, string>();
+  for (const base of recoveryBases(services, log)) {
+    const problem = yield* checkSnapshots(services, archive, base);
+    if (problem !== undefined) {
+      unusable.set(base, problem);
+      continue;
+    }
+    const tail = { ...log, startPosition: base.logPosition };
+    const damage =
+      log === NO_LOG ? undefined : ((yield* checkLog(archive, tail)) ?? (yield* checkTerms(services, archive, tail)));
+    for (const [newer, reason] of damage === undefined ? unusable : []) {
+      invalidateBase(services, newer, reason);
+    }
+    return damage;
+  }
+  const missing = `the log from ${log.startPosition} to ${log.stopPosition} has no intact set of snapshots to begin with`;
+  return { reason: [missing, ...unusable.values()].join('; '), isLogEndKnown: true };
+}
+
+/** @returns the first problem. */
+function* checkSnapshots(
+  services: ModuleServices,
+  archive: ArchiveSession,
+  base: RecoveryBase,
+): Task<string | undefined> {
+  const { logPosition, recordingIds } = base;
+  for (const [index, recordingId] of recordingIds.entries()) {
+    const descriptor = yield* describeRecording(archive, recordingId);
+    if (descriptor === undefined) {
+      return `the archive does not have a snapshot: recordingId=${recordingId}`;
+    }
+    const stopPosition = yield* stopRecording(archive, recordingId);
+    const damage = yield* verifyRecording(archive, recordingId, descriptor.startPosition);
+    if (damage !== undefined) {
+      return damageText('a snapshot', damage);
+    }
+    const marker = yield* firstMarker(services, archive, { ...descriptor, stopPosition });
+    const isOfOwner = marker !== undefined && (marker.typeId === SNAPSHOT_TYPE_ID) === (index === 0);
+    // A snapshot at position 0 is from an earlier log.
+    if (!isOfOwner || (logPosition > 0 && marker.logPosition !== logPosition)) {
+      const facts = `recordingId=${recordingId} logPosition=${marker?.logPosition ?? -1} expected=${logPosition}`;
+      return `a recording is not the snapshot that recording.log names: ${facts}`;
+    }
+  }
+  return undefined;
+}
+
+function* checkLog(archive: ArchiveSession, { recordingId, startPosition }: StoredLog): Task<Damage | undefined> {
+  const damage =
+    (yield* listDamage(archive)).find(
+      (each) => each.recordingId === recordingId && each.intactPosition >= startPosition,
+    ) ?? (yield* verifyRecording(archive, recordingId, startPosition));
+  return damage && { reason: damageText('the log', damage), isLogEndKnown: damage.confirmedPosition >= 0 };
+}
+
+/** Finds a cluster directory that is older than the archive directory, and a wrong term in a file of the reference. */
+function* checkTerms(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
+  const { config, memberFiles, recordingLog } = services;
+  const { durablePosition } = memberFiles.state;
+  const startPosition = Math.max(log.startPosition, durablePosition);
+  const logged = yield* lastLoggedTerm(services, archive, { ...log, startPosition });
+  const stored =
+    logged && recordingLog.terms.findLast((term) => term.termBaseLogPosition <= logged.termBaseLogPosition);
+  if (logged === undefined || stored === undefined || stored.leadershipTermId === logged.leadershipTermId) {
+    return undefined;
+  }
+  if (durablePosition === 0 && stored.leadershipTermId < logged.leadershipTermId) {
+    // Backups and members of the reference copy the log before they store its terms.
+    memberFiles.change({ isRejoining: canRepair(config) });
+    return undefined;
+  }
+  const facts = `position=${logged.termBaseLogPosition} stored=${stored.leadershipTermId} logged=${logged.leadershipTermId}`;
+  return { reason: `recording.log and the log name different leadership terms: ${facts}`, isLogEndKnown: false };
+}

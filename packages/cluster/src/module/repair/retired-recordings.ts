@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A repair writes new recordings. The old ones stay until the member has caught up, and that is durable. */
+import type { ArchiveSession } from '@aeron/archive';
+import type { Task } from '@aeron/core/internal';
+import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
+import type { ModuleServices } from '../module-services.ts';
+
+/** The default of the containers. If the setting is given, it applies to module and services alike. */
+const SERVICE_SNAPSHOT_STREAM_ID = 106;
+
+/** Leaves out ids that the archive does not know, because it may give them to other recordings. */
+export function* recordingsToRetire(services: ModuleServices, archive: ArchiveSession): Task<number[]> {
+  const ids: number[] = [];
+  for (const id of new Set([...services.memberFiles.state.retiredRecordingIds, ...namedRecordings(services)])) {
+    if (yield* isOfCluster(services, archive, id)) {
+      ids.push(id);
+    }
+  }
+  return ids;
+}
+
+export function* purgeRetired(services: ModuleServices, archive: ArchiveSession): Task<void> {
+  const { memberFiles, notice } = services;
+  const { retiredRecordingIds } = memberFiles.state;
+  for (const id of retiredRecordingIds) {
+    if ((yield* isOfCluster(services, archive, id)) && !namedRecordings(services).includes(id)) {
+      yield* purgeRecording(archive, id);
+    }
+  }
+  memberFiles.change({ retiredRecordingIds: [] });
+  notice(`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`);
+}
+
+function namedRecordings({ recordingLog }: ModuleServices): number[] {
+  return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
+}
+
+/** An id from a damaged file may name a recording of the application. */
+function* isOfCluster({ config }: ModuleServices, archive: ArchiveSession, recordingId: number): Task<boolean> {
+  const streamId = (yield* describeRecording(archive, recordingId))?.streamId;
+  return [config.logStreamId, config.snapshotStreamId, SERVICE_SNAPSHOT_STREAM_ID].some((each) => each === streamId);
+}

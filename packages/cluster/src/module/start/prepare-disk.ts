@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Ends when the member has a verified log and snapshots: its own, or new ones from the other members. */
+import type { ArchiveSession } from '@aeron/archive';
+import type { Subscription } from '@aeron/client';
+import { AeronError, polling, type Task } from '@aeron/core/internal';
+import { NULL_VALUE } from '../../consensus/messages.ts';
+import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
+import type { MemberLinks } from '../members/member-links.ts';
+import type { ModuleServices } from '../module-services.ts';
+import { inspectDisk } from '../repair/inspect-disk.ts';
+import { canRepair, REPAIR_TOPIC } from '../repair/request-repair.ts';
+import { Rejoin } from './rejoin.ts';
+
+/** A disk that damages each new copy must not be filled with them. */
+const MAX_COPY_COUNT = 3;
+
+/** @returns whether the member has waited for others in vain. @throws AeronError if nothing can repair its damage. */
+export function* prepareDisk(
+  services: ModuleServices,
+  archive: ArchiveSession,
+  links: MemberLinks,
+  subscription: Subscription,
+): Task<boolean> {
+  const { config, onError, readiness } = services;
+  let hasAwaitedMembers = false;
+  for (let copyCount = 0; ; copyCount++) {
+    const finding = yield* polling(archive, restartOnDamage(archive, inspectDisk(services, archive)));
+    if (finding !== undefined) {
+      if (!canRepair(config) || copyCount === MAX_COPY_COUNT) {
+        const advice = 'no other member can repair this: check the disk, and restore the member from a backup';
+        throw new AeronError('CLUSTER', `${finding.reason}; ${advice}`, { category: 'FATAL' });
+      }
+      onError(new AeronError('CLUSTER', `this member needs a repair: ${finding.reason}`, { category: 'WARN' }));
+      readiness.report(REPAIR_TOPIC, `it is being repaired: ${finding.reason}`);
+    } else if (copyCount > 0 || !canRepair(config) || !isEmpty(services)) {
+      return hasAwaitedMembers;
+    }
+    const rejoin = new Rejoin(services, { archive, links, subscription }, finding);
+    hasAwaitedMembers = yield* polling(rejoin, rejoin.run());
+  }
+}
+
+function isEmpty({ memberFiles, recordingLog }: ModuleServices): boolean {
+  return memberFiles.state.isRejoining
+    ? recordingLog.terms.length === 0
+    : recordingLog.entries.length === 0 && memberFiles.candidateTermId === NULL_VALUE;
+}
