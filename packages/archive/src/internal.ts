@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
 export { createChecksum } from './checksum/checksum.ts';
+export { listDamage, protectRecordings, type RecordingDamage, verifyRecording } from './client/integrity.ts';
 export { pollUntil } from './client/poll-until.ts';
 export { Polling } from './client/polling.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';

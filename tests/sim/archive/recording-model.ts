@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a simulation knows of one recording: what was sent, and how much of it must survive. */
+
+import type { CounterReference } from '@aeron/archive/recorder/guarded-counter';
 import { FrameCursor } from '@aeron/archive/storage/frame-cursor';
 import type { RecordingDescriptor } from '@aeron/archive/storage/recording-descriptor';
+import type { StorageStage } from '@aeron/archive/testing/storage-stage';
 import type { SentFrame, TestStream } from '@aeron/archive/testing/test-stream';
 import { alignFrame } from '@aeron/codecs/internal';
 import type { Files } from '@aeron/core/internal';
@@ -17,6 +20,8 @@ export class RecordingModel {
   durablePosition: number;
   /** Undefined while nothing is recorded. */
   stream: TestStream | undefined;
+  /** `rec-pos` of that stream. */
+  counter: CounterReference | undefined;
   #sent: SentFrame[] = [];
   #writtenPosition: number;
   /** What the last crash may not have taken away. */
@@ -34,11 +39,11 @@ export class RecordingModel {
     this.#sent.push(...(this.stream?.offerMany(length, random) ?? []));
   }
 
-  /** @param isSyncedAtOnce whether what is written is durable. */
-  doDriverWork(isSyncedAtOnce: boolean): void {
-    if (this.stream !== undefined) {
+  /** @param isSyncedAtOnce whether what the counter shows is durable. */
+  doDriverWork(stage: StorageStage, isSyncedAtOnce: boolean): void {
+    if (this.stream !== undefined && this.counter !== undefined) {
       this.stream.doDriverWork();
-      this.#writtenPosition = this.stream.consumedPosition;
+      this.#writtenPosition = stage.valueOf(this.counter);
       this.durablePosition = isSyncedAtOnce ? this.#writtenPosition : this.durablePosition;
     }
   }

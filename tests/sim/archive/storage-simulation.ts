@@ -187,19 +187,22 @@ export class StorageSimulation implements SimulatedRun {
     }
   }
 
-  #record({ catalog, stage }: Life): void {
+  #record({ catalog, stage, fileSyncLevel }: Life): void {
     const startPosition = this.world.random.pick([0, 4096, 3 * TEST_TERM_LENGTH + 64]);
     const sessionId = ++this.#logCount;
     const stream = stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
     const descriptor = catalog.add({ ...FACTS, startPosition, sessionId });
     this.#log.note('record', `${descriptor.recordingId}@${startPosition}`);
+    if (fileSyncLevel > 0) {
+      catalog.makeDurable();
+    }
     const model = new RecordingModel(descriptor.recordingId, startPosition);
     model.stream = stream;
     this.#recordings.set(descriptor.recordingId, model);
-    stage.record(stream, descriptor);
+    model.counter = stage.record(stream, descriptor);
   }
 
-  #extend({ catalog, stage }: Life, model: RecordingModel): void {
+  #extend({ catalog, stage, fileSyncLevel }: Life, model: RecordingModel): void {
     const { recordingId } = model;
     const position = catalog.find(recordingId)?.stopPosition ?? 0;
     const sessionId = ++this.#logCount;
@@ -207,8 +210,11 @@ export class StorageSimulation implements SimulatedRun {
     const stream = stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position });
     const changes = { controlSessionId: 1, correlationId: sessionId, sessionId, stopPosition: -1, stopTimestamp: -1 };
     const descriptor = catalog.update(recordingId, changes);
+    if (fileSyncLevel > 0) {
+      catalog.makeDurable();
+    }
     model.onExtended(stream, position);
-    stage.record(stream, descriptor, catalog.durablePosition(recordingId));
+    model.counter = stage.record(stream, descriptor, catalog.durablePosition(recordingId));
   }
 
   /** Some passes of the agents, and what the archive's conductor does with their replies. */
@@ -221,11 +227,15 @@ export class StorageSimulation implements SimulatedRun {
       if (reply.type === 'recordingWarning') {
         throw new Error(`unexpected warning: ${JSON.stringify(reply.warning)}`);
       }
+      if (reply.type === 'syncFailed') {
+        throw new Error('EIO: a sync has failed');
+      }
       const { recordingId, position } = reply;
       const model = this.#recordings.get(recordingId) as RecordingModel;
       if (reply.type === 'recordingDurable') {
         this.#log.note('durable', `${recordingId}@${position}`);
         catalog.setDurablePosition(recordingId, position);
+        catalog.makeDurable();
         model.durablePosition = Math.max(model.durablePosition, position);
       } else {
         this.#log.note('stopped', `${recordingId}@${position} ${reply.error?.message ?? ''}`);
@@ -234,7 +244,7 @@ export class StorageSimulation implements SimulatedRun {
       }
     }
     for (const model of this.#recordings.values()) {
-      model.doDriverWork(fileSyncLevel > 0);
+      model.doDriverWork(stage, fileSyncLevel > 0);
     }
   }
 

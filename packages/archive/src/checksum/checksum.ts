@@ -32,14 +32,24 @@ const NATIVE_NAMES = { 'CRC-32': 'crc32', 'CRC-32C': 'crc32c' } as const satisfi
 
 export function createChecksum(name: ChecksumName): Checksum {
   const table = createCrcTable(POLYNOMIALS[name]);
+  let computeLong: Checksum | undefined; // native code is loaded only if it is needed
+  return (buffer, offset, length) => {
+    if (length < NATIVE_MIN_LENGTH) {
+      return computeCrc(table, buffer, offset, length);
+    }
+    computeLong ??= forLongRanges(name, table);
+    return computeLong(buffer, offset, length);
+  };
+}
+
+/** The checksum of our own formats. */
+export const crc32c: Checksum = createChecksum('CRC-32C');
+
+function forLongRanges(name: ChecksumName, table: Int32Array): Checksum {
   const native = loadNative(name);
-  if (native === undefined) {
-    return (buffer, offset, length) => computeCrc(table, buffer, offset, length);
-  }
-  return (buffer, offset, length) =>
-    length < NATIVE_MIN_LENGTH
-      ? computeCrc(table, buffer, offset, length)
-      : native(buffer.bytes.subarray(offset, offset + length)) | 0;
+  return native === undefined
+    ? (buffer, offset, length) => computeCrc(table, buffer, offset, length)
+    : (buffer, offset, length) => native(buffer.bytes.subarray(offset, offset + length)) | 0;
 }
 
 /** @returns undefined if there is no build for this machine. */

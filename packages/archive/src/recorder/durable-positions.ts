@@ -1,100 +1,85 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Forces all recordings of a recorder to disk in the background, and reports the durable position of each. */
+/** Runs the syncs of all recordings of a recorder, also of those that have stopped, and reports their results. */
 import { toError } from '@aeron/core/internal';
-import type { SyncRecordingCommand } from './recorder-commands.ts';
-import { type RecordingGeometry, RecordingSync, type SyncServices } from './recording-sync.ts';
-
-interface Tracked {
-  readonly recordingId: number;
-  readonly sync: RecordingSync;
-  isStopped: boolean;
-}
+import type { RecordingDurableReply, SyncedRecording } from './recorder-commands.ts';
+import { RecordingSync, type SyncServices } from './recording-sync.ts';
 
 /** Receives the results of the syncs. */
 export interface DurabilityListener {
-  onDurable(recordingId: number, position: number): void;
-  /** Data behind the durable position may be lost. */
+  onDurable(reply: RecordingDurableReply): void;
+  /** Data behind the durable position may be lost. Another sync could succeed all the same, so none is tried. */
   onSyncFailed(recordingId: number, error: Error): void;
 }
 
 export class DurablePositions {
   readonly #services: SyncServices;
   readonly #listener: DurabilityListener;
-  readonly #recordings = new Map<number, Tracked>();
-  /** Recordings whose sync has failed. Another sync could succeed although the operating system has dropped the data. */
-  readonly #failed = new Set<number>();
+  readonly #syncs = new Map<number, RecordingSync>();
 
   constructor(services: SyncServices, listener: DurabilityListener) {
     this.#services = services;
     this.#listener = listener;
   }
 
-  /**
-   * Begins to sync a recording that starts or is extended.
-   *
-   * @param position of the first byte that will be written.
-   * @param durablePosition everything before it is on the disk already.
-   */
-  onStarted(recording: RecordingGeometry, position: number, durablePosition: number, nowNs: number): void {
-    const { recordingId } = recording;
-    const tracked = this.#recordings.get(recordingId);
-    this.#failed.delete(recordingId);
-    if (this.#services.config.fileSyncIntervalNs === 0) {
-      this.#recordings.delete(recordingId);
-    } else if (tracked?.sync.writtenPosition === position) {
-      tracked.isStopped = false; // extended before all of it was synced
-    } else {
-      const sync = new RecordingSync(this.#services, recording, durablePosition, nowNs);
-      sync.writtenPosition = position;
-      this.#recordings.set(recordingId, { recordingId, sync, isStopped: false });
-    }
+  get isIdle(): boolean {
+    return this.#syncs.size === 0;
   }
 
-  /** Syncs the rest of a recording that has stopped, such as one that a killed archive has left. */
-  syncStopped(command: SyncRecordingCommand): void {
-    const { recordingId, durablePosition, stopPosition } = command;
-    if (!this.#recordings.has(recordingId) && !this.#failed.has(recordingId)) {
-      const sync = new RecordingSync(this.#services, command, durablePosition, 0);
-      sync.writtenPosition = stopPosition;
-      this.#recordings.set(recordingId, { recordingId, sync, isStopped: true });
-    }
-  }
-
-  onWritten(recordingId: number, position: number): void {
-    const tracked = this.#recordings.get(recordingId);
-    if (tracked !== undefined) {
-      tracked.sync.writtenPosition = position;
-    }
-  }
-
-  /** Syncs the rest of the recording without delay. */
-  onStopped(recordingId: number): void {
-    const tracked = this.#recordings.get(recordingId);
-    if (tracked !== undefined) {
-      tracked.isStopped = true;
-    }
+  /** The sync of a recording, which is created if there is none. @param position how far it was written, at least. */
+  track(recording: SyncedRecording, position: number): RecordingSync {
+    const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#services, recording);
+    this.#syncs.set(recording.recordingId, sync);
+    sync.update(recording, position);
+    return sync;
   }
 
   doWork(nowNs: number): number {
     let workCount = 0;
-    for (const { recordingId, sync, isStopped } of this.#recordings.values()) {
+    for (const sync of this.#syncs.values()) {
       try {
-        if (sync.doWork(nowNs, isStopped)) {
+        const { checkpointPosition } = sync;
+        workCount += sync.doWork(nowNs);
+        if (sync.checkpointPosition > checkpointPosition) {
           workCount++;
-          this.#listener.onDurable(recordingId, sync.durablePosition);
+          this.#report(sync);
         }
-        if (isStopped && sync.durablePosition >= sync.writtenPosition) {
-          this.#recordings.delete(recordingId);
+        if (sync.isDone) {
+          this.#forget(sync);
         }
       } catch (error) {
-        this.#recordings.delete(recordingId);
-        const isDeleted = isStopped && (error as { readonly code?: unknown }).code === 'ENOENT';
-        if (!isDeleted) {
-          this.#failed.add(recordingId);
-          this.#listener.onSyncFailed(recordingId, toError(error));
-        }
+        workCount++;
+        this.fail(sync, error);
       }
     }
     return workCount;
+  }
+
+  /** Blocks until all of a recording is durable, or has failed. */
+  finishNow(sync: RecordingSync): void {
+    try {
+      sync.finishNow();
+      this.#report(sync);
+      this.#forget(sync);
+    } catch (error) {
+      this.fail(sync, error);
+    }
+  }
+
+  /** Gives up the data that is not durable yet. */
+  fail(sync: RecordingSync, error: unknown): void {
+    if (sync.durablePosition > sync.checkpointPosition) {
+      this.#report(sync);
+    }
+    this.#forget(sync);
+    this.#listener.onSyncFailed(sync.recording.recordingId, toError(error));
+  }
+
+  #report({ recording: { recordingId, revision }, durablePosition: position }: RecordingSync): void {
+    this.#listener.onDurable({ type: 'recordingDurable', recordingId, position, revision });
+  }
+
+  #forget(sync: RecordingSync): void {
+    this.#syncs.delete(sync.recording.recordingId);
+    sync.close();
   }
 }

@@ -5,27 +5,36 @@
  */
 
 import type { ArchiveErrorCode } from '../errors/archive-error.ts';
+import type { Confirmation } from '../storage/seal-file.ts';
+import type { RecordingGeometry } from '../storage/segment-files.ts';
 import type { CounterReference } from './guarded-counter.ts';
-import type { RecordingGeometry } from './recording-sync.ts';
+
+/** What the conductor knows about the durability of a recording. */
+export interface SyncedRecording extends RecordingGeometry {
+  /** Everything before it is on the disk already. */
+  readonly durablePosition: number;
+  /** Counts the truncations. The result of a sync from before one says nothing about the data that is there now. */
+  readonly revision: number;
+}
+
+export interface SyncPolicy {
+  /** As `fileSyncLevel`. Above 0, the catalog entry and all data before the join position must be durable. */
+  readonly syncLevel: number;
+  /** Given for a protected recording. */
+  readonly seal?: Omit<Confirmation, 'position'> | undefined;
+}
 
 /** Records an image from its join position on. */
-export interface StartRecordingCommand {
+export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly type: 'startRecording';
-  readonly recordingId: number;
   /** Path of the image's log. */
   readonly logFile: string;
   /** Where the image was joined. It must be the stop position if the recording is extended. */
   readonly joinPosition: number;
-  /** Start of the whole recording. It decides where segment files begin. */
-  readonly startPosition: number;
-  /** Bytes. */
-  readonly segmentFileLength: number;
   /** The subscriber position of the image. The recorder moves it in place of the Image. */
   readonly subscriberPosition: CounterReference;
-  /** The counter `rec-pos`: how far the recording was written. The conductor initialises it to the join position. */
+  /** The counter `rec-pos`: how far the recording was written, and above level 0 synced. It starts at the join position. */
   readonly recordingPosition: CounterReference;
-  /** Everything before it is on the disk already: `catalog.durablePosition(recordingId)`. */
-  readonly durablePosition: number;
 }
 
 /** Stops at the position that has been written. The recorder replies `recordingStopped`. No-op for an unknown recording. */
@@ -34,11 +43,11 @@ export interface StopRecordingCommand {
   readonly recordingId: number;
 }
 
-/** Forces the rest of a stopped recording to disk. The recorder replies `recordingDurable`. No-op while it is doing so. */
-export interface SyncRecordingCommand extends RecordingGeometry {
+/** Forces all that was written of a recording to disk now. The recorder replies `recordingDurable`. */
+export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
-  readonly durablePosition: number;
-  readonly stopPosition: number;
+  /** How far it was written, at least. */
+  readonly position: number;
 }
 
 export type RecorderCommand = StartRecordingCommand | StopRecordingCommand | SyncRecordingCommand;
@@ -63,12 +72,19 @@ export interface RecordingStoppedReply {
 
 /**
  * Everything before the position survives a power failure. The conductor updates the catalog first, then the clients. This reply may also
- * follow `recordingStopped`. With a `fileSyncLevel` above 0, data is durable as soon as it is recorded.
+ * follow `recordingStopped`. With a `fileSyncLevel` above 0, `rec-pos` tells the same sooner.
  */
 export interface RecordingDurableReply {
   readonly type: 'recordingDurable';
   readonly recordingId: number;
   readonly position: number;
+  readonly revision: number;
+}
+
+/** Data behind the last durable position may be lost, although it can still be read. */
+export interface SyncFailedReply {
+  readonly type: 'syncFailed';
+  readonly recordingId: number;
 }
 
 /** A problem that operators must know about, although recordings go on. */
@@ -99,4 +115,4 @@ export function warningText(warning: RecordingWarning): string {
   return `${problem}: usableBytes=${usableBytes} thresholdBytes=${thresholdBytes}`;
 }
 
-export type RecorderReply = RecordingStoppedReply | RecordingDurableReply | RecordingWarningReply;
+export type RecorderReply = RecordingStoppedReply | RecordingDurableReply | SyncFailedReply | RecordingWarningReply;

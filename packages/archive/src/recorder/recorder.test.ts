@@ -90,7 +90,7 @@ describe('background syncs', () => {
     wait(stage, 5);
     expect(stage.recorderReplies).toEqual([
       { type: 'recordingStopped', recordingId: 3, position: stream.position },
-      { type: 'recordingDurable', recordingId: 3, position: stream.position },
+      { type: 'recordingDurable', recordingId: 3, position: stream.position, revision: 0 },
     ]);
   });
 

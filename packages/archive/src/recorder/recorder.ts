@@ -14,6 +14,7 @@ import {
 } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import { SegmentStore } from '../storage/segment-store.ts';
 import { DurablePositions } from './durable-positions.ts';
 import { isOutOfSpace } from './next-segment.ts';
 import type {
@@ -25,7 +26,6 @@ import type {
 } from './recorder-commands.ts';
 import { type RecordingServices, RecordingSession } from './recording-session.ts';
 import type { SyncServices } from './recording-sync.ts';
-import type { FrameProtection } from './segment-writer.ts';
 import { SpaceWatch } from './space-watch.ts';
 
 const COMMANDS_PER_CYCLE = 10;
@@ -39,7 +39,7 @@ const BUSY_CYCLE_NS = 500_000;
 const EMPTY_POLLS_MAX = 100;
 
 /** What the thread of the recorder provides. */
-export interface RecorderServices extends Omit<RecordingServices, 'protection'> {
+export interface RecorderServices extends Omit<RecordingServices, 'store' | 'checksum' | 'copyBuffer'> {
   readonly config: RecordingServices['config'] &
     SyncServices['config'] &
     Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
@@ -69,15 +69,25 @@ export class Recorder implements Agent {
 
   /** @param onError takes errors that concern no client. */
   constructor(services: RecorderServices, queues: RecorderQueues, onError: ErrorHandler) {
-    this.#services = { ...services, protection: protectionOf(services.config) };
+    const { archiveDirectoryName, recordChecksum, fileIoMaxLength } = services.config;
+    const store = new SegmentStore(services.files, archiveDirectoryName);
+    let buffer: AtomicBuffer | undefined;
+    const copyBuffer = (): AtomicBuffer => {
+      buffer ??= AtomicBuffer.allocate(fileIoMaxLength);
+      return buffer;
+    };
+    this.#services = { ...services, store, copyBuffer, checksum: recordChecksum && createChecksum(recordChecksum) };
     this.#queues = queues;
     this.#onError = onError;
     this.#hasThreadToItself = services.hasThreadToItself;
     this.#space = new SpaceWatch(services.files, services.config);
-    this.#durable = new DurablePositions(services, {
-      onDurable: (recordingId, position) => queues.replies.send({ type: 'recordingDurable', recordingId, position }),
-      onSyncFailed: (recordingId, error) => this.#onSyncFailed(recordingId, error),
-    });
+    this.#durable = new DurablePositions(
+      { store, config: services.config },
+      {
+        onDurable: (reply) => queues.replies.send(reply),
+        onSyncFailed: (recordingId, error) => this.#onSyncFailed(recordingId, error),
+      },
+    );
   }
 
   get isDormant(): boolean {
@@ -87,6 +97,7 @@ export class Recorder implements Agent {
   hasPendingWork(): boolean {
     return (
       !this.#queues.commands.isEmpty ||
+      !this.#durable.isIdle ||
       this.#sessions.length > 0 ||
       this.#services.clock.nanoTime() >= this.#nextWatchNs
     );
@@ -98,6 +109,13 @@ export class Recorder implements Agent {
     let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
     workCount += this.#recordAll(nowNs);
     workCount += this.#durable.doWork(nowNs);
+    for (const session of this.#sessions) {
+      session.publishPosition(nowNs);
+      if (session.sync.isDone) {
+        this.#end(session);
+        workCount++;
+      }
+    }
     if (workCount > 0) {
       this.#nextWatchNs = Math.min(this.#nextWatchNs, this.#lastWatchNs + WATCH_INTERVAL_NS);
     }
@@ -110,6 +128,9 @@ export class Recorder implements Agent {
   }
 
   onClose(): void {
+    for (const { sync } of this.#sessions.filter(({ awaitsSync }) => awaitsSync)) {
+      this.#durable.finishNow(sync);
+    }
     for (const session of this.#sessions) {
       this.#end(session);
     }
@@ -121,23 +142,25 @@ export class Recorder implements Agent {
       return;
     }
     if (command.type === 'syncRecording') {
-      this.#durable.syncStopped(command);
+      this.#durable.track(command, command.position).request();
       return;
     }
     const session = this.#find(command.recordingId);
     if (session !== undefined) {
-      this.#end(session);
+      this.#stop(session);
     }
   }
 
   #start(command: StartRecordingCommand): void {
     const { recordingId, joinPosition } = command;
+    const sync = this.#durable.track(command, joinPosition);
     try {
-      const session = new RecordingSession(command, this.#services);
-      this.#sessions = [...this.#sessions, session];
-      const nowNs = this.#services.clock.nanoTime();
-      this.#durable.onStarted(session.geometry, joinPosition, command.durablePosition, nowNs);
+      this.#sessions = [...this.#sessions, new RecordingSession(command, this.#services, sync)];
+      sync.onStarted(command, this.#services.clock.nanoTime());
     } catch (error) {
+      if (sync.durablePosition < joinPosition) {
+        this.#durable.fail(sync, error); // clearing the tail syncs the file
+      }
       const failure = failureOf(error);
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
     }
@@ -161,11 +184,6 @@ export class Recorder implements Agent {
         isLate ||= session.writtenNs - nowNs > BUSY_CYCLE_NS;
       }
     } while (mayGoOn && totalLength > 0 && emptyPolls < EMPTY_POLLS_MAX && !isLate && this.#sessions.length > 0);
-    for (const session of this.#sessions) {
-      if (session.writtenNs >= nowNs) {
-        this.#durable.onWritten(session.recordingId, session.position);
-      }
-    }
     return totalLength;
   }
 
@@ -173,36 +191,60 @@ export class Recorder implements Agent {
     try {
       const length = session.doWork(nowNs);
       if (session.isEnded) {
-        this.#end(session);
+        this.#stop(session);
       }
       return length;
     } catch (error) {
-      this.#attempt(() => session.discardTail());
-      this.#end(session, failureOf(error));
+      session.failure = failureOf(error);
+      this.#stop(session);
       return 1;
     }
   }
 
-  #end(session: RecordingSession, error?: ArchiveFailure): void {
-    const { recordingId, position } = session;
+  /** Writes no more. A session that waits for its syncs ends after the last one. */
+  #stop(session: RecordingSession): void {
+    session.sync.onStopped();
+    if (!session.awaitsSync) {
+      this.#end(session);
+    }
+  }
+
+  /** Removes what a failed write or sync has left behind the end. */
+  #discardTail({ sync, position }: RecordingSession): void {
+    try {
+      if (sync.writtenPosition > position) {
+        this.#services.store.removeFollowing(sync.recording, position);
+      }
+      this.#services.store.clearTail(sync.recording, position);
+    } catch (error) {
+      this.#durable.fail(sync, error); // clearing the tail syncs the file
+    }
+  }
+
+  #end(session: RecordingSession): void {
+    const { recordingId, position, failure: error } = session;
+    session.publishPosition(this.#services.clock.nanoTime());
     this.#sessions = this.#sessions.filter((other) => other !== session);
     if (error?.code === 'STORAGE_SPACE') {
       this.#watchSpace(true); // the disk may have filled up since the last look
     }
     this.#attempt(() => session.close());
-    this.#durable.onWritten(recordingId, position);
-    this.#durable.onStopped(recordingId);
+    if (error !== undefined) {
+      this.#discardTail(session);
+    }
     const reply = { type: 'recordingStopped', recordingId, position } as const;
     this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
   /** After a failed sync the operating system may drop the unwritten data. The recording ends, so that it has no gap. */
   #onSyncFailed(recordingId: number, error: Error): void {
+    this.#queues.replies.send({ type: 'syncFailed', recordingId });
     const session = this.#find(recordingId);
     if (session === undefined) {
       this.#onError(error);
     } else {
-      this.#end(session, failureOf(error));
+      session.failure ??= failureOf(error);
+      this.#end(session);
     }
   }
 
@@ -240,12 +282,6 @@ export class Recorder implements Agent {
       this.#onError(toError(error));
     }
   }
-}
-
-function protectionOf({ recordChecksum, fileIoMaxLength }: RecorderServices['config']): FrameProtection | undefined {
-  return recordChecksum === undefined
-    ? undefined
-    : { checksum: createChecksum(recordChecksum), buffer: AtomicBuffer.allocate(fileIoMaxLength) };
 }
 
 function failureOf(error: unknown): ArchiveFailure {

@@ -16,29 +16,33 @@ import {
   LogBuffers,
   scanTermBlock,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type FileMapper, syncFile } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type FileMapper } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
-import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { GuardedCounter } from './guarded-counter.ts';
-import type { StartRecordingCommand } from './recorder-commands.ts';
-import type { RecordingGeometry } from './recording-sync.ts';
+import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
+import type { RecordingSync } from './recording-sync.ts';
 import { RecordingTopics, type TopicServices } from './recording-topics.ts';
 import { type SegmentServices, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
+/** A recording that waits for its syncs holds back the publisher when it is this far ahead of them, bytes. */
+const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** What all recordings share. */
 export interface RecordingServices extends SegmentServices, TopicServices {
   readonly mapper: FileMapper;
   readonly fileIo?: FileIoCounters;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength' | 'fileSyncLevel'>;
+  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength'>;
 }
 
 export class RecordingSession {
-  /** Which files it is written to. */
-  readonly geometry: RecordingGeometry;
+  readonly sync: RecordingSync;
+  /** Whether data counts as recorded only once it is durable. */
+  readonly awaitsSync: boolean;
+  /** Why it ends early. */
+  failure: ArchiveFailure | undefined;
   /** When the last block was written. */
   writtenNs = Number.NEGATIVE_INFINITY;
   readonly #services: RecordingServices;
@@ -47,12 +51,16 @@ export class RecordingSession {
   readonly #topics: RecordingTopics;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
+  #publishedPosition: number;
   #isEnded = false;
   #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
-  constructor(command: StartRecordingCommand, services: RecordingServices) {
-    const { recordingId, joinPosition, startPosition, segmentFileLength } = command;
+  constructor(command: StartRecordingCommand, services: RecordingServices, sync: RecordingSync) {
+    const { joinPosition, segmentFileLength } = command;
+    this.sync = sync;
+    this.awaitsSync = command.syncLevel > 0;
+    this.#publishedPosition = joinPosition;
     this.#services = services;
     this.#subscriberPosition = new GuardedCounter(services.counters, command.subscriberPosition);
     this.#recordingPosition = new GuardedCounter(services.counters, command.recordingPosition);
@@ -60,11 +68,7 @@ export class RecordingSession {
     try {
       const termBufferLength = this.#log.termLength;
       checkSegmentLength(segmentFileLength, termBufferLength);
-      this.geometry = { recordingId, startPosition, segmentFileLength, termBufferLength };
-      if (services.config.fileSyncLevel > 0) {
-        syncSegments(services, this.geometry, command.durablePosition, joinPosition);
-      }
-      this.#writer = new SegmentWriter(services, this.geometry, joinPosition);
+      this.#writer = new SegmentWriter(services, command, joinPosition, command.seal?.epoch);
     } catch (error) {
       this.#log.close();
       throw error;
@@ -73,12 +77,12 @@ export class RecordingSession {
   }
 
   get recordingId(): number {
-    return this.geometry.recordingId;
+    return this.sync.recording.recordingId;
   }
 
-  /** Everything before it is in the segment files. */
+  /** Everything before it counts as recorded. */
   get position(): number {
-    return this.#writer.position;
+    return this.awaitsSync ? this.sync.durablePosition : this.#writer.position;
   }
 
   /** Whether the stream has ended or the image has gone. */
@@ -95,6 +99,9 @@ export class RecordingSession {
   doWork(nowNs: number): number {
     const writer = this.#writer;
     const { position } = writer;
+    if (this.sync.isStopped || position - this.position > MAX_UNSYNCED_LENGTH) {
+      return 0;
+    }
     const { termLength, terms } = this.#log;
     const termBuffer = terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const offset = computeTermOffsetFromPosition(position, termLength);
@@ -111,13 +118,23 @@ export class RecordingSession {
     const startNs = clock.nanoTime();
     writer.append(termBuffer, offset, length);
     const endNs = clock.nanoTime();
-    this.#recordingPosition.set(writer.position, endNs);
+    this.sync.writtenPosition = writer.position;
+    this.publishPosition(endNs);
     this.#isEnded = !this.#subscriberPosition.set(writer.position, endNs);
-    this.#topics.recorded.signal();
     this.#topics.onConsumed(offset, length);
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
     return length;
+  }
+
+  /** Moves the counter `rec-pos`. */
+  publishPosition(nowNs: number): void {
+    const { position } = this;
+    if (position > this.#publishedPosition) {
+      this.#publishedPosition = position;
+      this.#recordingPosition.set(position, nowNs);
+      this.#topics.recorded.signal();
+    }
   }
 
   /** Whether the disk has no room for the next segment. */
@@ -134,27 +151,11 @@ export class RecordingSession {
     return this.#writer.segmentFile;
   }
 
-  /** Removes what a failed write left behind `position`. */
-  discardTail(): void {
-    this.#writer.discardTail();
-  }
-
   close(): void {
     this.#topics.close();
     this.#log.close();
     this.#writer.close(); // last, because it throws if the disk fails
   }
-}
-
-/** From now on recorded data counts as durable at once. Older data that was written without syncs must therefore reach the disk first. */
-function syncSegments(services: SegmentServices, recording: RecordingGeometry, from: number, to: number): void {
-  const { files, config } = services;
-  const firstBase = segmentBasePosition(recording, from);
-  for (let basePosition = firstBase; from < to && basePosition < to; basePosition += recording.segmentFileLength) {
-    const name = segmentFileName(recording.recordingId, basePosition);
-    syncFile(files, `${config.archiveDirectoryName}/${name}`);
-  }
-  files.syncDirectory(config.archiveDirectoryName);
 }
 
 function checkSegmentLength(segmentFileLength: number, termBufferLength: number): void {

@@ -1,115 +1,213 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Forces one recording to disk in the background, segment by segment. Everything before the durable position survives a power failure. The
- * syncs continue after the recording has stopped, until all of it is durable.
+ * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers
+ * all that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits
+ * for the interval, a request or the end of the recording.
  *
  * ```
- *   durablePosition      target                  writtenPosition
+ *   durablePosition      syncEnd                 writtenPosition
  *   |---- being synced ---->|---- next time ---->|
  * ```
  */
-import type { FileSync, Files } from '@aeron/core/internal';
+import { type FileSync, startFileSync } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { type SegmentGeometry, segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
+import { sealFilePath } from '../storage/seal-file.ts';
+import { segmentBasePosition } from '../storage/segment-files.ts';
+import type { SegmentStore } from '../storage/segment-store.ts';
+import { ConfirmationWriter } from './confirmation-writer.ts';
+import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
-/** Which files a recording is written to. */
-export interface RecordingGeometry extends SegmentGeometry {
-  readonly recordingId: number;
-}
+/** How often at most the confirmation is synced, and the catalog is told, while commits follow each other. */
+const CHECKPOINT_INTERVAL_NS = 50_000_000;
 
 export interface SyncServices {
-  readonly files: Files;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileSyncIntervalNs' | 'fileSyncLength'>;
+  readonly store: SegmentStore;
+  readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncLength'>;
 }
 
 export class RecordingSync {
   /** Recorded up to here. */
   writtenPosition: number;
+  /** Everything before it is on the disk. */
+  durablePosition: number;
+  /** The durable position that the conductor is to know. */
+  checkpointPosition: number;
+  recording: SyncedRecording;
+  /** Whether nothing more will be written. */
+  isStopped = true;
   readonly #services: SyncServices;
-  readonly #recording: RecordingGeometry;
-  #durablePosition: number;
-  /** Durable position at the end of this round of syncs. */
-  #target: number;
-  #nextStartNs: number;
-  #sync: FileSync | undefined;
+  #syncLevel = 0;
+  #confirmation: ConfirmationWriter | undefined;
+  #confirmationSync: FileSync | undefined;
+  /** Syncs go on without delay up to here. */
+  #target = 0;
+  #nextStartNs = Number.POSITIVE_INFINITY;
+  #nextCheckpointNs = Number.NEGATIVE_INFINITY;
+  #syncs: readonly FileSync[] | undefined;
   #syncEnd = 0;
   /** The directory entries of all segments before this position are on the disk. */
   #namedEnd = 0;
 
-  constructor(services: SyncServices, recording: RecordingGeometry, durablePosition: number, nowNs: number) {
+  constructor(services: SyncServices, recording: SyncedRecording) {
     this.#services = services;
-    this.#recording = recording;
-    this.#durablePosition = durablePosition;
-    this.#target = durablePosition;
-    this.writtenPosition = durablePosition;
-    this.#nextStartNs = nowNs + services.config.fileSyncIntervalNs;
+    this.recording = recording;
+    this.durablePosition = recording.durablePosition;
+    this.writtenPosition = recording.durablePosition;
+    this.checkpointPosition = recording.durablePosition;
   }
 
-  /** Everything before it is on the disk. */
-  get durablePosition(): number {
-    return this.#durablePosition;
+  /** Whether it has stopped, and no sync is left to do. */
+  get isDone(): boolean {
+    return (
+      this.isStopped &&
+      this.#syncs === undefined &&
+      this.checkpointPosition >= Math.max(this.#target, this.durablePosition)
+    );
+  }
+
+  /** Takes over what the conductor knows. After a truncation, a running sync counts only if it fails. */
+  update(recording: SyncedRecording, position: number): void {
+    if (recording.revision !== this.recording.revision) {
+      const { durablePosition } = recording;
+      this.durablePosition = this.checkpointPosition = this.writtenPosition = durablePosition;
+      this.#syncEnd = this.#target = this.#namedEnd = 0;
+    }
+    this.recording = recording;
+    this.writtenPosition = Math.max(this.writtenPosition, position);
+  }
+
+  onStarted({ syncLevel, seal }: SyncPolicy, nowNs: number): void {
+    const { files, directory } = this.#services.store;
+    this.close();
+    this.#confirmation =
+      seal && new ConfirmationWriter(files, sealFilePath(directory, this.recording.recordingId), seal);
+    this.#syncLevel = syncLevel;
+    this.#namedEnd = 0;
+    this.isStopped = false;
+    this.#scheduleNext(nowNs);
+  }
+
+  onStopped(): void {
+    this.isStopped = true;
+    if (this.#syncLevel === 0) {
+      this.close(); // the recording may be purged before its last sync ends
+    }
+    if (this.#syncLevel > 0 || this.#services.config.fileSyncIntervalNs > 0) {
+      this.request();
+    }
+  }
+
+  /** Syncs what has been written, without delay. */
+  request(): void {
+    this.#target = this.writtenPosition;
   }
 
   /**
-   * Starts or finishes the sync of a segment.
-   *
-   * @param isFinal the recording has stopped: what remains is synced without delay.
-   * @returns whether the durable position has moved.
+   * @returns how much was done.
    * @throws Error of the file system: what was written since the durable position may be lost.
    */
-  doWork(nowNs: number, isFinal: boolean): boolean {
-    if (this.#sync !== undefined) {
-      return this.#finishSync(this.#sync);
+  doWork(nowNs: number): number {
+    let workCount = 0;
+    if (this.#syncs?.every(isDone)) {
+      this.#finishSync();
+      workCount++;
     }
-    if (this.#durablePosition === this.#target) {
-      if (!this.#isDue(nowNs, isFinal)) {
-        return false;
-      }
-      this.#target = this.writtenPosition;
-      this.#nextStartNs = nowNs + this.#services.config.fileSyncIntervalNs;
+    if (this.#syncs === undefined && this.#isDue(nowNs)) {
+      workCount += this.#startSync();
     }
-    this.#startSync(isFinal);
-    return false;
+    this.#checkpoint(nowNs);
+    return workCount;
   }
 
-  #isDue(nowNs: number, isFinal: boolean): boolean {
-    const unsyncedLength = this.writtenPosition - this.#durablePosition;
+  /** Blocks until all is durable. Nobody will learn whether a running sync fails, so its data is written again. */
+  finishNow(): void {
+    this.#services.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
+    this.#confirmation?.write(this.writtenPosition);
+    this.durablePosition = this.checkpointPosition = this.writtenPosition;
+  }
+
+  close(): void {
+    this.#confirmation?.close();
+    this.#confirmation = undefined;
+  }
+
+  #scheduleNext(nowNs: number): void {
+    this.#nextStartNs = nowNs + (this.#services.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
+  }
+
+  #isDue(nowNs: number): boolean {
+    const length = this.writtenPosition - Math.max(this.durablePosition, this.#target);
     const { fileSyncLength = Number.MAX_VALUE } = this.#services.config;
-    return unsyncedLength > 0 && (isFinal || nowNs >= this.#nextStartNs || unsyncedLength >= fileSyncLength);
+    if (length > 0 && (this.#syncLevel > 0 || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
+      this.request();
+      this.#scheduleNext(nowNs);
+    }
+    return this.durablePosition < this.#target;
   }
 
-  #startSync(isFinal: boolean): void {
-    const { files, config } = this.#services;
-    const basePosition = segmentBasePosition(this.#recording, this.#durablePosition);
-    const endPosition = basePosition + this.#recording.segmentFileLength;
-    const path = `${config.archiveDirectoryName}/${segmentFileName(this.#recording.recordingId, basePosition)}`;
-    this.#syncEnd = Math.min(endPosition, this.#target);
-    if (files.kind(path) === 'none') {
-      const isWritten = isFinal || endPosition < this.writtenPosition;
-      if (isWritten) {
-        this.#durablePosition = this.#syncEnd; // purged before it was synced
+  #startSync(): number {
+    const { store } = this.#services;
+    const { recordingId, segmentFileLength } = this.recording;
+    const basePosition = segmentBasePosition(this.recording, this.durablePosition);
+    this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
+    let sync: FileSync;
+    try {
+      sync = startFileSync(store.files, store.pathOf(recordingId, basePosition), this.#syncLevel > 1);
+    } catch (error) {
+      return this.#skipMissingSegment(error);
+    }
+    this.#syncs = this.#syncEnd > this.#namedEnd ? [sync, store.files.startDirectorySync(store.directory)] : [sync];
+    return 1;
+  }
+
+  #skipMissingSegment(error: unknown): number {
+    const isCurrent = !this.isStopped && this.#syncEnd === this.writtenPosition;
+    if ((error as { readonly code?: unknown }).code !== 'ENOENT' || (this.#syncLevel > 0 && !isCurrent)) {
+      throw error;
+    }
+    if (isCurrent) {
+      return 0; // the recorder is about to restore it
+    }
+    this.durablePosition = this.#syncEnd; // purged before it was synced
+    return 1;
+  }
+
+  #finishSync(): void {
+    const position = this.#syncEnd;
+    this.#syncs = undefined;
+    if (position <= this.durablePosition) {
+      return;
+    }
+    this.#confirmation?.write(position);
+    if (position > this.#namedEnd) {
+      this.#namedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
+      // Otherwise a segment that gets lost could not be told from one that was never written.
+      const sync = this.#confirmation?.startSync();
+      if (sync !== undefined) {
+        this.#syncs = [sync];
+        return;
       }
-      return; // else the recorder is about to restore it
     }
-    const file = files.open(path, 'read-write');
-    this.#sync = file.startSync();
-    file.close();
+    this.durablePosition = position;
   }
 
-  #finishSync(sync: FileSync): boolean {
-    if (sync.state === 'pending') {
-      return false;
+  #checkpoint(nowNs: number): void {
+    if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {
+      this.#confirmationSync = undefined;
     }
-    this.#sync = undefined;
-    if (sync.error !== undefined) {
-      throw sync.error;
+    const isDue = this.#confirmationSync === undefined && nowNs >= this.#nextCheckpointNs;
+    if (this.checkpointPosition < this.durablePosition && (isDue || this.isStopped || this.#syncLevel === 0)) {
+      this.#confirmationSync = this.#confirmation?.startSync();
+      this.checkpointPosition = this.durablePosition;
+      this.#nextCheckpointNs = nowNs + CHECKPOINT_INTERVAL_NS;
     }
-    const { files, config } = this.#services;
-    if (this.#syncEnd > this.#namedEnd) {
-      files.syncDirectory(config.archiveDirectoryName); // the file may be new
-      this.#namedEnd = segmentBasePosition(this.#recording, this.#syncEnd - 1) + this.#recording.segmentFileLength;
-    }
-    this.#durablePosition = this.#syncEnd;
-    return true;
   }
+}
+
+/** @throws Error of a sync that has failed. */
+function isDone(sync: FileSync): boolean {
+  if (sync.state === 'failed') {
+    throw sync.error;
+  }
+  return sync.state === 'done';
 }

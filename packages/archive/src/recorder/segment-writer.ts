@@ -9,32 +9,28 @@ import { DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal
 import { AeronError, type AtomicBuffer, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { storeFrameChecksums } from '../checksum/frame-checksums.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
+import { sealFrames } from '../checksum/frame-seals.ts';
+import type { RecordingGeometry } from '../storage/segment-files.ts';
+import { segmentBasePosition } from '../storage/segment-files.ts';
+import { copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { clearTail, hasDataBehind } from '../storage/segment-tail.ts';
 import { NextSegment } from './next-segment.ts';
-import type { RecordingGeometry } from './recording-sync.ts';
-
-const COPY_LENGTH = 1024 * 1024;
-
-/** Adds a checksum to each frame. */
-export interface FrameProtection {
-  readonly checksum: Checksum;
-  /** Room for the longest write. Term memory must not be changed. */
-  readonly buffer: AtomicBuffer;
-}
 
 /** What all writers share. */
 export interface SegmentServices {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileSyncLevel'>;
-  readonly protection?: FrameProtection | undefined;
+  readonly store: SegmentStore;
+  /** The reference's checksum. It takes the place of the seal in data frames. */
+  readonly checksum: Checksum | undefined;
+  /** Room for the longest write, since term memory must not be changed. */
+  readonly copyBuffer: () => AtomicBuffer;
 }
 
 export class SegmentWriter {
   readonly #services: SegmentServices;
   readonly #recording: RecordingGeometry;
+  readonly #epoch: number | undefined;
   #file: OpenFile;
   #basePosition: number;
   #position: number;
@@ -43,10 +39,12 @@ export class SegmentWriter {
   /**
    * Opens the segment that holds `position`.
    *
+   * @param epoch to seal the frames with, if any.
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend is missing;
    * or what the file system reports.
    */
-  constructor(services: SegmentServices, recording: RecordingGeometry, position: number) {
+  constructor(services: SegmentServices, recording: RecordingGeometry, position: number, epoch?: number) {
+    this.#epoch = epoch;
     this.#services = services;
     this.#recording = recording;
     this.#position = position;
@@ -82,7 +80,6 @@ export class SegmentWriter {
     }
     const segmentOffset = this.#position - this.#basePosition;
     this.#write(segmentOffset, termBuffer, offset, length);
-    this.#sync();
     this.#position += length;
     const secondHalfLength = segmentOffset + length - segmentFileLength / 2;
     if (secondHalfLength > 0) {
@@ -95,11 +92,12 @@ export class SegmentWriter {
    * because a part of it may already count as durable.
    */
   restoreSegment(): void {
+    this.#services.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
     const file = this.#create(this.#basePosition);
     try {
-      this.#copyTo(file);
+      copyRange(this.#file, file, 0, this.#position - this.#basePosition);
       file.syncData();
-      this.#services.files.syncDirectory(this.#services.config.archiveDirectoryName);
+      this.#services.files.syncDirectory(this.#services.store.directory);
     } catch (error) {
       file.close();
       this.#services.files.deleteFile(this.segmentFile); // or the next attempt would find it
@@ -109,47 +107,27 @@ export class SegmentWriter {
     this.#file = file;
   }
 
-  /** Removes what a failed write left behind `position`. */
-  discardTail(): void {
-    clearTail(this.#file, this.#position - this.#basePosition, this.#recording.segmentFileLength);
-  }
-
   close(): void {
     this.#file.close();
     this.#next?.discard();
   }
 
-  #copyTo(file: OpenFile): void {
-    const buffer = new Uint8Array(COPY_LENGTH);
-    const length = this.#position - this.#basePosition;
-    for (let offset = 0; offset < length; offset += COPY_LENGTH) {
-      const count = this.#file.read(offset, buffer, 0, Math.min(COPY_LENGTH, length - offset));
-      file.write(offset, buffer, 0, count);
-    }
-  }
-
-  #write(segmentOffset: number, termBuffer: AtomicBuffer, offset: number, length: number): void {
-    const { protection } = this.#services;
-    if (isPaddingFrame(termBuffer, offset)) {
-      this.#file.write(segmentOffset, termBuffer.bytes, offset, DATA_HEADER_BLOCK_LENGTH);
-    } else if (protection === undefined) {
+  #write(segmentOffset: number, termBuffer: AtomicBuffer, offset: number, blockLength: number): void {
+    const isPadding = isPaddingFrame(termBuffer, offset);
+    const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : blockLength;
+    const checksum = isPadding ? undefined : this.#services.checksum;
+    if (checksum === undefined && this.#epoch === undefined) {
       this.#file.write(segmentOffset, termBuffer.bytes, offset, length);
-    } else {
-      const { checksum, buffer } = protection;
-      buffer.putBytes(0, termBuffer, offset, length);
+      return;
+    }
+    const buffer = this.#services.copyBuffer();
+    buffer.putBytes(0, termBuffer, offset, length);
+    if (checksum !== undefined) {
       storeFrameChecksums(checksum, buffer, length);
-      this.#file.write(segmentOffset, buffer.bytes, 0, length);
+    } else if (this.#epoch !== undefined) {
+      sealFrames(buffer, length, this.#epoch);
     }
-  }
-
-  /** Level 1 syncs the data, level 2 also the metadata of the file. */
-  #sync(): void {
-    const { fileSyncLevel } = this.#services.config;
-    if (fileSyncLevel === 1) {
-      this.#file.syncData();
-    } else if (fileSyncLevel > 1) {
-      this.#file.sync();
-    }
+    this.#file.write(segmentOffset, buffer.bytes, 0, length);
   }
 
   #prepareNext(length: number): void {
@@ -169,7 +147,6 @@ export class SegmentWriter {
     this.#file.close();
     this.#file = file;
     this.#basePosition = basePosition;
-    this.#syncName();
   }
 
   #openFirst(): OpenFile {
@@ -181,16 +158,14 @@ export class SegmentWriter {
       if (!isNew && offset > 0) {
         throw new AeronError('FILE_ACCESS', `segment file to extend is missing: path=${path}`);
       }
-      const file = this.#create(this.#basePosition);
-      this.#syncName();
-      return file;
+      return this.#create(this.#basePosition);
     }
     const file = files.open(path, 'read-write');
     if (isNew && hasFrame(file, offset)) {
       file.close();
       throw new AeronError('FILE_ACCESS', `segment file exists already and has data: path=${path} offset=${offset}`);
     }
-    if (hasDataBehind(file, offset)) {
+    if (hasDataBehind(file, offset) || file.length() < this.#recording.segmentFileLength) {
       clearTail(file, offset, this.#recording.segmentFileLength);
     }
     return file;
@@ -209,15 +184,8 @@ export class SegmentWriter {
     return file;
   }
 
-  #syncName(): void {
-    if (this.#services.config.fileSyncLevel > 0) {
-      this.#services.files.syncDirectory(this.#services.config.archiveDirectoryName);
-    }
-  }
-
   #pathOf(basePosition: number): string {
-    const name = segmentFileName(this.#recording.recordingId, basePosition);
-    return `${this.#services.config.archiveDirectoryName}/${name}`;
+    return this.#services.store.pathOf(this.#recording.recordingId, basePosition);
   }
 }
 

@@ -30,17 +30,21 @@ import {
   type WatchSet,
 } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
+import { UNSEALED } from '../checksum/epoch-spans.ts';
 import { findCorruptFrame } from '../checksum/frame-checksums.ts';
+import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { GuardedCounter } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { SegmentReader } from '../storage/segment-reader.ts';
+import { SegmentStore } from '../storage/segment-store.ts';
+import { verifyFrames } from '../storage/verify-frames.ts';
 import { enclosingFrame, isFrameOf } from './frame-search.ts';
 import { FreshPages } from './fresh-pages.ts';
 import { rewriteFrames } from './replay-block.ts';
 import { ReplayPublication } from './replay-publication.ts';
-import type { RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
+import type { EpochBegunCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
 
 const FIRST_WORD_LENGTH = 4;
 const HEADER_REST_LENGTH = DATA_HEADER_BLOCK_LENGTH - FIRST_WORD_LENGTH;
@@ -71,8 +75,12 @@ export class ReplaySession {
   readonly #publication: ReplayPublication;
   readonly #freshPages: FreshPages;
   readonly #reader: SegmentReader;
+  readonly #store: SegmentStore;
   readonly #deadlineNs: number;
   readonly #limitWatch: Watch | undefined;
+  #verifier: FrameVerifier | undefined;
+  /** The last frame that was verified alone. It may wait for the bound of the replay. */
+  #heldPosition = -1;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */
   #readLimit: number;
@@ -99,7 +107,9 @@ export class ReplaySession {
       this.#readLimit = command.replayPosition;
       this.#limitCounter = new GuardedCounter(counters, command.readLimit);
     }
-    this.#reader = new SegmentReader(files, config.archiveDirectoryName, command.recordingId, command);
+    this.#store = new SegmentStore(files, config.archiveDirectoryName);
+    this.#reader = new SegmentReader(this.#store, command);
+    this.#verifier = command.spans && new FrameVerifier(command, command.spans);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
     this.#publication = openPublication(command, services);
     this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
@@ -146,11 +156,15 @@ export class ReplaySession {
     }
   }
 
-  /** The recording that it follows has stopped. */
-  onRecordingEnded({ recordingPosition, stopPosition }: RecordingEndedCommand): void {
-    const { readLimit } = this.#command;
-    if (typeof readLimit === 'object' && readLimit.counterId === recordingPosition.counterId) {
-      this.#endAt(stopPosition);
+  /** Some recording has stopped or is extended. */
+  onRecordingChanged(change: RecordingEndedCommand | EpochBegunCommand): void {
+    const { readLimit, recordingId } = this.#command;
+    if (change.type === 'epochBegun') {
+      if (change.recordingId === recordingId) {
+        this.#verifier = new FrameVerifier(this.#command, change.spans);
+      }
+    } else if (typeof readLimit === 'object' && readLimit.counterId === change.recordingPosition.counterId) {
+      this.#endAt(change.stopPosition);
     }
   }
 
@@ -218,6 +232,9 @@ export class ReplaySession {
     if (frameLength > this.#maxFrameLength(isPaddingFrame(header, 0))) {
       return this.#fail(`invalid frame length at position=${position}: frameLength=${frameLength}`);
     }
+    if ((isPaddingFrame(header, 0) || alignFrame(frameLength) > length) && this.#isFrameDamaged()) {
+      return this.#fail(`damaged frame at position=${position}`);
+    }
     if (isPaddingFrame(header, 0)) {
       this.#publication.appendPadding(alignFrame(frameLength));
       this.#position += alignFrame(frameLength);
@@ -227,6 +244,16 @@ export class ReplaySession {
       return this.#refreshReadLimit() ? 1 : 0; // a bounded replay whose bound is inside the frame
     }
     return this.#sendBlock(frameLength, length);
+  }
+
+  /** Verifies a frame that is not read as a part of a block. */
+  #isFrameDamaged(): boolean {
+    const position = this.#position;
+    if (this.#verifier === undefined || position === this.#heldPosition) {
+      return false;
+    }
+    this.#heldPosition = position;
+    return verifyFrames(this.#store, this.#command, this.#verifier.spans, position, position + 1).problem !== undefined;
   }
 
   /**
@@ -247,17 +274,21 @@ export class ReplaySession {
     const end =
       bodyOffset + this.#reader.read(position + DATA_HEADER_BLOCK_LENGTH, termBuffer.bytes, bodyOffset, bodyLength);
     fileIo?.add(end - offset, clock.nanoTime() - startNs);
+    const intactEnd = this.#verifier?.intactEnd(termBuffer, offset, frameLength, end, position) ?? end;
+    const isSealed = this.#verifier !== undefined && this.#verifier.lastEpoch !== UNSEALED;
     const corruptOffset =
-      checksum === undefined ? -1 : findCorruptFrame(checksum, termBuffer, offset, frameLength, end);
+      checksum === undefined || isSealed ? -1 : findCorruptFrame(checksum, termBuffer, offset, frameLength, intactEnd);
     if (corruptOffset >= 0) {
       termBuffer.setMemory(offset, end - offset, 0);
       return this.#fail(`CRC checksum mismatch at position=${position + corruptOffset - offset}`);
     }
     const limit = Math.min(offset + this.#replayLimit - position, end);
-    const blockEnd = rewriteFrames(this.#publication, offset, frameLength, end, limit);
+    const blockEnd = rewriteFrames(this.#publication, offset, frameLength, intactEnd, limit);
     termBuffer.setMemory(blockEnd, end - blockEnd, 0); // the last frame may have been read only in part
     if (blockEnd === offset) {
-      return this.#fail(`no frame of this recording at position=${position}`);
+      return this.#fail(
+        `${intactEnd === offset ? 'damaged frame' : 'no frame of this recording'} at position=${position}`,
+      );
     }
     this.#publication.commitBlock(frameLength, blockEnd - offset);
     this.#position += blockEnd - offset;

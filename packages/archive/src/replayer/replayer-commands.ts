@@ -4,6 +4,8 @@
  * another thread. The replayer maps the log of the publication itself and is its only writer. The conductor keeps the ExclusivePublication
  * open until it gets `replayEnded`, and never offers to it.
  */
+
+import type { EpochSpan } from '../checksum/epoch-spans.ts';
 import type { CounterReference } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 
@@ -38,6 +40,15 @@ export interface StartReplayCommand {
   /** Bytes. */
   readonly termBufferLength: number;
   readonly initialTermId: number;
+  /** Given if each frame is to be verified. */
+  readonly spans?: readonly EpochSpan[] | undefined;
+}
+
+/** A protected recording is extended. Bounded replays may go on into the new part. */
+export interface EpochBegunCommand {
+  readonly type: 'epochBegun';
+  readonly recordingId: number;
+  readonly spans: readonly EpochSpan[];
 }
 
 /** Ends a replay where it is. The replayer replies `replayEnded`. No-op for an unknown replay. */
@@ -56,7 +67,7 @@ export interface RecordingEndedCommand {
   readonly stopPosition: number;
 }
 
-export type ReplayerCommand = StartReplayCommand | StopReplayCommand | RecordingEndedCommand;
+export type ReplayerCommand = StartReplayCommand | StopReplayCommand | RecordingEndedCommand | EpochBegunCommand;
 
 /** The segment file is there and the first frame is valid: the client gets its OK. */
 export interface ReplayStartedReply {

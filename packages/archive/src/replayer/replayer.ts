@@ -95,7 +95,7 @@ export class Replayer implements Agent {
       }
     } else {
       for (const session of this.#sessions.values()) {
-        session.onRecordingEnded(command);
+        session.onRecordingChanged(command);
       }
     }
   }

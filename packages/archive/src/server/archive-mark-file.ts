@@ -37,7 +37,8 @@ export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.h
 
 type Notices = Pick<MarkFileOptions, 'notice' | 'signal'>;
 
-export function markFileOptions(config: ArchiveConfig, notices: Notices): MarkFileOptions {
+/** @param isOwnVersion whether other files show that the directory has our version. Then another one here is damage. */
+export function markFileOptions(config: ArchiveConfig, notices: Notices, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;
   return {
     ...notices,
@@ -46,7 +47,7 @@ export function markFileOptions(config: ArchiveConfig, notices: Notices): MarkFi
     layout: MARK_FILE_LAYOUT,
     length: Math.ceil((HEADER_LENGTH + errorBufferLength) / PAGE_LENGTH) * PAGE_LENGTH,
     writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
-    checkExisting,
+    checkExisting: (buffer) => checkExisting(buffer, isOwnVersion),
   };
 }
 
@@ -82,10 +83,10 @@ export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
 }
 
 /** @throws ArchiveError if the directory needs another version. @returns the layout if it is the old one. */
-function checkExisting(buffer: AtomicBuffer): MarkFileLayout | undefined {
+function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);
-  if (version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
+  if (!isOwnVersion && version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
     const versions = `version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
     throw new ArchiveError(
       'GENERIC',

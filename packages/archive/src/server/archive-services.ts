@@ -7,8 +7,10 @@ import type { ArchiveEvents } from '../events/archive-events.ts';
 import type { RecorderCommand } from '../recorder/recorder-commands.ts';
 import type { ReplayerCommand } from '../replayer/replayer-commands.ts';
 import type { Catalog } from '../storage/catalog.ts';
+import type { SegmentStore } from '../storage/segment-store.ts';
 import type { Sessions } from './conductor/sessions.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
+import type { Durability } from './recording/durability.ts';
 import type { RecordingEvents } from './recording/recording-events.ts';
 import type { PendingChanges } from './segments/pending-changes.ts';
 import type { ServerCounters } from './status/server-counters.ts';
@@ -22,6 +24,10 @@ export interface ArchiveServices {
   readonly counters: ServerCounters;
   readonly markFile: MarkFile;
   readonly catalog: Catalog;
+  readonly store: SegmentStore;
+  readonly durability: Durability;
+  /** Tells the operator once which explicit settings weaken protected recordings. */
+  readonly nameWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   readonly recorder: AgentOutbox<RecorderCommand>;
   readonly replayer: AgentOutbox<ReplayerCommand>;

@@ -5,6 +5,9 @@ import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../events/archive-events.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
+import { restoreCatalog } from '../storage/restore-catalog.ts';
+import { damageText, listSealFiles } from '../storage/seal-file.ts';
+import { SegmentStore } from '../storage/segment-store.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
 import { finishChange } from './segments/finish-changes.ts';
 import { PendingChanges } from './segments/pending-changes.ts';
@@ -15,6 +18,9 @@ const MARK_FILES_PREFIX = 'archive-mark.';
 
 export interface ArchiveStorage {
   readonly catalog: Catalog;
+  readonly store: SegmentStore;
+  /** See `ArchiveServices`. */
+  readonly nameWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   /** Recordings that needed a repair. */
   readonly repairCount: number;
@@ -41,8 +47,16 @@ export function openStorage(
       events.log('CATALOG_RESIZE', { oldCatalogLength, newCatalogLength });
     }
   };
-  const catalog = new Catalog(config, { files, checksum, bootId, onResize });
+  const catalog = new Catalog(config, {
+    files,
+    checksum,
+    bootId,
+    onResize,
+    isOwnVersion: hasOwnVersion(files, config),
+  });
   try {
+    const store = new SegmentStore(files, archiveDirectoryName);
+    const sealFiles = restoreCatalog(catalog, store, notice);
     const pendingChanges = new PendingChanges(files, archiveDirectoryName);
     const services = { files, archiveDirectory: archiveDirectoryName, catalog };
     for (const change of pendingChanges.takeLeft(notice)) {
@@ -52,21 +66,67 @@ export function openStorage(
     for (const { recordingId, offset, reason } of catalog.problems) {
       notice(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
     }
-    const repairs = recoverRecordings(catalog, { files, clock, config, bootId, isStrict: config.strictRecovery });
-    for (const repair of repairs) {
-      const { recordingId, loss } = repair;
-      const isExcluded = catalog.find(recordingId) === undefined;
-      notice(
-        isExcluded
-          ? `a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`
-          : repairText(repair),
-      );
-    }
-    return { catalog, pendingChanges, repairCount: repairs.length };
+    const repairs = recoverRecordings(catalog, {
+      files,
+      clock,
+      config,
+      bootId,
+      sealFiles,
+      isStrict: config.strictRecovery,
+    });
+    reportRecovery(catalog, repairs, notice);
+    return {
+      catalog,
+      store,
+      pendingChanges,
+      repairCount: repairs.length,
+      nameWeakSettings: weakSettingsNotice(config, notice),
+    };
   } catch (error) {
     catalog.close();
     throw error;
   }
+}
+
+/** Whether the directory has the version of our files, whatever its mark file and the header of its catalog say. */
+export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
+  const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
+  return hasNoData || listSealFiles(files, archiveDirectoryName).length > 0;
+}
+
+function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], notice: ArchiveHooks['notice']): void {
+  for (const repair of repairs) {
+    const { recordingId, loss } = repair;
+    if (catalog.find(recordingId) === undefined) {
+      notice(`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`);
+    } else if (catalog.seals.get(recordingId)?.damage === undefined) {
+      notice(repairText(repair));
+    }
+  }
+  for (const { descriptor, damage } of catalog.seals.all) {
+    if (damage !== undefined) {
+      notice(damageText(descriptor.recordingId, damage));
+    }
+  }
+}
+
+/** Names the settings now if all recordings are protected. @returns a function that names them if that was not done. */
+function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice']): () => void {
+  const texts = [
+    config.protectedSyncLevel === 0 &&
+      'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
+    config.recordChecksum !== undefined &&
+      `aeron.archive.record.checksum=${config.recordChecksum} replaces the seals, and does not cover frame headers`,
+  ].filter(Boolean);
+  const name = (): void => {
+    for (const text of texts.splice(0)) {
+      notice(`WARNING: ${text}`);
+    }
+  };
+  if (config.protectRecordings) {
+    name();
+  }
+  return name;
 }
 
 /** Deletes everything but the mark file, which shows that the directory belongs to this archive. */
@@ -86,7 +146,7 @@ function finished(finish: () => string): string {
 }
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): string {
-  const outcome = loss === undefined ? 'nothing was lost' : `what followed was removed: ${loss}`;
+  const outcome = loss === undefined ? 'it ends with its last whole frame' : `what followed was removed: ${loss}`;
   const positions = `stopPosition=${stopPosition} oldStopPosition=${oldStopPosition}`;
   return `repaired a recording: recordingId=${recordingId} ${positions}: ${outcome}`;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operations of an archive for its clients, grouped by subject. `request-table.ts` calls them. */
 import type { ArchiveServices } from './archive-services.ts';
+import { Integrity } from './integrity/integrity.ts';
 import { Listings } from './listing/listings.ts';
 import { Recordings } from './recording/recordings.ts';
 import { ReplayTokens } from './replay/replay-tokens.ts';
@@ -12,6 +13,7 @@ import { Segments } from './segments/segments.ts';
 export interface ServerOperations {
   readonly services: ArchiveServices;
   readonly recordings: Recordings;
+  readonly integrity: Integrity;
   readonly replays: Replays;
   readonly replayTokens: ReplayTokens;
   readonly replications: Replications;
@@ -23,10 +25,12 @@ export function createOperations(services: ArchiveServices): ServerOperations {
   const { platform, config } = services;
   const deletions = new Deletions(services);
   const recordings = new Recordings(services, deletions);
-  const replays = new Replays(services, recordings);
+  const integrity = new Integrity(services, recordings);
+  const replays = new Replays(services, recordings, integrity);
   return Object.freeze({
     services,
     recordings,
+    integrity,
     replays,
     replayTokens: new ReplayTokens(platform, config.connectTimeoutNs),
     replications: new Replications(services, recordings),

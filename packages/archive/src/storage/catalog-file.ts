@@ -3,6 +3,7 @@
 import {
   AeronError,
   AtomicBuffer,
+  type FileSync,
   type Files,
   type OpenFile,
   syncNamesAbove,
@@ -17,8 +18,8 @@ export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalo
 /** Takes lengths of the file in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
-/** When a change is forced to disk: as the sync level says, or regardless of that level. */
-export type CatalogSync = 'configured' | 'always' | 'never';
+/** When a change is forced to disk: as the sync level says, at once, by `pollDurable`, or by chance. */
+export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
 /** Offsets are int32 in the reference. */
 const MAX_CAPACITY = 2 ** 31 - 1;
@@ -30,7 +31,13 @@ export class CatalogFile {
   #file: OpenFile;
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
-  #isDurable = false;
+  /** Changes are numbered. The first one is whatever the last archive has left unsynced. */
+  #changeCount = 1;
+  #durableCount = 0;
+  #background: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
+  /** A sync may have failed, so the operating system may never write what it covered. */
+  #isInDoubt = false;
+  #writtenLength = 0;
 
   /** Opens the file, or creates an empty one. @param onResize told when the file has grown. */
   constructor(files: Files, config: CatalogConfig, onResize?: OnCatalogResize) {
@@ -72,9 +79,10 @@ export class CatalogFile {
     const before = content.bytes.slice(offset, offset + length);
     try {
       apply(content);
+      this.#writtenLength = Math.max(this.#writtenLength, offset + length);
       this.#file.write(offset, content.bytes, offset, length);
       if (sync !== 'never') {
-        this.#isDurable = false;
+        this.#changeCount++;
         this.#sync(sync);
       }
     } catch (error) {
@@ -86,11 +94,51 @@ export class CatalogFile {
 
   /** Returns once the changes are on the disk, whatever the sync level. Those with the sync `never` may be missing. */
   makeDurable(): void {
-    if (!this.#isDurable) {
-      this.#file.syncData();
+    if (this.#durableCount < this.#changeCount) {
+      this.#syncContent();
       this.syncName();
-      this.#isDurable = true;
+      this.#durableCount = this.#changeCount;
     }
+  }
+
+  /** The number of the last change. */
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
+  /** Syncs in the background. @returns whether the changes up to this one are on the disk. @throws Error of the disk. */
+  pollDurable(changeCount: number): boolean {
+    const background = this.#background;
+    if (background?.syncs.every(({ state }) => state !== 'pending')) {
+      this.#background = undefined;
+      const error = background.syncs.find(({ state }) => state === 'failed')?.error;
+      if (error !== undefined) {
+        throw error;
+      }
+      this.#isInDoubt = false;
+      this.#durableCount = Math.max(this.#durableCount, background.changeCount);
+    }
+    if (this.#durableCount < changeCount && this.#background === undefined) {
+      this.#prepareSync();
+      const { catalogFileSyncLevel, archiveDirectoryName } = this.#config;
+      const syncs = [
+        this.#file.startSync(catalogFileSyncLevel > 1),
+        this.#files.startDirectorySync(archiveDirectoryName),
+      ];
+      this.#background = { syncs, changeCount: this.#changeCount };
+    }
+    return this.#durableCount >= changeCount;
+  }
+
+  /** Writes the file again if it differs from the copy in memory. @returns whether it did. */
+  restore(): boolean {
+    const isIntact =
+      this.#file.linkCount() > 0 && Buffer.compare(this.#files.read(this.#path), this.#content.bytes) === 0;
+    if (!isIntact) {
+      this.replace(this.#content);
+      this.syncName();
+    }
+    return !isIntact;
   }
 
   /** Makes the file long enough for `length` bytes. @throws AeronError INSUFFICIENT_CAPACITY if it can't be. */
@@ -149,7 +197,7 @@ export class CatalogFile {
   /** Forces the file to disk and closes it. */
   close(): void {
     try {
-      this.#file.sync();
+      this.#syncContent();
     } finally {
       this.#file.close();
     }
@@ -167,11 +215,27 @@ export class CatalogFile {
   #sync(sync: CatalogSync): void {
     if (sync === 'always') {
       this.makeDurable();
-    } else if (this.#config.catalogFileSyncLevel === 1) {
-      this.#file.syncData();
-    } else if (this.#config.catalogFileSyncLevel > 1) {
-      this.#file.sync();
+    } else if (sync === 'configured' && this.#config.catalogFileSyncLevel > 0) {
+      this.#syncContent();
     }
+  }
+
+  #syncContent(): void {
+    this.#prepareSync();
+    this.#background = undefined;
+    if (this.#config.catalogFileSyncLevel > 1) {
+      this.#file.sync();
+    } else {
+      this.#file.syncData();
+    }
+    this.#isInDoubt = false;
+  }
+
+  #prepareSync(): void {
+    if (this.#isInDoubt) {
+      this.#file.write(0, this.#content.bytes, 0, this.#writtenLength);
+    }
+    this.#isInDoubt = true;
   }
 }
 

@@ -36,7 +36,7 @@ export const ENTRY_ALIGNMENT = 64;
 /** Up to version 2, header and entries took so many bytes each, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
 /** Higher ids only come from damage. All that follow them are still exact numbers. */
-const MAX_RECORDING_ID = 2 ** 52;
+export const MAX_RECORDING_ID: number = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
 /** Where a recording is described. */
@@ -48,6 +48,8 @@ export interface CatalogEntry {
   readonly length: number;
   /** What makes the description impossible. Such a recording can't be used. */
   readonly problem: string | undefined;
+  /** The number of its last change since the file was opened. */
+  readonly changeCount?: number;
 }
 
 /** A part of a catalog that can't be used. */

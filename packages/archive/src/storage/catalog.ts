@@ -2,30 +2,28 @@
 /**
  * The list of all recordings, in a file that the reference reads and writes as well. Each change reaches the file before the method
  * returns. If the file system fails, the method throws and nothing has changed. The one exception is `stop`.
+ * Starts and stops never wait for the disk: see `pollDurable`.
  *
  * Used by the archive's conductor, or by a tool while no archive runs.
  *
  * @source aeron-archive/Catalog
  */
 import {
-  CatalogHeaderFlyweight,
   RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET,
   RecordingDescriptorFlyweight,
   RecordingState,
 } from '@aeron/codecs/archive';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../errors/archive-error.ts';
 import { type CatalogConfig, CatalogFile, type CatalogSync, type OnCatalogResize } from './catalog-file.ts';
+import { headerOf, initialiseHeader } from './catalog-header.ts';
 import { type CatalogFilter, CatalogIndex, findById, indexFrom } from './catalog-index.ts';
 import {
-  ARCHIVE_FILES_VERSION,
   CATALOG_HEADER_LENGTH,
   type CatalogEntry,
   type CatalogProblem,
   copyEntry,
-  ENTRY_ALIGNMENT,
   ENTRY_HEADER_LENGTH,
   endOfEntries,
   entryLength,
@@ -34,6 +32,7 @@ import {
   scanCatalog,
   writeEntry,
 } from './catalog-layout.ts';
+import { checkDescriptor, nextMark, remainingDamage, syncOf } from './catalog-rules.ts';
 import {
   descriptorProblem,
   type NewRecording,
@@ -42,12 +41,16 @@ import {
   type RecordingDescriptor,
 } from './recording-descriptor.ts';
 import { bootTag, type RecoveryMark, readRecoveryMark, writeRecoveryMark } from './recovery-mark.ts';
+import type { SealRecord } from './seal-file.ts';
+import { Seals } from './seals.ts';
 
-const headerFlyweight = new CatalogHeaderFlyweight();
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
 /** Number of DELETED entries from which on it is worth rewriting the catalog. */
 const MIN_COMPACTED_COUNT = 500;
+
+/** The offset of an entry that is not in the file yet. */
+const NO_OFFSET = -1;
 
 /** Defaults for the fields that a new recording may leave out. */
 const NOTHING_YET = {
@@ -67,12 +70,16 @@ export interface CatalogServices {
   readonly checksum?: Checksum | undefined;
   /** Changes when the machine restarts. If given, recovery after a crash is exact; see recovery.ts. */
   readonly bootId?: string | undefined;
+  /** See `initialiseHeader`. */
+  readonly isOwnVersion?: boolean;
   readonly onResize?: OnCatalogResize;
 }
 
 export class Catalog {
   /** Damage that was found when the file was opened. The other recordings are not affected. */
   readonly problems: readonly CatalogProblem[];
+  /** The records of protected recordings. `restoreCatalog` loads them. */
+  readonly seals: Seals;
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #boot: number;
@@ -87,12 +94,13 @@ export class Catalog {
    *
    * @throws ArchiveError if an incompatible version wrote it; or what the file system reports.
    */
-  constructor(config: CatalogConfig, { files, checksum, bootId, onResize }: CatalogServices) {
+  constructor(config: CatalogConfig, { files, checksum, bootId, onResize, isOwnVersion = false }: CatalogServices) {
+    this.seals = new Seals(files, config.archiveDirectoryName);
     this.#checksum = checksum;
     this.#boot = bootTag(bootId);
     this.#file = new CatalogFile(files, config, onResize);
     try {
-      this.#initialiseHeader();
+      initialiseHeader(this.#file, isOwnVersion);
       const { entries, problems } = scanCatalog(this.#file.content);
       this.#entries = entries;
       this.problems = problems;
@@ -113,15 +121,20 @@ export class Catalog {
 
   /** Ids below it are taken, also by recordings that are gone. */
   get nextRecordingId(): number {
-    return this.#header.nextRecordingId;
+    return headerOf(this.#file).nextRecordingId;
   }
 
   /** Makes sure that no new recording gets an id below this one. */
   set nextRecordingId(recordingId: number) {
     if (recordingId > this.nextRecordingId) {
-      this.#file.change(0, CATALOG_HEADER_LENGTH, () => {
-        this.#header.nextRecordingId = recordingId;
-      });
+      this.#file.change(
+        0,
+        CATALOG_HEADER_LENGTH,
+        () => {
+          headerOf(this.#file).nextRecordingId = recordingId;
+        },
+        'later',
+      );
     }
   }
 
@@ -159,11 +172,11 @@ export class Catalog {
   add(recording: NewRecording): RecordingDescriptor {
     const descriptor = { ...NOTHING_YET, ...recording, recordingId: this.nextRecordingId };
     checkDescriptor(descriptor);
-    const length = entryLength(descriptor, this.#header.alignment);
+    const length = entryLength(descriptor, headerOf(this.#file).alignment);
     const offset = endOfEntries(this.#entries);
     this.#file.ensureCapacity(offset + length);
     this.nextRecordingId = descriptor.recordingId + 1;
-    this.#write({ recordingId: descriptor.recordingId, offset, length, problem: undefined }, descriptor, 'configured');
+    this.#write({ recordingId: descriptor.recordingId, offset, length, problem: undefined }, descriptor, 'later');
     return descriptor;
   }
 
@@ -182,13 +195,19 @@ export class Catalog {
     if (entry.problem === undefined) {
       checkDescriptor(descriptor);
     }
-    const length = entryLength(descriptor, this.#header.alignment);
-    if (length > entry.length) {
-      this.#rewrite(this.#entries.map((each) => (each === entry ? { ...each, length } : each)));
-    }
-    this.#write(this.#entryOf(recordingId) ?? entry, descriptor, syncOf(before, descriptor));
-    this.#unwrittenStops.delete(recordingId);
+    const seal = this.seals.get(recordingId);
+    const changed = seal && { ...seal, damage: remainingDamage(seal.damage, changes) };
+    const sync = changed?.damage === seal?.damage ? syncOf(before, descriptor) : 'always';
+    this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
     return descriptor;
+  }
+
+  /** Protects a recording, or changes its seal. An entry that is missing or damaged is written anew. */
+  putSealed(seal: SealRecord, sync: CatalogSync): void {
+    const { descriptor, durablePosition } = seal;
+    this.nextRecordingId = descriptor.recordingId + 1;
+    const boot = this.recoveryMark(descriptor.recordingId)?.boot ?? 0;
+    this.#write(this.#roomFor(descriptor), descriptor, sync, seal, { durablePosition, boot, generation: 0 });
   }
 
   /**
@@ -219,19 +238,36 @@ export class Catalog {
   }
 
   /**
-   * Notes that everything before `position` is on the disk. Recovery starts to look there. When this returns, the recording with its
-   * description survives a power failure, so clients may be told.
+   * Notes that all data before `position` is on the disk. Recovery starts to look there. Clients may be told once the
+   * entry is durable too.
+   *
+   * @param boot in which the rest was written.
    */
-  setDurablePosition(recordingId: number, position: number): void {
+  setDurablePosition(recordingId: number, position: number, boot: number = this.#boot): void {
     const entry = this.#entryOf(recordingId);
-    this.#file.makeDurable();
-    if (entry !== undefined && this.#boot !== 0) {
+    if (entry !== undefined) {
       const { stopPosition } = this.#read(entry);
-      const isTruncated = stopPosition !== NULL_POSITION && stopPosition < position;
-      const mark = { durablePosition: isTruncated ? stopPosition : position, boot: this.#boot };
+      const durablePosition = stopPosition === NULL_POSITION ? position : Math.min(position, stopPosition);
+      const mark = { durablePosition, boot, generation: this.seals.get(recordingId)?.generation ?? 0 };
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
       this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, 'never');
     }
+  }
+
+  /** Syncs the entry and its seal in the background. @returns whether that is done. @throws Error of the disk. */
+  pollDurable(recordingId: number): boolean {
+    const isSealDurable = this.seals.pollDurable(recordingId);
+    return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isSealDurable;
+  }
+
+  /** Returns when all entries are on the disk. They are written again, since an earlier sync may have failed. */
+  makeDurable(): void {
+    this.#file.change(0, endOfEntries(this.#entries), () => undefined, 'always');
+  }
+
+  /** Writes the file again if it was damaged since it was opened. @returns whether it was. */
+  restoreFile(): boolean {
+    return this.#file.restore();
   }
 
   /** Hides a recording that can't be used, until the catalog is opened again. */
@@ -269,26 +305,6 @@ export class Catalog {
     this.#file.close();
   }
 
-  get #header(): CatalogHeaderFlyweight {
-    return headerFlyweight.wrapWithoutHeader(this.#file.content, 0);
-  }
-
-  #initialiseHeader(): void {
-    const { version, alignment } = this.#header;
-    if (version === 0) {
-      this.#file.change(0, CATALOG_HEADER_LENGTH, () => {
-        this.#header.set({
-          version: ARCHIVE_FILES_VERSION,
-          length: CATALOG_HEADER_LENGTH,
-          nextRecordingId: 0,
-          alignment: ENTRY_ALIGNMENT,
-        });
-      });
-    } else if (majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION) || alignment <= 0) {
-      throw new ArchiveError('GENERIC', `incompatible catalog file version: ${formatVersion(version)}`);
-    }
-  }
-
   /** Closes gaps that damage has left, since the reference reads no further than the first one. */
   #repair(): void {
     this.nextRecordingId = (this.#entries.at(-1)?.recordingId ?? -1) + 1;
@@ -316,8 +332,28 @@ export class Catalog {
     }
   }
 
-  #write(entry: CatalogEntry, descriptor: RecordingDescriptor, sync: CatalogSync): void {
-    const mark = this.#nextMark(entry, descriptor);
+  /** The entry of a recording, after it was inserted or made long enough if necessary. */
+  #roomFor(descriptor: RecordingDescriptor): CatalogEntry {
+    const { recordingId } = descriptor;
+    const entry = this.#entryOf(recordingId);
+    const length = entryLength(descriptor, headerOf(this.#file).alignment);
+    if (entry === undefined || length > entry.length) {
+      const others = this.#entries.filter((each) => each !== entry);
+      const longer = { recordingId, offset: NO_OFFSET, problem: undefined, ...entry, length };
+      this.#rewrite(others.toSpliced(indexFrom(others, recordingId), 0, longer));
+    }
+    return this.#entryOf(recordingId) as CatalogEntry;
+  }
+
+  #write(
+    entry: CatalogEntry,
+    descriptor: RecordingDescriptor,
+    sync: CatalogSync,
+    seal?: SealRecord,
+    newMark = this.#nextMark(entry, descriptor),
+  ): void {
+    const generation = seal === undefined ? 0 : seal.generation + 1;
+    const mark = newMark && { ...newMark, generation };
     const apply = (content: AtomicBuffer): void => {
       writeEntry(content, entry, descriptor);
       if (mark !== undefined) {
@@ -326,20 +362,21 @@ export class Catalog {
       this.#protect(content, entry);
     };
     this.#file.change(entry.offset, entry.length, apply, sync);
-    this.#put({ ...entry, problem: descriptorProblem(descriptor) });
+    this.#put({ ...entry, problem: descriptorProblem(descriptor), changeCount: this.#file.changeCount });
+    this.#unwrittenStops.delete(entry.recordingId);
+    if (seal !== undefined) {
+      const durablePosition = this.durablePosition(entry.recordingId);
+      this.seals.put({ ...seal, generation, descriptor, durablePosition }, sync === 'always');
+    }
   }
 
-  /** The mark of a recording that is about to be described anew. */
-  #nextMark(entry: CatalogEntry, { startPosition, stopPosition }: RecordingDescriptor): RecoveryMark | undefined {
-    const { content } = this.#file;
-    const mark = readRecoveryMark(content, entry);
-    if (stopPosition !== NULL_POSITION) {
-      return mark && { ...mark, durablePosition: Math.min(mark.durablePosition, stopPosition) };
-    }
-    // Active from now on. What the reference recorded before counts as durable, as it does for the reference.
-    const before = descriptorFlyweight.wrapWithoutHeader(content, entry.offset + ENTRY_HEADER_LENGTH).stopPosition;
-    const durablePosition = mark?.durablePosition ?? Math.max(startPosition, before);
-    return this.#boot === 0 ? undefined : { durablePosition, boot: this.#boot };
+  #nextMark(entry: CatalogEntry, descriptor: RecordingDescriptor): RecoveryMark | undefined {
+    return nextMark(
+      readRecoveryMark(this.#file.content, entry),
+      this.#read(entry).stopPosition,
+      descriptor,
+      this.#boot,
+    );
   }
 
   /** Writes these entries one behind the other into a new file that replaces the old one. */
@@ -351,7 +388,9 @@ export class Catalog {
     let offset = CATALOG_HEADER_LENGTH;
     const moved = entries.map((entry) => {
       const target = { ...entry, offset };
-      copyEntry(old, entry.offset, content, target);
+      if (entry.offset !== NO_OFFSET) {
+        copyEntry(old, entry.offset, content, target);
+      }
       this.#protect(content, target);
       offset += entry.length;
       return target;
@@ -367,24 +406,5 @@ export class Catalog {
       const checksum = this.#checksum(content, start, length - ENTRY_HEADER_LENGTH);
       content.putInt32(offset + RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET, checksum);
     }
-  }
-}
-
-/**
- * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring back a description
- * whose files are gone, and recovery would cut the recording there.
- */
-function syncOf(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
-  const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
-  const movesEnd = staysStopped && before.stopPosition !== after.stopPosition;
-  return movesEnd || before.startPosition !== after.startPosition || before.state !== after.state
-    ? 'always'
-    : 'configured';
-}
-
-function checkDescriptor(descriptor: RecordingDescriptor): void {
-  const problem = descriptorProblem(descriptor);
-  if (problem !== undefined) {
-    throw new ArchiveError('GENERIC', `invalid recording: recordingId=${descriptor.recordingId} ${problem}`);
   }
 }

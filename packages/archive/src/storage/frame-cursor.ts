@@ -5,21 +5,16 @@
  */
 import {
   alignFrame,
-  computeTermIdFromPosition,
-  computeTermOffsetFromPosition,
-  DATA_FRAME_TYPE,
   DATA_HEADER_BLOCK_LENGTH,
-  DATA_HEADER_STREAM_ID_OFFSET,
-  DATA_HEADER_TERM_ID_OFFSET,
-  DATA_HEADER_TERM_OFFSET_OFFSET,
   DATA_HEADER_TYPE_OFFSET,
-  MAX_UDP_PAYLOAD_LENGTH,
   PADDING_FRAME_TYPE,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import { SegmentReader } from './segment-reader.ts';
+import { SegmentStore } from './segment-store.ts';
 
 const READ_LENGTH = 1024 * 1024;
 
@@ -50,6 +45,7 @@ export class FrameCursor {
   /** Of the frame in the buffer. */
   offset = 0;
   readonly #facts: FrameFacts;
+  readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
   #nextPosition: number;
   /** The buffer holds this part of the stream. */
@@ -70,7 +66,8 @@ export class FrameCursor {
   ) {
     this.buffer = buffer;
     this.#facts = facts;
-    this.#reader = new SegmentReader(files, archiveDirectory, facts.recordingId, facts);
+    this.#verifier = new FrameVerifier(facts, []);
+    this.#reader = new SegmentReader(new SegmentStore(files, archiveDirectory), facts);
     this.position = position;
     this.#nextPosition = position;
   }
@@ -92,7 +89,7 @@ export class FrameCursor {
     if (this.frameLength === 0) {
       return false;
     }
-    this.problem = this.#headerProblem();
+    this.problem = this.#verifier.headerProblem(this.buffer, this.offset, this.frameLength, this.position);
     if (this.problem !== undefined) {
       return false;
     }
@@ -124,35 +121,9 @@ export class FrameCursor {
     this.offset = this.position - this.#bufferPosition;
     return this.offset + length <= this.#bufferLength;
   }
-
-  #headerProblem(): string | undefined {
-    const { buffer, offset, frameLength, position } = this;
-    const { termBufferLength, initialTermId, streamId } = this.#facts;
-    const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
-    const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
-    const type = buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET);
-    if (type !== DATA_FRAME_TYPE && type !== PADDING_FRAME_TYPE) {
-      return `frameType=${type} is unknown`;
-    }
-    const maxLength = type === DATA_FRAME_TYPE ? MAX_UDP_PAYLOAD_LENGTH : termBufferLength;
-    if (
-      !(frameLength >= DATA_HEADER_BLOCK_LENGTH && frameLength <= Math.min(maxLength, termBufferLength - termOffset))
-    ) {
-      return `frameLength=${frameLength} is out of range`;
-    }
-    return (
-      mismatch('termOffset', buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET), termOffset) ??
-      mismatch('termId', buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET), termId) ??
-      mismatch('streamId', buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET), streamId)
-    );
-  }
 }
 
 /** Room for many frames. */
 export function createFrameBuffer(): AtomicBuffer {
   return AtomicBuffer.allocate(READ_LENGTH);
-}
-
-function mismatch(name: string, actual: number, expected: number): string | undefined {
-  return actual === expected ? undefined : `${name}=${actual} (expected=${expected})`;
 }

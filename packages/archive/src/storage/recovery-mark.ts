@@ -3,62 +3,74 @@
  * The facts that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the reference leaves unused:
  *
  * ```
- * 12      16                 24       28
- * | check | durable position | boot   |
+ * 12      16                 24       28           32
+ * | check | durable position | boot   | generation |
  * ```
  *
  * The check also covers the ids of the request that extended the recording last. It does not match if the reference has extended the
  * recording since, or if a power failure has left only one half of an entry. Then nothing is known to be on the disk.
+ * For a protected recording, which has a generation, the check covers the whole entry.
  */
 import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { computeCrc, createCrcTable } from '../checksum/crc-table.ts';
-import { type CatalogEntry, ENTRY_HEADER_LENGTH } from './catalog-layout.ts';
+import { crc32c } from '../checksum/checksum.ts';
+import { type CatalogEntry, ENTRY_HEADER_LENGTH, entryLength, readEntry } from './catalog-layout.ts';
 
 const CHECK_OFFSET = 12;
 const DURABLE_POSITION_OFFSET = 16;
 const BOOT_OFFSET = 24;
 const MARK_LENGTH = 12;
 const IDS_LENGTH = 16;
-const TABLE = createCrcTable(0x82f63b78);
+const GENERATION_OFFSET = 28;
+
+/** The boot of a mark whose data may lack blocks although the machine is still running. */
+export const UNKNOWN_BOOT = 1;
+/** The boot of a mark after a failed sync. */
+export const FAILED_SYNC_BOOT = 2;
 
 export interface RecoveryMark {
   /** Everything before it is on the disk for sure. */
   readonly durablePosition: number;
   /** Identifies the boot of the machine in which the rest was written; see `bootTag`. 0 if unknown. */
   readonly boot: number;
+  /** See `SealRecord`. 0 unless the recording is protected. */
+  readonly generation: number;
 }
 
 /** A short name for a boot of the machine. 0 if unknown. */
 export function bootTag(bootId: string | undefined): number {
   const bytes = new AtomicBuffer(Buffer.from(bootId ?? ''));
-  return bytes.capacity === 0 ? 0 : computeCrc(TABLE, bytes, 0, bytes.capacity);
+  return bytes.capacity === 0 ? 0 : crc32c(bytes, 0, bytes.capacity);
 }
 
-const NOTHING_KNOWN: RecoveryMark = { durablePosition: 0, boot: 0 };
-
-/** @returns undefined if there is none: only the reference has written the recording. */
+/** @returns undefined if there is none: only the reference has written the recording. A failed check gives boot 0. */
 export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry): RecoveryMark | undefined {
   const boot = content.getInt32(offset + BOOT_OFFSET);
   if (boot === 0) {
     return undefined;
   }
-  return content.getInt32(offset + CHECK_OFFSET) === checkOf(content, offset)
-    ? { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot }
-    : NOTHING_KNOWN;
+  const stored = content.getInt32(offset + GENERATION_OFFSET);
+  const check = content.getInt32(offset + CHECK_OFFSET);
+  const generation = [stored, 0].find((each) => check === checkOf(content, offset, each));
+  return generation === undefined
+    ? { durablePosition: 0, boot: 0, generation: stored }
+    : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
 }
 
 /** Writes the mark. The rest of the entry must be in place. */
 export function writeRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry, mark: RecoveryMark): void {
   content.putInt64Unaligned(offset + DURABLE_POSITION_OFFSET, mark.durablePosition);
-  content.putInt32(offset + BOOT_OFFSET, mark.boot);
-  content.putInt32(offset + CHECK_OFFSET, checkOf(content, offset));
+  content.putInt32(offset + BOOT_OFFSET, mark.boot || UNKNOWN_BOOT);
+  content.putInt32(offset + GENERATION_OFFSET, mark.generation);
+  content.putInt32(offset + CHECK_OFFSET, checkOf(content, offset, mark.generation));
 }
 
-function checkOf(content: AtomicBuffer, offset: number): number {
+function checkOf(content: AtomicBuffer, offset: number, generation: number): number {
+  const start = offset + DURABLE_POSITION_OFFSET;
+  if (generation !== 0) {
+    const descriptor = readEntry(content, offset);
+    return crc32c(content, start, entryLength(descriptor, 1) - DURABLE_POSITION_OFFSET) ^ descriptor.state;
+  }
   const ids = offset + ENTRY_HEADER_LENGTH + RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET;
-  return (
-    computeCrc(TABLE, content, offset + DURABLE_POSITION_OFFSET, MARK_LENGTH) ^
-    computeCrc(TABLE, content, ids, IDS_LENGTH)
-  );
+  return crc32c(content, start, MARK_LENGTH) ^ crc32c(content, ids, IDS_LENGTH);
 }

@@ -6,6 +6,8 @@
  * - The archive was killed, the machine went on: everything that was written is there. Only the last write may be incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
+ * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see sealed-end.ts.
+ *
  * @source aeron-archive/Catalog
  */
 import { type Clock, type Files, toError } from '@aeron/core/internal';
@@ -13,22 +15,26 @@ import { type Checksum, createChecksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
+import { joinDamage } from './catalog-rules.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd, type IntactEnd } from './intact-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { bootTag } from './recovery-mark.ts';
+import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
+import type { SealContent, SealRecord } from './seal-file.ts';
+import { findSealedEnd, LATER_EPOCHS, type SealedEnd } from './sealed-end.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
   listSegments,
   PREPARED_SEGMENT_SUFFIX,
   SEGMENT_SUFFIX,
   segmentBasePosition,
-  segmentFileName,
 } from './segment-files.ts';
-import { removeRemains } from './segment-tail.ts';
+import { SegmentStore } from './segment-store.ts';
 
 /** How often to try to repair a recording. */
 const ATTEMPTS = 2;
+/** A longer unsynced tail is synced later in the background, unless a sync is known to have failed. Bytes. */
+const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
 
 /** The repair of one recording. */
 export interface RecordingRepair {
@@ -36,7 +42,7 @@ export interface RecordingRepair {
   /** -1 if the recording was active. */
   readonly oldStopPosition: number;
   readonly stopPosition: number;
-  /** Why the recording ends there. Undefined if nothing was lost: only its stop position was missing. */
+  /** Why the recording ends there. Undefined if no incomplete data was found. */
   readonly loss: string | undefined;
 }
 
@@ -47,6 +53,8 @@ export interface RecoveryServices {
   readonly bootId?: string | undefined;
   /** Fail instead of cutting a damaged recording or hiding it. */
   readonly isStrict?: boolean;
+  /** The result of `restoreCatalog`. */
+  readonly sealFiles?: ReadonlyMap<number, SealContent>;
 }
 
 /**
@@ -72,15 +80,14 @@ export function recoverRecordings(catalog: Catalog, services: RecoveryServices):
       repairs.push(repair);
     }
   }
-  if (repairs.length > 0) {
-    services.files.syncDirectory(archiveDirectoryName); // for the files that were deleted
-  }
+  catalog.makeDurable(); // with the directory, in which files may have been deleted
   return repairs;
 }
 
 class Recovery {
   readonly #catalog: Catalog;
   readonly #services: RecoveryServices;
+  readonly #store: SegmentStore;
   readonly #boot: number;
   readonly #buffer = createFrameBuffer();
   readonly #checksum: Checksum | undefined;
@@ -89,6 +96,7 @@ class Recovery {
     const { recordChecksum } = services.config;
     this.#catalog = catalog;
     this.#services = services;
+    this.#store = new SegmentStore(services.files, services.config.archiveDirectoryName);
     this.#boot = bootTag(services.bootId);
     this.#checksum = recordChecksum && createChecksum(recordChecksum);
   }
@@ -103,7 +111,8 @@ class Recovery {
     attemptCount: number = ATTEMPTS,
   ): RecordingRepair | undefined {
     try {
-      return this.#repair(descriptor, segments);
+      const seal = this.#catalog.seals.get(descriptor.recordingId);
+      return seal === undefined ? this.#repair(descriptor, segments) : this.#repairSealed(seal, segments);
     } catch (error) {
       if (this.#services.isStrict) {
         throw error;
@@ -131,17 +140,72 @@ class Recovery {
     const stopPosition = wasActive ? end.position : Math.min(end.position, oldStopPosition);
     this.#checkCut(descriptor, end);
     const mayHaveRemains = wasActive || mayLackBlocks || lastSegment > segmentBasePosition(descriptor, stopPosition);
+    const isDurable = this.#syncTail(descriptor, mark, stopPosition);
     const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
       const stopTimestamp = this.#services.clock.epochMs();
       this.#catalog.update(recordingId, { stopPosition, stopTimestamp });
     }
-    if (mayLackBlocks) {
-      this.#catalog.setDurablePosition(recordingId, stopPosition); // it was read back from the disk
+    if (isDurable) {
+      this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
     const loss = end.damage ?? (hadRemains ? 'data behind the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
+  }
+
+  /** Forces what a killed archive has not synced to disk. @returns whether the durable position is to be noted. */
+  #syncTail(descriptor: RecordingDescriptor, mark: RecoveryMark | undefined, stopPosition: number): boolean {
+    if (mark === undefined || ![this.#boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
+      return mark !== undefined; // it was read back from the disk
+    }
+    const from = Math.max(descriptor.startPosition, mark.durablePosition);
+    if (mark.boot === this.#boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH)) {
+      return false;
+    }
+    this.#store.rewrite(descriptor, from, stopPosition);
+    return true;
+  }
+
+  #repairSealed(record: SealRecord, segments: readonly number[]): RecordingRepair | undefined {
+    const { descriptor } = record;
+    const { recordingId, stopPosition: oldStopPosition } = descriptor;
+    const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
+    const found = this.#services.sealFiles?.get(recordingId);
+    const seal = { ...record, durablePosition };
+    const { stopPosition, damage } = findSealedEnd(this.#store, seal, {
+      mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
+      isDurablePositionExact:
+        this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
+      sealGeneration: found?.record?.generation ?? 0,
+    });
+    this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
+    const intactEnd = damage !== undefined && damage.position >= durablePosition ? damage.position : stopPosition;
+    this.#store.rewrite(descriptor, durablePosition, intactEnd);
+    if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
+      this.#stopSealed(seal, { stopPosition, damage });
+    }
+    const keepsRemains = this.#catalog.seals.get(recordingId)?.damage?.end === 'unknown';
+    const hadRemains = !keepsRemains && this.#removeRemains(descriptor, stopPosition, segments);
+    const loss = hadRemains ? 'data that was never confirmed as durable' : undefined;
+    return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
+  }
+
+  #stopSealed(seal: SealRecord, { stopPosition, damage }: SealedEnd): void {
+    const stop = stopPosition !== seal.descriptor.stopPosition && {
+      stopPosition,
+      stopTimestamp: this.#services.clock.epochMs(),
+    };
+    const stopped = { ...seal, descriptor: { ...seal.descriptor, ...stop }, durablePosition: stopPosition };
+    if (damage === undefined) {
+      this.#catalog.putSealed(stopped, 'always');
+      return;
+    }
+    // Epochs may have been forgotten, and must not be used twice. The damage goes to disk before the stop hides it.
+    const generation = seal.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
+    const damaged = { ...stopped, generation, damage: joinDamage(seal.damage, damage) };
+    this.#catalog.seals.store({ ...damaged, generation: generation + 1 });
+    this.#catalog.putSealed(damaged, 'always');
   }
 
   /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
@@ -171,16 +235,16 @@ class Recovery {
    * @returns whether there was anything.
    */
   #removeRemains(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
-    const { files, config } = this.#services;
+    const { files } = this.#services;
     const lastBase = segmentBasePosition(descriptor, position);
     let hadRemains = false;
     for (const base of segments.filter((each) => each >= lastBase)) {
-      const path = `${config.archiveDirectoryName}/${segmentFileName(descriptor.recordingId, base)}`;
+      const path = this.#store.pathOf(descriptor.recordingId, base);
       if (files.kind(path) === 'none') {
         continue; // an attempt that failed later has removed it
       }
       if (base === lastBase) {
-        hadRemains = removeRemains(files, path, position - base, descriptor.segmentFileLength) || hadRemains;
+        hadRemains = this.#store.clearTail(descriptor, position) || hadRemains;
       } else if (descriptor.stopPosition === NULL_POSITION) {
         files.deleteFile(path);
         hadRemains = true;

@@ -23,6 +23,11 @@ export interface SegmentGeometry {
   readonly segmentFileLength: number;
 }
 
+/** Which files a recording is written to. */
+export interface RecordingGeometry extends SegmentGeometry {
+  readonly recordingId: number;
+}
+
 /** A file name taken apart. */
 export interface SegmentName {
   readonly recordingId: number;

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the frames of one recording from its segment files, in order or from any position. */
-import type { Files, OpenFile } from '@aeron/core/internal';
-import { type SegmentGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
+import type { OpenFile } from '@aeron/core/internal';
+import { type RecordingGeometry, type SegmentGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
+import type { SegmentStore } from './segment-store.ts';
 
 export class SegmentReader {
-  readonly #files: Files;
-  readonly #archiveDirectory: string;
+  readonly #store: SegmentStore;
   readonly #recordingId: number;
   readonly #geometry: SegmentGeometry;
   #file: OpenFile | undefined;
   #basePosition = 0;
 
-  constructor(files: Files, archiveDirectory: string, recordingId: number, geometry: SegmentGeometry) {
-    this.#files = files;
-    this.#archiveDirectory = archiveDirectory;
-    this.#recordingId = recordingId;
+  constructor(store: SegmentStore, geometry: RecordingGeometry) {
+    this.#store = store;
+    this.#recordingId = geometry.recordingId;
     this.#geometry = geometry;
   }
 
@@ -29,12 +28,11 @@ export class SegmentReader {
     if (this.#file !== undefined && basePosition === this.#basePosition) {
       return true;
     }
-    const path = `${this.#archiveDirectory}/${this.nameOf(position)}`;
-    if (this.#files.kind(path) !== 'file') {
+    if (!this.#store.has(this.#recordingId, basePosition)) {
       return false;
     }
     this.close();
-    this.#file = this.#files.open(path, 'read');
+    this.#file = this.#store.open(this.#recordingId, basePosition, 'read');
     this.#basePosition = basePosition;
     return true;
   }

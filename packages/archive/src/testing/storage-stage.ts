@@ -13,7 +13,7 @@ const COUNTERS = 256;
 const FILE_IO_MAX_LENGTH = 64 * 1024;
 const CONNECT_TIMEOUT_NS = 5_000_000_000;
 
-export type StageOptions = Partial<RecorderServices['config'] & ReplayerServices['config']>;
+export type StageOptions = Partial<RecorderServices['config'] & ReplayerServices['config'] & { fileSyncLevel: number }>;
 
 /** What a catalog would know of a recording. */
 export type TestRecording = Pick<
@@ -39,6 +39,7 @@ export class StorageStage {
   isRecorderAlone = false;
   readonly #platform: Platform;
   readonly #fileIoMaxLength: number;
+  readonly #syncLevel: number;
   readonly #toRecorder = new ThreadLocalQueue<RecorderCommand>();
   readonly #fromRecorder = new ThreadLocalQueue<RecorderReply>();
   readonly #toReplayer = new ThreadLocalQueue<ReplayerCommand>();
@@ -69,6 +70,7 @@ export class StorageStage {
       replayChecksum: undefined,
       ...options,
     };
+    this.#syncLevel = config.fileSyncLevel;
     this.#fileIoMaxLength = config.fileIoMaxLength;
     const onError = (error: Error): void => {
       this.errors.push(error);
@@ -110,6 +112,9 @@ export class StorageStage {
       subscriberPosition: stream.subscriberPosition,
       recordingPosition,
       durablePosition,
+      termBufferLength: recording.termBufferLength,
+      revision: 0,
+      syncLevel: this.#syncLevel,
     });
     return recordingPosition;
   }

@@ -2,10 +2,17 @@
 /** Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those before it. */
 
 import { AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive';
-import { pollUntil } from '@aeron/archive/internal';
+import { pollUntil, protectRecordings } from '@aeron/archive/internal';
 import { Aeron } from '@aeron/client';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
-import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import {
+  createIdleStrategy,
+  type MarkFile,
+  polling,
+  type Server,
+  ServerErrors,
+  startWithMarkFile,
+} from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import {
   clusterMarkFileOptions,
@@ -82,6 +89,8 @@ async function createAgent(
   const archiveConfig = resolveArchiveClientOptions({ errorHandler: parts.onError, ...parts.localOptions, aeron });
   const connecting = new AsyncConnect(aeron, archiveConfig);
   const archive = await pollUntil(aeron, archiveConfig, () => connecting.poll());
+  const protecting = polling(archive, protectRecordings(archive));
+  await pollUntil(aeron, archiveConfig, () => protecting.next().done || undefined);
   const events = findEvents(clusterEvents, platform);
   let oldState: ClusterBackupState = 'BACKUP_QUERY';
   const enter = (newState: ClusterBackupState): void => {

@@ -19,7 +19,7 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 
 /** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
-  return withStorageReserve(sources);
+  return withStorageReserve(withDefaults(sources, { 'aeron.archive.protect.recordings': 'true' }));
 }
 
 /** The leader stops its intake while the archive still accepts recordings, which elections and snapshots need. */

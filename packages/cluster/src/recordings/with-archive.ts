@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tasks that need the archive of the member for a while. */
 import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
+import { protectRecordings } from '@aeron/archive/internal';
 import type { Aeron } from '@aeron/client';
 import { polling, type Task, until } from '@aeron/core/internal';
 
@@ -17,6 +18,7 @@ export function* withArchive<Result>(
   let archive: ArchiveSession | undefined;
   try {
     archive = yield* until('CONNECT_TO_ARCHIVE', () => connecting.poll());
+    yield* polling(archive, protectRecordings(archive));
     const result = yield* polling(archive, run(archive));
     yield* polling(
       archive,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of messages that only this project knows. Archives and clients of the reference ignore them. */
-import { boolean32, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
+import { ascii, boolean32, i32, i64, message } from '../../../../tools/codegen/sbe-rows.ts';
 import { archive, RECORDING, SESSION } from './common.layout.ts';
 
 export const durablePositionRequest = message(
@@ -64,4 +64,46 @@ export const retentionResult = message(
     isDeleted: boolean32.at(40),
   },
   { doc: 'The part of a recording that is beyond the limits of a RetentionRequest.' },
+);
+
+export const protectRecordingsRequest = message(
+  archive,
+  1110,
+  'ProtectRecordingsRequest',
+  SESSION,
+  {},
+  { doc: 'Asks for seals and syncs for all that this session records or replicates from now on.' },
+);
+
+export const verifyRecordingRequest = message(
+  archive,
+  1111,
+  'VerifyRecordingRequest',
+  RECORDING,
+  { position: i64.at(24).about('Where a frame begins.') },
+  {
+    doc: 'Verifies a part of a recording. Answered by a RecordingDamage if there is any, then OK with the next position or -1.',
+  },
+);
+
+export const listDamageRequest = message(
+  archive,
+  1112,
+  'ListDamageRequest',
+  SESSION,
+  { maxCount: i32.at(16) },
+  { doc: 'Answered by a RecordingDamage for each recording that is known to be damaged, then OK.' },
+);
+
+export const recordingDamage = message(
+  archive,
+  1113,
+  'RecordingDamage',
+  RECORDING,
+  {
+    intactPosition: i64.at(24).about('The first frame that is known to be damaged.'),
+    confirmedPosition: i64.at(32).about('Nothing beyond it was ever confirmed. -1: unknown.'),
+    reason: ascii,
+  },
+  { doc: 'Confirmed data of a recording that is not intact any more.' },
 );

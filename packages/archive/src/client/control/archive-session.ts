@@ -18,6 +18,7 @@ import {
   archiveErrorCode,
 } from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
+import { damageOf } from '../integrity.ts';
 import { descriptorOf } from '../recording-descriptor.ts';
 import { type RecordingSignalEvent, signalEventOf } from '../recording-signal.ts';
 import { retentionResultOf } from '../retention.ts';
@@ -78,6 +79,7 @@ export class ArchiveSession {
         isOwn(message) && this.#onDescriptor(message.correlationId, descriptorOf(message)),
       RetentionResult: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
+      RecordingDamage: (message) => isOwn(message) && this.#onDescriptor(message.correlationId, damageOf(message)),
       StorageSpaceEvent: (message) => isOwn(message) && this.#onStorageSpace(message),
       RecordingSignalEvent: (message) => isOwn(message) && this.#onSignal(signalEventOf(message)),
     });

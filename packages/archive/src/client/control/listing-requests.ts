@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
 
+import type { RecordingDamage } from '../integrity.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from '../recording-descriptor.ts';
 import type { RetentionResult } from '../retention.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 
 interface Descriptors {
+  ListDamageRequest: RecordingDamage;
+  VerifyRecordingRequest: RecordingDamage;
   RetentionRequest: RetentionResult;
   ListRecordingRequest: RecordingDescriptor;
   ListRecordingsRequest: RecordingDescriptor;
@@ -25,6 +28,8 @@ const MOST_DESCRIPTORS: {
   ListRecordingSubscriptionsRequest: ({ subscriptionCount }) => subscriptionCount,
   RetentionRequest: ({ maxAgeMs, maxBytes, maxCount }) =>
     Math.max(maxAgeMs, maxBytes, maxCount) < 0 ? undefined : Number.POSITIVE_INFINITY,
+  ListDamageRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
+  VerifyRecordingRequest: () => Number.POSITIVE_INFINITY,
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 

@@ -42,6 +42,9 @@ interface Derived {
   readonly markFileDirectoryName: string;
   /** Absolute path. */
   readonly aeronDirectoryName: string;
+  readonly fileSyncLevel: number;
+  /** The sync level of protected recordings. */
+  readonly protectedSyncLevel: number;
   readonly catalogFileSyncLevel: number;
   readonly replicationChannel: string;
   readonly replicationResponseChannel: string;
@@ -74,12 +77,15 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = anyPortOf(settings);
+  const { fileSyncLevel = Number(settings.protectRecordings) } = settings;
   return Object.freeze({
     ...settings,
     archiveDirectoryName,
     markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? archiveDirectoryName),
     aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
-    catalogFileSyncLevel: settings.catalogFileSyncLevel ?? settings.fileSyncLevel,
+    fileSyncLevel,
+    protectedSyncLevel: settings.fileSyncLevel ?? 1,
+    catalogFileSyncLevel: settings.catalogFileSyncLevel ?? fileSyncLevel,
     replicationChannel: settings.replicationChannel ?? anyPort,
     replicationResponseChannel: settings.replicationResponseChannel ?? anyPort,
   });
@@ -125,7 +131,7 @@ function parsed(channel: string): ChannelUri | string {
 }
 
 /** What the catalog says of a recording must never be older than the recording on disk. */
-function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel }: Settings): string | undefined {
+function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined
     : `aeron.archive.catalog.file.sync.level=${catalogFileSyncLevel} must not be less than aeron.archive.file.sync.level=${fileSyncLevel}`;

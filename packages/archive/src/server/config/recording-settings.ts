@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows: recording, replay and replication. */
-import { choice, duration, integer, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, choice, duration, integer, settingsTable, size, text } from '@aeron/core/internal';
 import { CHECKSUM_ALIASES } from '../../checksum/checksum.ts';
 
 const powerOfTwo = (value: number): string | undefined =>
@@ -26,10 +26,25 @@ export const recordingSettings = settingsTable(
     }),
     fileSyncLevel: integer({
       property: 'aeron.archive.file.sync.level',
-      default: 0,
       min: 0,
       max: 2,
-      doc: 'When recorded data is forced to disk. 0: never, the operating system decides. 1: after each write. 2: with file metadata.',
+      doc: 'When data counts as recorded. 0: when it is written. 1: when it is on the disk. 2: with file metadata. Unset: 1 for protected recordings, else 0.',
+    }),
+    protectRecordings: boolean({
+      property: 'aeron.archive.protect.recordings',
+      default: false,
+      doc: 'Seal each frame and catalog entry with a checksum, verify all that is read, and sync at level 1. The recordings of our cluster are always protected.',
+    }),
+    scrubBytesPerSecond: size({
+      property: 'aeron.archive.scrub.rate',
+      default: '1m',
+      doc: 'Bytes of protected recordings that are verified in the background each second. 0: none.',
+    }),
+    scrubIntervalNs: duration({
+      property: 'aeron.archive.scrub.interval',
+      default: '10s',
+      min: '1ms',
+      doc: 'The pause before each pass of that verification.',
     }),
     fileSyncIntervalNs: duration({
       property: 'aeron.archive.file.sync.interval',
@@ -72,7 +87,7 @@ export const recordingSettings = settingsTable(
     recordChecksum: choice(['CRC-32', 'CRC-32C'], {
       property: 'aeron.archive.record.checksum',
       aliases: CHECKSUM_ALIASES,
-      doc: 'Checksum that is stored with each recorded frame, in place of its session id. Unset: none.',
+      doc: 'Checksum that is stored with each recorded frame, in place of its session id. It covers the payload only, and replaces the stronger seal of a protected recording. Unset: none.',
     }),
     replayChecksum: choice(['CRC-32', 'CRC-32C'], {
       property: 'aeron.archive.replay.checksum',

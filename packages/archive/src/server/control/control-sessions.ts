@@ -38,10 +38,17 @@ const NO_RESULT = 0;
 /** A client needs one session. It gets more if it repeats its connect request, or tries to exhaust the archive. */
 const MAX_SESSIONS_PER_IMAGE = 10;
 
-const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
-/** A policy that was written for the reference does not know our requests. It must not be bypassed by them. */
-const IMPLIED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
-  [RetentionRequest.templateId, [PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId]],
+const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest, ...MESSAGES } = ARCHIVE_SCHEMA.messages;
+/** A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop a cluster. */
+const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
+  [
+    RetentionRequest.templateId,
+    [RetentionRequest.templateId, PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId],
+  ],
+  [MESSAGES.ProtectRecordingsRequest.templateId, []],
+  [MESSAGES.DurablePositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
+  [MESSAGES.VerifyRecordingRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
+  [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
 ]);
 
 /** A client sends these just before it closes. They are served even if the end of its response channel is seen first. */
@@ -165,7 +172,7 @@ export class ControlSessions {
     }
     const request = new ControlRequest(session, message.correlationId, image);
     try {
-      for (const actionId of [templateId, ...(IMPLIED_ACTIONS.get(templateId) ?? [])]) {
+      for (const actionId of REQUIRED_ACTIONS.get(templateId) ?? [templateId]) {
         this.#authorise(session, actionId);
       }
       session.activate();

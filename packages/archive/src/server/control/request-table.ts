@@ -146,6 +146,13 @@ export const REQUESTS: RequestTable = {
     return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
+  ProtectRecordingsRequest: (_message, { services }, { session }) => {
+    session.protectsRecordings = true;
+    services.nameWeakSettings();
+  },
+  VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
+    integrity.verifyFor(request, recordingId, position),
+  ListDamageRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
   PositionAtTimeRequest: ({ recordingId, timestamp }, { services, recordings }) => {
     const recording = knownRecording(services.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;

@@ -10,17 +10,20 @@ import { addCounter, type PendingResource } from '@aeron/client/internal';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { counterReference } from '../../recorder/guarded-counter.ts';
-import type { RecordingStoppedReply } from '../../recorder/recorder-commands.ts';
+import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
 import { recordingCounter } from '../../status/archive-counter-details.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { bootTag } from '../../storage/recovery-mark.ts';
+import { beginEpoch } from '../../storage/seal-changes.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import { knownRecording } from '../rules/known-recording.ts';
 import { TimeIndexSession } from './time-index-session.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
-/** INIT: the media driver adds the counter. INACTIVE: the recorder was asked to stop. */
+/** INIT: the media driver adds the counter, after the catalog entry is durable if that is asked for. INACTIVE: the recorder was asked to stop. */
 const ALLOWED: Transitions<State> = {
   INIT: ['RECORDING', 'STOPPED'],
   RECORDING: ['INACTIVE', 'STOPPED'],
@@ -44,7 +47,8 @@ export class ActiveRecording implements Session {
   readonly #request: ControlRequest;
   readonly #facts: ActiveRecordingFacts;
   readonly #state: StateMachine<State>;
-  readonly #pendingCounter: PendingResource<Counter>;
+  #policy: SyncPolicy | undefined;
+  #pendingCounter: PendingResource<Counter> | undefined;
   #counter: Counter | undefined;
   /** Everything before it is recorded; undefined until the recorder has finished. */
   #stopPosition: number | undefined;
@@ -54,9 +58,7 @@ export class ActiveRecording implements Session {
   #isStopWanted = false;
 
   constructor(services: ArchiveServices, request: ControlRequest, facts: ActiveRecordingFacts) {
-    const { recordingId, streamId, strippedChannel } = facts.recording;
-    const { sessionId, sourceIdentity } = facts.image;
-    const details = { recordingId, sessionId, streamId, strippedChannel, sourceIdentity };
+    const { recordingId } = facts.recording;
     this.#services = services;
     this.#request = request;
     this.#facts = facts;
@@ -64,7 +66,6 @@ export class ActiveRecording implements Session {
     this.#state = new StateMachine<State>(`recording-${recordingId}`, ALLOWED, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
-    this.#pendingCounter = addCounter(services.aeron, recordingCounter(details, services.archiveId));
   }
 
   get recordingId(): number {
@@ -74,6 +75,11 @@ export class ActiveRecording implements Session {
   /** How far the recording has been written. */
   get position(): number {
     return this.#stopPosition ?? this.#counter?.get() ?? this.#facts.image.joinPosition;
+  }
+
+  /** Whether `position` survives a power failure. */
+  get isPositionDurable(): boolean {
+    return this.#counter !== undefined && Boolean(this.#policy?.syncLevel);
   }
 
   /** The counter with that position; undefined until the media driver has added it. */
@@ -122,11 +128,13 @@ export class ActiveRecording implements Session {
     if (this.#state.current !== 'INIT') {
       return this.#announceProgress();
     }
-    this.#counter = this.#pendingCounter.poll(nowNs);
+    this.#policy ??= this.#prepare();
+    this.#pendingCounter ??= this.#isPrepared(this.#policy) ? this.#addCounter() : undefined;
+    this.#counter = this.#pendingCounter?.poll(nowNs);
     if (this.#counter === undefined) {
       return 0;
     }
-    this.#start(this.#counter);
+    this.#start(this.#counter, this.#policy);
     if (this.#isStopWanted) {
       this.stop(this.#reason);
     }
@@ -138,6 +146,7 @@ export class ActiveRecording implements Session {
     const stopPosition = this.position;
     try {
       catalog.stop(this.recordingId, stopPosition, platform.clock.epochMs());
+      catalog.pollDurable(this.recordingId); // nobody waits for it: recovery would find the same end
     } finally {
       this.#announceStop(stopPosition);
     }
@@ -152,29 +161,64 @@ export class ActiveRecording implements Session {
       this.#signal('STOP', stopPosition);
       recordingEvents?.stopped(this.recordingId, this.#facts.image.joinPosition, stopPosition);
     }
-    this.#pendingCounter.cancel();
+    this.#pendingCounter?.cancel();
     this.#facts.onStopped(this);
   }
 
-  #start(counter: Counter): void {
+  /** Begins the epoch of a protected recording, and the sync of data that was recorded without syncs. */
+  #prepare(): SyncPolicy {
+    const { catalog, config, durability, platform, replayer } = this.#services;
+    const { recordingId, position } = this;
+    const recording = knownRecording(catalog, recordingId);
+    const isProtected =
+      config.protectRecordings ||
+      this.#request.session.protectsRecordings ||
+      catalog.seals.get(recordingId) !== undefined;
+    const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
+    if (syncLevel > 0) {
+      durability.request(recording, position);
+    }
+    if (!isProtected) {
+      return { syncLevel };
+    }
+    const { spans, epoch } = beginEpoch(catalog, recording, position);
+    replayer.send({ type: 'epochBegun', recordingId, spans });
+    return { syncLevel, seal: { epoch, boot: bootTag(platform.host.bootId) } };
+  }
+
+  /** Clients take the counter for a promise that the recording exists, and holds all before its join position. */
+  #isPrepared({ syncLevel, seal }: SyncPolicy): boolean {
+    const { catalog, config, durability } = this.#services;
+    const needsEntry = seal !== undefined || config.catalogFileSyncLevel > 0;
+    return (
+      (!needsEntry || catalog.pollDurable(this.recordingId)) &&
+      (syncLevel === 0 || durability.poll(this.#facts.recording, this.position) >= this.position)
+    );
+  }
+
+  #addCounter(): PendingResource<Counter> {
+    const { recordingId, streamId, strippedChannel } = this.#facts.recording;
+    const { sessionId, sourceIdentity } = this.#facts.image;
+    const details = { recordingId, sessionId, streamId, strippedChannel, sourceIdentity };
+    return addCounter(this.#services.aeron, recordingCounter(details, this.#services.archiveId));
+  }
+
+  #start(counter: Counter, policy: SyncPolicy): void {
     const { image, recording } = this.#facts;
-    const { recordingId, startPosition, segmentFileLength } = recording;
     const { joinPosition, subscriberPositionId } = image;
-    const { aeron, catalog, recorder, recordingEvents, sessions } = this.#services;
+    const { aeron, durability, recorder, recordingEvents, sessions } = this.#services;
     counter.set(joinPosition);
     this.#signal(this.#facts.startSignal, joinPosition);
     recordingEvents?.started(recording, image);
     this.#state.transition('RECORDING');
     recorder.send({
       type: 'startRecording',
-      recordingId,
+      ...durability.describe(recording),
+      ...policy,
       logFile: image.filePath,
       joinPosition,
-      startPosition,
-      segmentFileLength,
       subscriberPosition: counterReference(aeron.countersReader, subscriberPositionId),
       recordingPosition: counterReference(aeron.countersReader, counter.id),
-      durablePosition: catalog.durablePosition(recordingId),
     });
     sessions.add(new TimeIndexSession(this.#services, this));
   }

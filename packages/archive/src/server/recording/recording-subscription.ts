@@ -171,6 +171,7 @@ export class RecordingSubscription implements Session {
       const recording = knownRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
       this.facts.checkEndIdle(extendedRecordingId);
+      this.#services.durability.prepareExtension(recording);
       const { session, correlationId } = this.#request;
       return catalog.update(extendedRecordingId, {
         controlSessionId: session.sessionId,

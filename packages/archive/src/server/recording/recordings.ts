@@ -5,6 +5,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
+import { damageText } from '../../storage/seal-file.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
@@ -143,23 +144,20 @@ export class Recordings {
   }
 
   /**
-   * How much of a recording survives a power failure. If it has stopped and a part is not durable yet, that part is synced now.
+   * How much of a recording survives a power failure. The rest is synced now.
    *
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   durablePosition(recordingId: number): number {
-    const { catalog, config, recorder } = this.#services;
-    const { startPosition, stopPosition, segmentFileLength, termBufferLength } = knownRecording(catalog, recordingId);
+    const { catalog, durability } = this.#services;
+    const recording = knownRecording(catalog, recordingId);
     const active = this.find(recordingId);
-    if (config.fileSyncLevel > 0 && active !== undefined) {
+    if (active?.isPositionDurable) {
       return active.position;
     }
-    const durablePosition = catalog.durablePosition(recordingId);
-    if (durablePosition < stopPosition) {
-      const geometry = { recordingId, startPosition, segmentFileLength, termBufferLength };
-      recorder.send({ type: 'syncRecording', ...geometry, durablePosition, stopPosition });
-    }
-    return durablePosition;
+    const position = active?.position ?? recording.stopPosition;
+    durability.request(recording, position);
+    return durability.poll(recording, position);
   }
 
   onReply(reply: RecorderReply): void {
@@ -169,7 +167,10 @@ export class Recordings {
         this.#updateSpace({ failedRecordingCount: (this.storageSpace?.failedRecordingCount ?? 0) + 1 });
       }
     } else if (reply.type === 'recordingDurable') {
-      this.#onDurable(reply.recordingId, reply.position);
+      this.#services.durability.onDurable(reply);
+    } else if (reply.type === 'syncFailed') {
+      this.find(reply.recordingId)?.stop('a sync has failed');
+      this.#services.durability.onSyncFailed(reply.recordingId);
     } else {
       if (reply.warning.kind === 'lowSpace') {
         this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
@@ -177,12 +178,6 @@ export class Recordings {
       const code = reply.warning.kind === 'lowSpace' ? 'STORAGE_SPACE' : 'GENERIC';
       this.#services.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
     }
-  }
-
-  #onDurable(recordingId: number, position: number): void {
-    // The recording may have been truncated and extended while it was synced.
-    const writtenPosition = this.find(recordingId)?.position ?? position;
-    this.#services.catalog.setDurablePosition(recordingId, Math.min(position, writtenPosition));
   }
 
   #updateSpace(change: Partial<StorageSpace>): void {
@@ -211,6 +206,10 @@ export class Recordings {
     }
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
+    }
+    const damage = this.#services.catalog.seals.get(recordingId)?.damage;
+    if (damage !== undefined && damage.end !== 'intact') {
+      throw new ArchiveError('GENERIC', `cannot extend before it is truncated: ${damageText(recordingId, damage)}`);
     }
     this.#deletions.checkEndIdle(recordingId);
   }

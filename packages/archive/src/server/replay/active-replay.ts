@@ -15,6 +15,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import { verifiedSpans } from '../integrity/integrity.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
@@ -179,6 +180,7 @@ export class ActiveReplay implements Session {
       segmentFileLength,
       termBufferLength,
       initialTermId,
+      spans: verifiedSpans(this.#services, recordingId),
     });
   }
 

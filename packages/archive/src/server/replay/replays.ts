@@ -16,6 +16,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
+import type { Integrity } from '../integrity/integrity.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/known-recording.ts';
@@ -44,10 +45,12 @@ const ALL_RECORDINGS = -1;
 export class Replays {
   readonly #services: ArchiveServices;
   readonly #recordings: Recordings;
+  readonly #integrity: Integrity;
   readonly #sessions = new Set<ActiveReplay>();
   #nextReplayId = 1;
 
-  constructor(services: ArchiveServices, recordings: Recordings) {
+  constructor(services: ArchiveServices, recordings: Recordings, integrity: Integrity) {
+    this.#integrity = integrity;
     this.#services = services;
     this.#recordings = recordings;
   }
@@ -114,7 +117,11 @@ export class Replays {
   }
 
   onReply(reply: ReplayerReply): void {
-    this.#find(reply.replaySessionId)?.onReply(reply);
+    const replay = this.#find(reply.replaySessionId);
+    replay?.onReply(reply);
+    if (replay !== undefined && reply.type === 'replayEnded' && reply.error !== undefined) {
+      this.#integrity.onReplayFailed(replay.facts.recording.recordingId, reply.position);
+    }
   }
 
   #find(replaySessionId: bigint): ActiveReplay | undefined {

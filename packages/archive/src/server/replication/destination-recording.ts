@@ -3,7 +3,7 @@
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/recording-descriptor.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
+import { segmentBasePosition } from '../../storage/segment-files.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import { NONE } from './replication-plan.ts';
@@ -41,12 +41,9 @@ export function prepareDestination(
 }
 
 /** Its length may not be that of the new segments. */
-function deleteEmptySegment({ platform, config }: ArchiveServices, recording: RecordingDescriptor): void {
+function deleteEmptySegment({ store }: ArchiveServices, recording: RecordingDescriptor): void {
   const basePosition = segmentBasePosition(recording, recording.startPosition);
-  const path = `${config.archiveDirectoryName}/${segmentFileName(recording.recordingId, basePosition)}`;
-  if (platform.files.kind(path) === 'file') {
-    platform.files.deleteFile(path);
-  }
+  store.remove(recording.recordingId, basePosition);
 }
 
 function checkContinuation(destination: RecordingDescriptor, source: SourceDescriptor): void {

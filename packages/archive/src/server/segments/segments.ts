@@ -5,8 +5,8 @@ import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { parseSegmentFileName, segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
-import { removeRemains } from '../../storage/segment-tail.ts';
+import { adoptEpochs } from '../../storage/seal-changes.ts';
+import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -42,18 +42,18 @@ export class Segments {
    */
   truncate(request: ControlRequest, recordingId: number, position: number): number {
     const { replays, deletions } = this.#parts;
-    const { catalog, platform, config } = this.#services;
+    const { catalog, durability } = this.#services;
     const recording = knownRecording(catalog, recordingId);
     checkTruncate(recording, position);
     deletions.checkIdle(recordingId);
-    const { startPosition, stopPosition, segmentFileLength } = recording;
+    const { startPosition, stopPosition } = recording;
     const basePosition = segmentBasePosition(recording, position);
     const keepsSegment = position !== startPosition && position !== basePosition;
-    const cutsSegment = keepsSegment && position !== stopPosition;
-    if (cutsSegment) {
+    const isAtDamage = position === catalog.seals.get(recordingId)?.damage?.position;
+    const cutsSegment = keepsSegment && (position !== stopPosition || isAtDamage);
+    if (cutsSegment && !isAtDamage) {
       this.#checkFrame(recording, position);
     }
-    const path = `${config.archiveDirectoryName}/${segmentFileName(recordingId, basePosition)}`;
     const stopped = replays.of(recordingId);
     replays.stopAll(recordingId);
     return deletions.start(request, {
@@ -63,11 +63,14 @@ export class Segments {
         recordingId,
         (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
       ),
-      apply: () => void catalog.update(recordingId, { stopPosition: position }),
+      apply: () => {
+        catalog.update(recordingId, { stopPosition: position });
+        durability.onCut(recordingId);
+      },
       isReady: () => stopped.every((replay) => replay.isDone),
       prepare: () => {
         if (cutsSegment) {
-          removeRemains(platform.files, path, position - basePosition, segmentFileLength);
+          this.#clearTail(recording, position);
         }
       },
     });
@@ -97,6 +100,7 @@ export class Segments {
       fileNames: [...segments, ...timeIndex],
       apply: () => void catalog.update(recordingId, { state: RecordingState.DELETED }),
     });
+    this.#services.durability.onPurged(recordingId);
     this.#compactCatalog();
     return segments.length;
   }
@@ -159,6 +163,9 @@ export class Segments {
     const migration = planMigration(source, destination);
     const services = { files: platform.files, archiveDirectory: config.archiveDirectoryName, catalog };
     checkFiles(migration, services);
+    this.#services.durability.makeDurable(source);
+    this.#services.durability.onCut(sourceId);
+    adoptEpochs(catalog, source, destination);
     pendingChanges.add(migration);
     try {
       applyMigration(migration, services);
@@ -173,6 +180,16 @@ export class Segments {
       deletions.start(request, { recordingId: sourceId, fileNames: emptySegments });
     }
     return migration.renames.length;
+  }
+
+  /** Clearing syncs the file, so its failure concerns the data before the position too. */
+  #clearTail(recording: RecordingDescriptor, position: number): void {
+    try {
+      this.#services.store.clearTail(recording, position);
+    } catch (error) {
+      this.#services.durability.onSyncFailed(recording.recordingId);
+      throw error;
+    }
   }
 
   /** An error does not fail the request, since a later purge tries again. */

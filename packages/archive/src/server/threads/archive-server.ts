@@ -33,7 +33,9 @@ import { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import { Sessions } from '../conductor/sessions.ts';
 import { longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
 import { ControlSessions } from '../control/control-sessions.ts';
-import { type ArchiveStorage, openStorage } from '../open-storage.ts';
+import { Scrub } from '../integrity/scrub.ts';
+import { type ArchiveStorage, hasOwnVersion, openStorage } from '../open-storage.ts';
+import { Durability } from '../recording/durability.ts';
 import { hasRetention, Retention } from '../segments/retention.ts';
 import { createOperations } from '../server-operations.ts';
 import { addServerCounters } from '../status/server-counters.ts';
@@ -72,25 +74,29 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
   const { platform, config, hooks, signal } = setup;
   platform.files.createDirectories(config.archiveDirectoryName);
   platform.files.createDirectories(config.markFileDirectoryName);
-  return startWithMarkFile(platform, markFileOptions(config, { notice: hooks.notice, signal }), async (markFile) => {
-    updateMarkFileLink(
-      platform.files,
-      `${config.archiveDirectoryName}/${MARK_LINK_NAME}`,
-      config.archiveDirectoryName,
-      config.markFileDirectoryName,
-    );
-    const errors = new ServerErrors(markFile, platform.clock, hooks);
-    const events = findEvents(archiveEvents, platform);
-    const storage = openStorage(platform, config, { notice: hooks.notice, events });
-    try {
-      const aeron = await connectToDriver(setup, errors.onError);
-      const servedDirectory = new ServedDirectory(platform);
-      return await assemble(setup, { markFile, errors, events, servedDirectory, storage, aeron });
-    } catch (error) {
-      storage.catalog.close();
-      throw error;
-    }
-  });
+  return startWithMarkFile(
+    platform,
+    markFileOptions(config, { notice: hooks.notice, signal }, hasOwnVersion(platform.files, config)),
+    async (markFile) => {
+      updateMarkFileLink(
+        platform.files,
+        `${config.archiveDirectoryName}/${MARK_LINK_NAME}`,
+        config.archiveDirectoryName,
+        config.markFileDirectoryName,
+      );
+      const errors = new ServerErrors(markFile, platform.clock, hooks);
+      const events = findEvents(archiveEvents, platform);
+      const storage = openStorage(platform, config, { notice: hooks.notice, events });
+      try {
+        const aeron = await connectToDriver(setup, errors.onError);
+        const servedDirectory = new ServedDirectory(platform);
+        return await assemble(setup, { markFile, errors, events, servedDirectory, storage, aeron });
+      } catch (error) {
+        storage.catalog.close();
+        throw error;
+      }
+    },
+  );
 }
 
 async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<ArchiveServer> {
@@ -110,6 +116,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       : new ThreadLocalQueues<ArchiveQueueContents>();
     const recordingEvents = await addRecordingEvents(aeron, config);
     const operations = createOperations(newServices(setup, holdings, { archiveId, counters, queues, recordingEvents }));
+    operations.services.sessions.add(new Scrub(operations));
     if (hasRetention(config)) {
       operations.services.sessions.add(new Retention(operations, setup.hooks.notice));
     }
@@ -166,6 +173,7 @@ function newServices(
     sessions.add(recordingEvents);
   }
   let nextSessionId = platform.host.randomInt32() & INT32_MAX;
+  const recorder = outbox(queues.proxy('to-recorder'));
   return Object.freeze({
     config,
     platform,
@@ -175,7 +183,10 @@ function newServices(
     markFile,
     catalog: storage.catalog,
     pendingChanges: storage.pendingChanges,
-    recorder: outbox(queues.proxy('to-recorder')),
+    store: storage.store,
+    nameWeakSettings: storage.nameWeakSettings,
+    durability: new Durability({ ...storage, recorder }),
+    recorder,
     replayer: outbox(queues.proxy('to-replayer')),
     authenticator,
     authorisationService: failClosed(authorisationService, onError),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** From what is on the disk to a member that can take part in elections: log, snapshots, services. */
 import type { ArchiveSession } from '@aeron/archive';
+import { protectRecordings } from '@aeron/archive/internal';
 import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/consensus-rules.ts';
@@ -51,6 +52,7 @@ export function* startMember(
 ): Task<StartedMember> {
   const { aeron, config, counters, memberFiles, platform, recordingLog } = services;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
+  yield* polling(archive, protectRecordings(archive));
   const links = new MemberLinks(services);
   const hasAwaitedMembers = yield* prepareDisk(services, archive, links, consensusSubscription);
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));

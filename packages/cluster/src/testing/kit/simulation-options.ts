@@ -45,7 +45,6 @@ export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.counters.buffer.length': '1m',
   'aeron.archive.dir': '/data/archive',
   'aeron.archive.segment.file.length': '256k',
-  'aeron.archive.file.sync.level': '1',
   'aeron.archive.low.storage.space.threshold': '1m',
   'aeron.cluster.dir': '/data/cluster',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=256k',

@@ -6,7 +6,7 @@ import type { ClusterToolCall } from '../tool-call.ts';
 
 /** All parts share one thread, so a slow disk or service must not look like a dead client. */
 const DEFAULTS = {
-  'aeron.archive.file.sync.level': '1',
+  'aeron.archive.protect.recordings': 'true',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.client.liveness.timeout': '600s',
   'aeron.publication.unblock.timeout': '700s',

@@ -19,6 +19,7 @@ import { ExtendRecordingRequestFlyweight } from './extend-recording-request.ts';
 import { ExtendRecordingRequest2Flyweight } from './extend-recording-request2.ts';
 import { FindLastMatchingRecordingRequestFlyweight } from './find-last-matching-recording-request.ts';
 import { KeepAliveRequestFlyweight } from './keep-alive-request.ts';
+import { ListDamageRequestFlyweight } from './list-damage-request.ts';
 import { ListRecordingRequestFlyweight } from './list-recording-request.ts';
 import { ListRecordingSubscriptionsRequestFlyweight } from './list-recording-subscriptions-request.ts';
 import { ListRecordingsForUriRequestFlyweight } from './list-recordings-for-uri-request.ts';
@@ -27,8 +28,10 @@ import { MaxRecordedPositionRequestFlyweight } from './max-recorded-position-req
 import { MigrateSegmentsRequestFlyweight } from './migrate-segments-request.ts';
 import { PingFlyweight } from './ping.ts';
 import { PositionAtTimeRequestFlyweight } from './position-at-time-request.ts';
+import { ProtectRecordingsRequestFlyweight } from './protect-recordings-request.ts';
 import { PurgeRecordingRequestFlyweight } from './purge-recording-request.ts';
 import { PurgeSegmentsRequestFlyweight } from './purge-segments-request.ts';
+import { RecordingDamageFlyweight } from './recording-damage.ts';
 import { RecordingDescriptorFlyweight } from './recording-descriptor.ts';
 import { RecordingDescriptorHeaderFlyweight } from './recording-descriptor-header.ts';
 import { RecordingPositionRequestFlyweight } from './recording-position-request.ts';
@@ -57,6 +60,7 @@ import { StorageSpaceEventFlyweight } from './storage-space-event.ts';
 import { TaggedReplicateRequestFlyweight } from './tagged-replicate-request.ts';
 import { TruncateRecordingRequestFlyweight } from './truncate-recording-request.ts';
 import { UpdateChannelRequestFlyweight } from './update-channel-request.ts';
+import { VerifyRecordingRequestFlyweight } from './verify-recording-request.ts';
 
 /** The messages between an archive and its clients, and the entries of its catalog. */
 export const ARCHIVE_SCHEMA = {
@@ -147,5 +151,9 @@ export const ARCHIVE_SCHEMA = {
     StorageSpaceEvent: { templateId: 1003, sinceVersion: 0, Flyweight: StorageSpaceEventFlyweight },
     RetentionRequest: { templateId: 1004, sinceVersion: 0, Flyweight: RetentionRequestFlyweight },
     RetentionResult: { templateId: 1005, sinceVersion: 0, Flyweight: RetentionResultFlyweight },
+    ProtectRecordingsRequest: { templateId: 1110, sinceVersion: 0, Flyweight: ProtectRecordingsRequestFlyweight },
+    VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
+    ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },
+    RecordingDamage: { templateId: 1113, sinceVersion: 0, Flyweight: RecordingDamageFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Which epochs the frames of a recording were sealed in. Pure functions. */
+
+/** Applies from its position up to the next span. Frames before the first span are not sealed. */
+export interface EpochSpan {
+  readonly position: number;
+  /** `UNSEALED` if another implementation wrote frames of this span. */
+  readonly minEpoch: number;
+  readonly maxEpoch: number;
+}
+
+export const UNSEALED = 0;
+/** The oldest spans are merged beyond this number. */
+const MAX_SPANS = 64;
+
+export function spanOf(position: number, epoch: number): EpochSpan {
+  return { position, minEpoch: epoch, maxEpoch: epoch };
+}
+
+export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan {
+  return spans.findLast((span) => span.position <= position) ?? spanOf(0, UNSEALED);
+}
+
+/** The spans of `before` up to a position, and those of `after` from there on. */
+export function joinSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
+  const spans = [
+    ...before.filter((span) => span.position < position),
+    { ...spanAt(after, position), position },
+    ...after.filter((span) => span.position > position),
+  ];
+  while (spans.length > MAX_SPANS) {
+    const sealedPair = spans.findIndex((span, i) => span.minEpoch !== UNSEALED && Boolean(spans[i + 1]?.minEpoch));
+    const index = Math.max(sealedPair, 0);
+    const [first, second] = spans.slice(index) as [EpochSpan, EpochSpan];
+    const minEpoch = Math.min(first.minEpoch, second.minEpoch);
+    spans.splice(index, 2, { ...first, minEpoch, maxEpoch: Math.max(first.maxEpoch, second.maxEpoch) });
+  }
+  return spans;
+}

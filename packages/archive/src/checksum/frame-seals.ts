@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The seal of a frame is a checksum of its header, its payload and its epoch. It is stored in place of the session id,
+ * which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
+ * and comes back with an old copy of its file is not taken for the one that replaced it. See ADR 103.
+ */
+import {
+  alignFrame,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
+  isPaddingFrame,
+} from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { crc32c } from './checksum.ts';
+
+/** The factors are odd, so that every change of one word changes the seal. */
+const LENGTH_FACTOR = 0x85ebca6b;
+const TYPE_FACTOR = 0xc2b2ae35;
+const EPOCH_FACTOR = 0x9e3779b1;
+/** The inverse of `EPOCH_FACTOR` modulo 2^32. */
+const EPOCH_INVERSE = 0x0e8b2f51;
+
+/** Seals a block of whole frames that begins at 0, or the header of a padding frame. */
+export function sealFrames(block: AtomicBuffer, length: number, epoch: number): void {
+  const salt = Math.imul(epoch, EPOCH_FACTOR);
+  for (let offset = 0; offset < length; ) {
+    const frameLength = block.getInt32(offset);
+    block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt);
+    offset += alignFrame(frameLength);
+  }
+}
+
+/** The epoch that a frame was sealed in. For a damaged or unsealed frame, it is an arbitrary 32-bit number. */
+export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+  const seal = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
+  return Math.imul(seal ^ digestOf(buffer, offset, frameLength), EPOCH_INVERSE);
+}
+
+function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+  const storedLength = isPaddingFrame(buffer, offset) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+  return (
+    Math.imul(frameLength, LENGTH_FACTOR) ^
+    Math.imul(buffer.getInt32(offset + DATA_HEADER_VERSION_OFFSET), TYPE_FACTOR) ^
+    buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) ^
+    crc32c(buffer, offset + DATA_HEADER_STREAM_ID_OFFSET, storedLength - DATA_HEADER_STREAM_ID_OFFSET)
+  );
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Verifies frames that were read from a recording: each header against its position, and each seal. */
+import {
+  alignFrame,
+  computeTermIdFromPosition,
+  computeTermOffsetFromPosition,
+  DATA_FRAME_TYPE,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+  DATA_HEADER_TYPE_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
+  isPaddingFrame,
+  MAX_UDP_PAYLOAD_LENGTH,
+  PADDING_FRAME_TYPE,
+} from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { crc32c, createChecksum } from './checksum.ts';
+import { type EpochSpan, spanAt, spanOf, UNSEALED } from './epoch-spans.ts';
+import { hasValidChecksum } from './frame-checksums.ts';
+import { epochOfFrame } from './frame-seals.ts';
+
+const crc32 = createChecksum('CRC-32');
+
+/** Facts about a stream that its frame headers must agree with. */
+export interface StreamFacts {
+  readonly termBufferLength: number;
+  readonly initialTermId: number;
+  readonly streamId: number;
+}
+
+export class FrameVerifier {
+  /** The epoch of the last frame whose seal was valid. */
+  lastEpoch = UNSEALED;
+  readonly #facts: StreamFacts;
+  readonly spans: readonly EpochSpan[];
+  #span = spanOf(0, UNSEALED);
+  #spanEnd = 0;
+
+  constructor(facts: StreamFacts, spans: readonly EpochSpan[]) {
+    this.#facts = facts;
+    this.spans = spans;
+  }
+
+  /** @returns why this can't be the header of the frame at this position. */
+  headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
+    const { termBufferLength, initialTermId, streamId } = this.#facts;
+    const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
+    const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
+    const type = buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET);
+    if (type !== DATA_FRAME_TYPE && type !== PADDING_FRAME_TYPE) {
+      return `frameType=${type} is unknown`;
+    }
+    const maxLength = type === DATA_FRAME_TYPE ? MAX_UDP_PAYLOAD_LENGTH : termBufferLength;
+    if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > Math.min(maxLength, termBufferLength - termOffset)) {
+      return `frameLength=${frameLength} is out of range`;
+    }
+    return (
+      mismatch('termOffset', buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET), termOffset) ??
+      mismatch('termId', buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET), termId) ??
+      mismatch('streamId', buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET), streamId)
+    );
+  }
+
+  /** Whether a frame with a valid header is intact. The buffer must hold all of it; of padding, the header. */
+  isIntact(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): boolean {
+    if (position >= this.#spanEnd || position < this.#span.position) {
+      this.#enterSpan(position);
+    }
+    const { minEpoch, maxEpoch } = this.#span;
+    if (minEpoch === UNSEALED) {
+      return true;
+    }
+    const epoch = epochOfFrame(buffer, offset, frameLength);
+    if (epoch >= minEpoch && epoch <= maxEpoch) {
+      this.lastEpoch = epoch;
+      return true;
+    }
+    return hasReferenceChecksum(buffer, offset, frameLength);
+  }
+
+  /**
+   * @param firstFrameLength of the frame at `offset`, whatever the buffer says.
+   * @returns the offset behind the whole, intact data frames from `offset` on.
+   */
+  intactEnd(buffer: AtomicBuffer, offset: number, firstFrameLength: number, end: number, position: number): number {
+    let at = offset;
+    while (at + DATA_HEADER_BLOCK_LENGTH <= end && !isPaddingFrame(buffer, at)) {
+      const frameLength = at === offset ? firstFrameLength : buffer.getInt32(at);
+      const isGood =
+        this.headerProblem(buffer, at, frameLength, position + at - offset) === undefined &&
+        at + alignFrame(frameLength) <= end &&
+        this.isIntact(buffer, at, frameLength, position + at - offset);
+      if (!isGood) {
+        break;
+      }
+      at += alignFrame(frameLength);
+    }
+    return at;
+  }
+
+  #enterSpan(position: number): void {
+    this.#span = spanAt(this.spans, position);
+    this.#spanEnd = this.spans.find((span) => span.position > position)?.position ?? Number.POSITIVE_INFINITY;
+  }
+}
+
+/** The setting `aeron.archive.record.checksum` and the tools put a checksum of the payload in place of the seal. */
+function hasReferenceChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
+  const length = alignFrame(frameLength);
+  return (
+    !isPaddingFrame(buffer, offset) &&
+    buffer.getUint8(offset + DATA_HEADER_VERSION_OFFSET) === 0 &&
+    (hasValidChecksum(crc32c, buffer, offset, length) || hasValidChecksum(crc32, buffer, offset, length))
+  );
+}
+
+function mismatch(name: string, actual: number, expected: number): string | undefined {
+  return actual === expected ? undefined : `${name}=${actual} (expected=${expected})`;
+}

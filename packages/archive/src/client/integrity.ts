@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tasks by which a cluster member has its recordings protected, and learns of damage. The caller polls the session.
+ * An archive of the reference protects nothing, and knows of no damage.
+ */
+import type { RecordingDamageFlyweight } from '@aeron/codecs/archive';
+import { type Task, until } from '@aeron/core/internal';
+import type { ArchiveRequest } from './control/archive-request.ts';
+import type { ArchiveSession } from './control/archive-session.ts';
+
+const MAX_LISTED_COUNT = 100;
+
+/** Confirmed data that is not intact any more. It is reported until it is truncated or purged. */
+export interface RecordingDamage {
+  /** The damaged recording. */
+  readonly recordingId: number;
+  /** The first frame that is known to be damaged. */
+  readonly intactPosition: number;
+  /** Nothing beyond it was ever confirmed. -1 if that is unknown. */
+  readonly confirmedPosition: number;
+  /** What is wrong, for people. */
+  readonly reason: string;
+}
+
+const support = new WeakMap<ArchiveSession, boolean>();
+
+/** All that the session records or replicates from now on is sealed, and synced unless level 0 is explicit. */
+export function* protectRecordings(session: ArchiveSession): Task<void> {
+  yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
+}
+
+/** What the start of the archive, replays, verifications and the scrub have found; the newest recordings first. */
+export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
+  return (yield* isSupported(session))
+    ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
+    : [];
+}
+
+/**
+ * Reads a recording from a frame to its end.
+ *
+ * @returns the first damage from there on, or a damaged end.
+ * @throws ArchiveError UNKNOWN_RECORDING, INVALID_POSITION.
+ */
+export function* verifyRecording(
+  session: ArchiveSession,
+  recordingId: number,
+  fromPosition = 0,
+): Task<RecordingDamage | undefined> {
+  for (let position = fromPosition; position >= 0 && (yield* isSupported(session)); ) {
+    const { descriptors, relevantId } = yield* answered(
+      session.request('VerifyRecordingRequest', { recordingId, position }),
+    );
+    if (descriptors.length > 0) {
+      return descriptors[0];
+    }
+    position = relevantId;
+  }
+  return undefined;
+}
+
+export function damageOf({
+  recordingId,
+  intactPosition,
+  confirmedPosition,
+  reason,
+}: RecordingDamageFlyweight): RecordingDamage {
+  return { recordingId, intactPosition, confirmedPosition, reason };
+}
+
+function* isSupported(session: ArchiveSession): Task<boolean> {
+  return support.get(session) ?? (yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 })));
+}
+
+/** An archive that does not know a request ignores it, and answers the next one. @returns whether it knew it. */
+function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<boolean> {
+  if (session.archiveId === -1n) {
+    return false; // too old for the second request too
+  }
+  const request = send();
+  yield* answered(session.request('ArchiveIdRequest', {}));
+  session.abandon(request);
+  if (request.error !== undefined) {
+    throw request.error;
+  }
+  support.set(session, request.isDone);
+  return request.isDone;
+}
+
+function* answered<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
+  yield* until('AWAIT_ARCHIVE', () => request.isDone || undefined);
+  if (request.error !== undefined) {
+    throw request.error;
+  }
+  return request;
+}

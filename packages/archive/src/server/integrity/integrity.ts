@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Verifies recordings, notes their damage, and tells clients about it. Only a client removes damage. */
+import { RecordingDamageFlyweight } from '@aeron/codecs/archive';
+import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import { AtomicBuffer, toError } from '@aeron/core/internal';
+import type { EpochSpan } from '../../checksum/epoch-spans.ts';
+import { ArchiveError } from '../../errors/archive-error.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { noteDamage } from '../../storage/seal-changes.ts';
+import { type Damage, damageText } from '../../storage/seal-file.ts';
+import { termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
+import type { ArchiveServices } from '../archive-services.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import type { Recordings } from '../recording/recordings.ts';
+import { knownRecording } from '../rules/known-recording.ts';
+
+/** Bytes that one request verifies. That takes a few milliseconds. */
+const REQUEST_LENGTH = 2 * 1024 * 1024;
+/** Data that can't be read so many times in a row is damaged. */
+const READ_ATTEMPTS = 3;
+const MAX_REASON_LENGTH = 256;
+
+const message = new RecordingDamageFlyweight();
+const buffer = AtomicBuffer.allocate(2 * MAX_REASON_LENGTH);
+
+type ReadRange = Pick<VerifiedRange, 'position' | 'problem'> & { readonly isUnreadable?: true };
+
+export class Integrity {
+  readonly #services: ArchiveServices;
+  readonly #recordings: Recordings;
+
+  constructor(services: ArchiveServices, recordings: Recordings) {
+    this.#services = services;
+    this.#recordings = recordings;
+  }
+
+  /** Sends the known damage, the newest recordings first. */
+  list(request: ControlRequest, maxCount: number): void {
+    const { catalog } = this.#services;
+    const damaged = catalog.seals.all
+      .flatMap(({ descriptor, damage }) => {
+        const recording = damage && catalog.find(descriptor.recordingId);
+        return damage === undefined || recording === undefined ? [] : [{ recording, damage }];
+      })
+      .sort((a, b) => b.recording.recordingId - a.recording.recordingId);
+    for (const { recording, damage } of damaged.slice(0, Math.max(maxCount, 0))) {
+      this.#send(request, recording, damage);
+    }
+  }
+
+  /** @returns where to go on; -1 at the end or after damage was sent. @throws ArchiveError. */
+  verifyFor(request: ControlRequest, recordingId: number, position: number): number {
+    const { catalog } = this.#services;
+    const recording = knownRecording(catalog, recordingId);
+    const outcome = this.verify(recording, position, REQUEST_LENGTH);
+    if (outcome === undefined) {
+      throw new ArchiveError(
+        'INVALID_POSITION',
+        `no frame begins here: recordingId=${recordingId} position=${position}`,
+      );
+    }
+    const known = catalog.seals.get(recordingId)?.damage;
+    const atEnd = outcome === NULL_POSITION && known?.end !== 'intact' ? known : undefined;
+    const damage = typeof outcome === 'number' ? atEnd : { ...outcome, end: known?.end ?? outcome.end };
+    if (damage !== undefined) {
+      this.#send(request, recording, damage);
+    }
+    return typeof outcome === 'number' ? outcome : NULL_POSITION;
+  }
+
+  /**
+   * Verifies about `length` bytes, and notes damage.
+   *
+   * @returns the damage; else where to go on, or -1 at the end. Undefined if the position lies within an intact frame.
+   */
+  verify(recording: RecordingDescriptor, position: number, length: number): Damage | number | undefined {
+    const from = Math.max(position, recording.startPosition);
+    const end = this.#endOf(recording);
+    let range = this.#read(recording, from, Math.min(from + length, end));
+    if (range.problem === undefined) {
+      return range.position < end ? range.position : NULL_POSITION;
+    }
+    if (range.position === from && !range.isUnreadable) {
+      range = this.#read(recording, termStartOf(recording, from), from + 1); // the position may be what is wrong
+    }
+    return range.problem === undefined
+      ? undefined
+      : this.#note(recording, { position: range.position, end: 'intact', reason: range.problem });
+  }
+
+  /** Finds out whether damage has ended a replay at this position. */
+  onReplayFailed(recordingId: number, position: number): void {
+    const recording = this.#services.catalog.find(recordingId);
+    if (recording !== undefined && verifiedSpans(this.#services, recordingId) !== undefined) {
+      this.verify(recording, position, FRAME_ALIGNMENT);
+    }
+  }
+
+  #read(recording: RecordingDescriptor, from: number, to: number): ReadRange {
+    const { catalog, store } = this.#services;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return verifyFrames(store, recording, catalog.seals.get(recording.recordingId)?.spans ?? [], from, to);
+      } catch (error) {
+        if ((error as { readonly code?: unknown }).code !== 'EIO') {
+          throw error;
+        }
+        if (attempt === READ_ATTEMPTS) {
+          return { position: from, problem: toError(error).message, isUnreadable: true };
+        }
+      }
+    }
+  }
+
+  #note(recording: RecordingDescriptor, damage: Damage): Damage {
+    const { catalog, onError } = this.#services;
+    const known = catalog.seals.get(recording.recordingId)?.damage;
+    if (known === undefined || damage.position < known.position) {
+      onError(new ArchiveError('GENERIC', damageText(recording.recordingId, damage)));
+      try {
+        noteDamage(catalog, recording, damage);
+      } catch (error) {
+        onError(toError(error));
+      }
+    }
+    return damage;
+  }
+
+  #endOf({ recordingId, stopPosition }: RecordingDescriptor): number {
+    return this.#recordings.find(recordingId)?.position ?? stopPosition;
+  }
+
+  #send({ session, correlationId }: ControlRequest, recording: RecordingDescriptor, damage: Damage): void {
+    message.wrapAndApplyHeader(buffer, 0).set({
+      controlSessionId: session.sessionId,
+      correlationId,
+      recordingId: recording.recordingId,
+      intactPosition: damage.position,
+      confirmedPosition: damage.end === 'unknown' ? NULL_POSITION : this.#endOf(recording),
+      reason: damage.reason.slice(0, MAX_REASON_LENGTH),
+    });
+    session.responses.send(buffer, message.encodedLength);
+  }
+}
+
+/** What the frames of a recording are verified against; undefined if they are not verified. */
+export function verifiedSpans(
+  { catalog, config }: ArchiveServices,
+  recordingId: number,
+): readonly EpochSpan[] | undefined {
+  return catalog.seals.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);
+}

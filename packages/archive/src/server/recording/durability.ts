@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
+import { ArchiveError } from '../../errors/archive-error.ts';
+import type { RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
+import { FrameCursor } from '../../storage/frame-cursor.ts';
+import { findIntactEnd } from '../../storage/intact-end.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
+import { verifyFrames } from '../../storage/verify-frames.ts';
+import type { ArchiveServices } from '../archive-services.ts';
+
+type Services = Pick<ArchiveServices, 'catalog' | 'recorder' | 'store'>;
+
+export class Durability {
+  readonly #services: Services;
+  /** See `SyncedRecording`; by recording id. */
+  readonly #revisions = new Map<number, number>();
+  /** Recordings whose sync has failed. Another one could succeed although the operating system has dropped the data. */
+  readonly #failed = new Set<number>();
+  /** The last answers. They hold while a change of the catalog entry is not durable yet. */
+  readonly #confirmed = new Map<number, number>();
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  /** What the recorder needs to know. */
+  describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
+    const durablePosition = this.#services.catalog.durablePosition(recordingId);
+    return {
+      recordingId,
+      startPosition,
+      segmentFileLength,
+      termBufferLength,
+      durablePosition,
+      revision: this.revisionOf(recordingId),
+    };
+  }
+
+  revisionOf(recordingId: number): number {
+    return this.#revisions.get(recordingId) ?? 0;
+  }
+
+  /** Starts a sync of the data up to this position, unless it is durable. */
+  request(recording: RecordingDescriptor, position: number): void {
+    const synced = this.describe(recording);
+    if (synced.durablePosition < position && !this.#failed.has(recording.recordingId)) {
+      this.#services.recorder.send({ type: 'syncRecording', ...synced, position });
+    }
+  }
+
+  /**
+   * How far data and catalog entry are durable. It starts the sync of the entry.
+   *
+   * @throws ArchiveError if the wanted position can't become durable.
+   */
+  poll({ recordingId, startPosition }: RecordingDescriptor, wantedPosition: number): number {
+    const { catalog } = this.#services;
+    const position = catalog.durablePosition(recordingId);
+    if (position < wantedPosition && this.#failed.has(recordingId)) {
+      const facts = `recordingId=${recordingId} durablePosition=${position}`;
+      throw new ArchiveError('GENERIC', `a sync has failed, so the rest of the recording is not durable: ${facts}`);
+    }
+    if (catalog.pollDurable(recordingId)) {
+      this.#confirmed.set(recordingId, position);
+    }
+    return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
+  }
+
+  onDurable({ recordingId, position, revision }: RecordingDurableReply): void {
+    const { catalog } = this.#services;
+    if (revision === this.revisionOf(recordingId) && !this.#failed.has(recordingId)) {
+      catalog.setDurablePosition(recordingId, Math.max(position, catalog.durablePosition(recordingId)));
+      catalog.pollDurable(recordingId);
+    }
+  }
+
+  /** The catalog remembers it for the next start. */
+  onSyncFailed(recordingId: number): void {
+    const { catalog } = this.#services;
+    this.#failed.add(recordingId);
+    catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
+  }
+
+  /** The recording has lost its end. Other data may come to its positions. */
+  onCut(recordingId: number): void {
+    this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
+    this.#confirmed.delete(recordingId);
+  }
+
+  onPurged(recordingId: number): void {
+    this.#revisions.delete(recordingId);
+    this.#confirmed.delete(recordingId);
+    this.#failed.delete(recordingId);
+  }
+
+  /** Nothing is appended to data that may never reach the disk. @throws as `makeDurable`. */
+  prepareExtension(recording: RecordingDescriptor): void {
+    if (this.#failed.has(recording.recordingId)) {
+      this.makeDurable(recording);
+      this.#services.store.removeFollowing(recording, recording.stopPosition);
+    }
+  }
+
+  /**
+   * Checks the unsynced end of a stopped recording, writes it again, and blocks until it is on the disk.
+   *
+   * @throws ArchiveError if a part of it is gone; or what the file system reports.
+   */
+  makeDurable(recording: RecordingDescriptor): void {
+    const { catalog, store } = this.#services;
+    const { recordingId, stopPosition } = recording;
+    const from = catalog.durablePosition(recordingId);
+    const position = from < stopPosition ? this.#intactEnd(recording, from) : stopPosition;
+    if (position < stopPosition) {
+      throw new ArchiveError(
+        'GENERIC',
+        `unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
+      );
+    }
+    this.#failed.add(recordingId); // in case the next line throws
+    store.rewrite(recording, from, stopPosition);
+    catalog.setDurablePosition(recordingId, stopPosition);
+    this.#failed.delete(recordingId);
+  }
+
+  #intactEnd(recording: RecordingDescriptor, from: number): number {
+    const { catalog, store } = this.#services;
+    const seal = catalog.seals.get(recording.recordingId);
+    if (seal !== undefined) {
+      return verifyFrames(store, recording, seal.spans, from, recording.stopPosition).position;
+    }
+    const frame = new FrameCursor(store.files, store.directory, recording, from);
+    try {
+      return findIntactEnd(frame, true, undefined).position;
+    } finally {
+      frame.close();
+    }
+  }
+}

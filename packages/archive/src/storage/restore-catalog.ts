@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Checks the catalog and the seal files against each other, and restores each from the other one. Both hold the entry
+ * of a protected recording, with a checksum and a generation. The intact copy with the higher generation counts.
+ */
+import { RecordingState } from '@aeron/codecs/archive';
+import { spanOf } from '../checksum/epoch-spans.ts';
+import type { Catalog } from './catalog.ts';
+import { withForeignChanges } from './foreign-changes.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import type { RecoveryMark } from './recovery-mark.ts';
+import { listSealFiles, readSealFile, type SealContent, type SealRecord } from './seal-file.ts';
+import type { SegmentStore } from './segment-store.ts';
+
+/** Loads `catalog.seals`. Call it before any change. @returns the seal files as they were found, by recording id. */
+export function restoreCatalog(
+  catalog: Catalog,
+  store: SegmentStore,
+  notice: (text: string) => void,
+): ReadonlyMap<number, SealContent> {
+  const { files, directory } = store;
+  const marked = catalog.entries
+    .map(({ recordingId }) => recordingId)
+    .filter(
+      (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
+    );
+  const found = new Map<number, SealContent>();
+  for (const recordingId of new Set([...listSealFiles(files, directory), ...marked])) {
+    const content = readSealFile(files, directory, recordingId);
+    found.set(recordingId, content);
+    const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
+    if (outcome !== undefined) {
+      notice(`${outcome}: recordingId=${recordingId}`);
+    }
+  }
+  return found;
+}
+
+/** The record, with the durable position that the recorder has noted since. */
+export function confirmedRecord({ record, confirmation }: SealContent): SealRecord | undefined {
+  const isActive = record?.descriptor.stopPosition === NULL_POSITION;
+  return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
+    ? { ...record, durablePosition: Math.max(record.durablePosition, confirmation.position) }
+    : record;
+}
+
+/** @returns what was done, for people. */
+function restoreEntry(
+  catalog: Catalog,
+  store: SegmentStore,
+  recordingId: number,
+  record: SealRecord | undefined,
+): string | undefined {
+  const entry = catalog.describe(recordingId);
+  const mark = catalog.recoveryMark(recordingId);
+  const isIntact = entry !== undefined && mark !== undefined && mark.boot !== 0 && mark.generation > 0;
+  if (isIntact && mark.generation === record?.generation) {
+    catalog.seals.load(record);
+    return undefined;
+  }
+  if (isIntact && mark.generation > (record?.generation ?? 0)) {
+    catalog.putSealed(recordFromCatalog(entry, mark, record), 'always');
+    return 'restored a seal file from the catalog';
+  }
+  if (record === undefined) {
+    return giveUp(catalog, recordingId, entry);
+  }
+  if (
+    entry === undefined &&
+    record.durablePosition > record.descriptor.startPosition &&
+    !store.list().has(recordingId)
+  ) {
+    return giveUp(catalog, recordingId, entry); // the reference has purged it, and compacted the catalog
+  }
+  catalog.putSealed(isIntact || entry === undefined ? record : withForeignChanges(store, record, entry), 'always');
+  return 'restored a catalog entry that was old, damaged, or changed by another implementation';
+}
+
+/** It is not known where the missing epochs begin, so each frame may have any of them. */
+function recordFromCatalog(
+  descriptor: RecordingDescriptor,
+  { generation, durablePosition }: RecoveryMark,
+  old: SealRecord | undefined,
+): SealRecord {
+  const spans = (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
+  const isSameExtension =
+    old?.descriptor.stopPosition === NULL_POSITION &&
+    descriptor.stopPosition === NULL_POSITION &&
+    old.descriptor.correlationId === descriptor.correlationId;
+  const isCut = descriptor.stopPosition !== old?.descriptor.stopPosition;
+  return {
+    generation,
+    descriptor,
+    spans,
+    durablePosition: Math.max(durablePosition, isSameExtension ? old.durablePosition : 0),
+    damage: isCut ? undefined : old?.damage,
+  };
+}
+
+/** Neither copy can be trusted. The segment files stay, and the id is never used again. */
+function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescriptor | undefined): string | undefined {
+  const wasProtected = entry === undefined || catalog.recoveryMark(recordingId)?.boot === 0;
+  catalog.nextRecordingId = recordingId + 1;
+  if (wasProtected && entry?.state === RecordingState.VALID) {
+    catalog.update(recordingId, { state: RecordingState.INVALID });
+  }
+  catalog.makeDurable();
+  catalog.seals.remove(recordingId);
+  return wasProtected ? 'a recording is not listed any more, because no intact description of it is left' : undefined;
+}

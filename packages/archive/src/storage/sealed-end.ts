@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds where a protected recording ends after a restart, and tells a torn tail from damage. It changes nothing.
+ *
+ * Everything before the durable position was synced, so each flaw there is damage. Behind it, only what an unfinished
+ * write leaves is a torn tail. Everything else is damage too, since the durable position may lag after a power failure.
+ */
+import { UNSEALED } from '../checksum/epoch-spans.ts';
+import { joinDamage } from './catalog-rules.ts';
+import { NULL_POSITION } from './recording-descriptor.ts';
+import type { Damage, SealRecord } from './seal-file.ts';
+import { segmentBasePosition } from './segment-files.ts';
+import type { SegmentStore } from './segment-store.ts';
+import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
+
+/** So many epochs behind the last known one are recognised. */
+export const LATER_EPOCHS = 4096;
+
+export interface RestartFacts {
+  /** Whether unsynced writes may be lost. */
+  readonly mayLackBlocks: boolean;
+  /** Whether nothing beyond the durable position was ever confirmed. */
+  readonly isDurablePositionExact: boolean;
+  /** The generation in the seal file before it was restored. */
+  readonly sealGeneration: number;
+}
+
+export interface SealedEnd {
+  readonly stopPosition: number;
+  readonly damage: Damage | undefined;
+}
+
+export function findSealedEnd(store: SegmentStore, seal: SealRecord, facts: RestartFacts): SealedEnd {
+  const find = seal.descriptor.stopPosition === NULL_POSITION ? endOfActive : endOfStopped;
+  const { stopPosition, damage } = find(store, seal, facts);
+  const hasLaterFrame = hasEpoch(store, seal, stopPosition, seal.generation + 1, seal.generation + LATER_EPOCHS);
+  const reason = 'the catalog and the seal file are older than the segment files';
+  const outdated: Damage | undefined = hasLaterFrame ? { position: stopPosition, end: 'unknown', reason } : undefined;
+  return { stopPosition, damage: joinAll([outdated, damage, findShortSegment(store, seal)]) };
+}
+
+function endOfActive(store: SegmentStore, seal: SealRecord, facts: RestartFacts): SealedEnd {
+  const { descriptor, spans, durablePosition } = seal;
+  const last = verifyFrames(store, descriptor, spans, termStartOf(descriptor, durablePosition - 1), durablePosition);
+  const tail = verifyFrames(store, descriptor, spans, durablePosition, Number.POSITIVE_INFINITY);
+  const isSealLost = Math.max(last.lastEpoch, tail.lastEpoch) > facts.sealGeneration;
+  const damage = joinAll([
+    damageOf(last, facts.isDurablePositionExact ? 'damaged' : 'unknown'),
+    last.problem !== undefined || isTorn(store, seal, tail) ? undefined : damageOf(tail, 'unknown'),
+    isSealLost ? { position: tail.position, end: 'unknown', reason: 'the seal file is damaged or old' } : undefined,
+  ]);
+  return { stopPosition: tail.position, damage };
+}
+
+function endOfStopped(store: SegmentStore, seal: SealRecord, { mayLackBlocks }: RestartFacts): SealedEnd {
+  const { descriptor, spans, durablePosition } = seal;
+  const tail = verifyFrames(store, descriptor, spans, durablePosition, descriptor.stopPosition);
+  return tail.problem !== undefined && mayLackBlocks && isTorn(store, seal, tail)
+    ? { stopPosition: tail.position, damage: undefined }
+    : { stopPosition: descriptor.stopPosition, damage: damageOf(tail, 'damaged') };
+}
+
+function isTorn(store: SegmentStore, seal: SealRecord, { position, isUnwritten }: VerifiedRange): boolean {
+  const { descriptor, durablePosition, spans } = seal;
+  // The first sync of each segment, and of each epoch, is noted on the disk before it is confirmed.
+  const firstUnconfirmed = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
+  const span = spans.at(-1);
+  const epochStart = span?.minEpoch === span?.maxEpoch ? (span?.position ?? 0) : 0;
+  return (
+    isUnwritten || (durablePosition <= Math.max(firstUnconfirmed, epochStart) && isLeftOver(store, seal, position))
+  );
+}
+
+/** Whether the file has not got its length yet, or still has a frame that was cut off. */
+function isLeftOver(store: SegmentStore, seal: SealRecord, position: number): boolean {
+  const base = segmentBasePosition(seal.descriptor, position);
+  const length = store.lengthOf(seal.descriptor.recordingId, base) ?? 0;
+  return length < seal.descriptor.segmentFileLength || hasEpoch(store, seal, position, 1, seal.generation);
+}
+
+function hasEpoch(
+  store: SegmentStore,
+  { descriptor }: SealRecord,
+  position: number,
+  minEpoch: number,
+  maxEpoch: number,
+): boolean {
+  const spans = [{ position, minEpoch, maxEpoch }];
+  return verifyFrames(store, descriptor, spans, position, position + 1).lastEpoch !== UNSEALED;
+}
+
+/** Files that are missing or cut are found without reading the others. */
+function findShortSegment(store: SegmentStore, { descriptor, spans, durablePosition }: SealRecord): Damage | undefined {
+  const { recordingId, startPosition, segmentFileLength } = descriptor;
+  for (let base = segmentBasePosition(descriptor, startPosition); base < durablePosition; base += segmentFileLength) {
+    const end = Math.min(base + segmentFileLength, durablePosition);
+    if ((store.lengthOf(recordingId, base) ?? 0) < end - base) {
+      const range = verifyFrames(store, descriptor, spans, Math.max(base, startPosition), end);
+      if (range.problem !== undefined) {
+        return damageOf(range, end === durablePosition ? 'damaged' : 'intact');
+      }
+    }
+  }
+  return undefined;
+}
+
+function damageOf({ position, problem }: VerifiedRange, end: Damage['end']): Damage | undefined {
+  return problem === undefined ? undefined : { position, end, reason: problem };
+}
+
+function joinAll(findings: readonly (Damage | undefined)[]): Damage | undefined {
+  return findings.reduce((known, found) => (found === undefined ? known : joinDamage(known, found)), undefined);
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The seal records of all protected recordings, in memory and in their files. The catalog keeps them up to date. */
+import { RecordingState } from '@aeron/codecs/archive';
+import { type FileSync, type Files, replaceFile, startFileSync, syncFile } from '@aeron/core/internal';
+import { encodeSealLine, readSealFile, SEAL_RECORDS_OFFSET, type SealRecord, sealFilePath } from './seal-file.ts';
+
+/** A longer file is replaced when its recording stops, bytes. */
+const MAX_FILE_LENGTH = 256 * 1024;
+
+export class Seals {
+  readonly #files: Files;
+  readonly #directory: string;
+  readonly #records = new Map<number, SealRecord>();
+  /** Records that were appended, and whose sync has not failed. */
+  readonly #written = new WeakSet<SealRecord>();
+  readonly #durable = new WeakSet<SealRecord>();
+  readonly #syncs = new WeakMap<SealRecord, readonly FileSync[]>();
+
+  constructor(files: Files, directory: string) {
+    this.#files = files;
+    this.#directory = directory;
+  }
+
+  get all(): readonly SealRecord[] {
+    return [...this.#records.values()];
+  }
+
+  get(recordingId: number): SealRecord | undefined {
+    return this.#records.get(recordingId);
+  }
+
+  /** Takes in a record that was read from its file. */
+  load(record: SealRecord): void {
+    this.#records.set(record.descriptor.recordingId, record);
+    this.#durable.add(record);
+  }
+
+  /** Follows a change of the catalog, which has happened and does not depend on this copy. */
+  put(record: SealRecord, waitsForDisk: boolean): void {
+    const { recordingId, state } = record.descriptor;
+    this.#records.set(recordingId, record);
+    try {
+      if (state === RecordingState.DELETED) {
+        this.remove(recordingId);
+      } else if (waitsForDisk) {
+        this.store(record);
+      } else {
+        this.#append(record);
+      }
+    } catch {
+      // A full disk must not prevent a purge. `pollDurable` and `restoreFile` try again, and report the error.
+    }
+  }
+
+  /** Returns when the record is on the disk. */
+  store(record: SealRecord): void {
+    this.#append(record);
+    this.#written.delete(record);
+    syncFile(this.#files, sealFilePath(this.#directory, record.descriptor.recordingId));
+    this.#files.syncDirectory(this.#directory);
+    this.#durable.add(record);
+  }
+
+  remove(recordingId: number): void {
+    this.#records.delete(recordingId);
+    this.#files.deleteTree(sealFilePath(this.#directory, recordingId));
+  }
+
+  /** Syncs the record of a recording in the background. @returns whether that is done. @throws Error of the disk. */
+  pollDurable(recordingId: number): boolean {
+    const record = this.get(recordingId);
+    if (record === undefined || this.#durable.has(record)) {
+      return true;
+    }
+    const syncs = this.#syncs.get(record) ?? this.#startSyncs(record);
+    const error = syncs.find(({ state }) => state === 'failed')?.error;
+    if (error !== undefined) {
+      this.#syncs.delete(record);
+      this.#written.delete(record);
+      throw error;
+    }
+    return syncs.every(({ state }) => state === 'done');
+  }
+
+  /** Writes the record again if its file has lost it. @returns whether it had. */
+  restoreFile(recordingId: number): boolean {
+    const record = this.get(recordingId);
+    const isLost =
+      record !== undefined &&
+      readSealFile(this.#files, this.#directory, recordingId).record?.generation !== record.generation;
+    if (isLost) {
+      this.store(record);
+    }
+    return isLost;
+  }
+
+  #startSyncs(record: SealRecord): readonly FileSync[] {
+    if (!this.#written.has(record)) {
+      this.#append(record);
+    }
+    const path = sealFilePath(this.#directory, record.descriptor.recordingId);
+    const syncs = [startFileSync(this.#files, path), this.#files.startDirectorySync(this.#directory)];
+    this.#syncs.set(record, syncs);
+    return syncs;
+  }
+
+  #append(record: SealRecord): void {
+    const line = encodeSealLine(record);
+    const file = this.#files.open(sealFilePath(this.#directory, record.descriptor.recordingId), 'open-or-create');
+    try {
+      const offset = Math.max(file.length(), SEAL_RECORDS_OFFSET);
+      if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
+        replaceFile(this.#files, file.path, Buffer.concat([Buffer.alloc(SEAL_RECORDS_OFFSET), line]));
+      } else {
+        file.write(offset, line, 0, line.length);
+      }
+      this.#written.add(record);
+    } finally {
+      file.close();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it goes by the bytes alone. */
+import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core/internal';
+import type { EpochSpan } from '../checksum/epoch-spans.ts';
+import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import type { FrameFacts } from './frame-cursor.ts';
+import { SegmentReader } from './segment-reader.ts';
+import type { SegmentStore } from './segment-store.ts';
+
+/** A disk writes this many bytes wholly or not at all. */
+const SECTOR_LENGTH = 512;
+/** The longest frame, with the rest of its last sector. */
+const FRAME_ROOM = 64 * 1024 + SECTOR_LENGTH;
+const buffer = AtomicBuffer.allocate(4 * FRAME_ROOM);
+
+export interface VerifiedRange {
+  /** The end of the last intact frame. */
+  readonly position: number;
+  /** What is wrong there; undefined if the whole range is intact. */
+  readonly problem: string | undefined;
+  /** Whether the problem is one that an unfinished write leaves: sectors that are still zero. */
+  readonly isUnwritten: boolean;
+  /** The epoch of the last sealed frame. */
+  readonly lastEpoch: number;
+}
+
+type Flaw = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
+
+/** Verifies the frames that begin from `from` on and before `to`. @throws Error of the file system. */
+export function verifyFrames(
+  store: SegmentStore,
+  recording: FrameFacts,
+  spans: readonly EpochSpan[],
+  from: number,
+  to: number,
+): VerifiedRange {
+  const reader = new SegmentReader(store, recording);
+  const verifier = new FrameVerifier(recording, spans);
+  let position = from;
+  try {
+    while (position < to) {
+      const step = reader.open(position)
+        ? verifyBlock(reader, verifier, position, to)
+        : { problem: 'the segment file is missing', isUnwritten: true };
+      if (typeof step !== 'number') {
+        const problem = `${step.problem}: segmentFile=${reader.nameOf(position)}`;
+        return { ...step, problem, position, lastEpoch: verifier.lastEpoch };
+      }
+      position += step;
+    }
+    return { position, problem: undefined, isUnwritten: false, lastEpoch: verifier.lastEpoch };
+  } finally {
+    reader.close();
+  }
+}
+
+/** The nearest position at or before this one where a frame is sure to begin. */
+export function termStartOf({ startPosition, termBufferLength }: FrameFacts, position: number): number {
+  return Math.max(startPosition, position - (position % termBufferLength));
+}
+
+/** @returns how many bytes of the stream one read has shown to be intact, or the flaw of the first frame. */
+function verifyBlock(reader: SegmentReader, verifier: FrameVerifier, position: number, to: number): number | Flaw {
+  const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_ROOM));
+  const cut = { problem: 'the segment file is too short', isUnwritten: false };
+  if (length < DATA_HEADER_BLOCK_LENGTH) {
+    return cut;
+  }
+  const frameLength = buffer.getInt32(0);
+  const firstSectorEnd = SECTOR_LENGTH - (position % SECTOR_LENGTH);
+  const problem = verifier.headerProblem(buffer, 0, frameLength, position);
+  if (problem !== undefined) {
+    const isUnwritten = isZero(0, Math.min(firstSectorEnd, length));
+    return { problem: isUnwritten ? 'the data is missing' : problem, isUnwritten };
+  }
+  const storedLength = isPaddingFrame(buffer, 0) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+  if (storedLength > length) {
+    return cut;
+  }
+  if (!verifier.isIntact(buffer, 0, frameLength, position)) {
+    return { problem: 'the checksum does not match', isUnwritten: hasZeroSector(firstSectorEnd, storedLength) };
+  }
+  const end = verifier.intactEnd(buffer, 0, frameLength, Math.min(length, to - position), position);
+  return Math.max(end, alignFrame(frameLength));
+}
+
+function hasZeroSector(from: number, to: number): boolean {
+  for (let offset = from; offset < to; offset += SECTOR_LENGTH) {
+    if (isZero(offset, offset + SECTOR_LENGTH)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+function isZero(from: number, to: number): boolean {
+  return buffer.bytes.subarray(from, to).every((byte) => byte === 0);
+}
