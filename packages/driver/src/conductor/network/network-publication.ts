@@ -78,7 +78,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   override isWantedBy(link: SubscriptionLink): boolean {
-    return link.matchesPublication(this.endpoint.channel, this.streamId, this.sessionId);
+    return link.matchesPublication(this.endpoint, this.streamId, this.sessionId);
   }
 
   /** The sender no longer uses the log, the counters and the shared state. */

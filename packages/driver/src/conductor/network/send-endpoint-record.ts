@@ -19,6 +19,8 @@ export class SendEndpointRecord extends EndpointRecord {
   remoteAddress: SocketAddress;
   /** Only for multi-destination channels. */
   readonly destinationCount: AtomicCounter | undefined;
+  /** Undefined until the socket is open. */
+  boundPort: number | undefined;
   #refCount = 0;
 
   /** Allocates the counters. */
@@ -43,6 +45,19 @@ export class SendEndpointRecord extends EndpointRecord {
 
   decRef(): void {
     this.#refCount--;
+  }
+
+  /** Whether a spy with this channel means this endpoint. It may name the control port that the system has chosen. */
+  isNamedBy(spied: UdpChannel): boolean {
+    const { canonicalForm, hasExplicitControl, localControl, remoteData } = this.channel;
+    const namesChosenPort =
+      hasExplicitControl &&
+      localControl.port === 0 &&
+      spied.localControl.port === this.boundPort &&
+      spied.localControl.address === localControl.address &&
+      spied.remoteData.port === remoteData.port &&
+      spied.remoteData.address === remoteData.address;
+    return namesChosenPort || spied.canonicalForm === canonicalForm;
   }
 
   matchesTag(channel: UdpChannel): boolean {

@@ -51,6 +51,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     if (endpoint?.status.state === 'OPENING') {
       const boundAddress = formatSocketAddress(localAddress);
       showBoundAddress(this.services.counters, endpoint.localAddress, boundAddress);
+      endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
     }
   }

@@ -57,6 +57,14 @@ describe('a spy', () => {
     expect(namesOf(scene.addSubscription('aeron-spy:aeron:udp?tags=9'))).toContain('ON_AVAILABLE_IMAGE');
   });
 
+  it('finds a publication by the control port that the system has chosen', () => {
+    const scene = new NetworkScene();
+    const channel = (port: number): string => `aeron:udp?control=127.0.0.1:${port}|control-mode=dynamic`;
+    scene.publication(channel(0));
+    expect(namesOf(scene.addSubscription(`aeron-spy:${channel(30_000)}`))).toContain('ON_AVAILABLE_IMAGE');
+    expect(namesOf(scene.addSubscription(`aeron-spy:${channel(30_001)}`))).not.toContain('ON_AVAILABLE_IMAGE');
+  });
+
   it('limits the publisher', () => {
     const scene = new NetworkScene();
     const publication = scene.publication();

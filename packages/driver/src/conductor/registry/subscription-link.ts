@@ -3,10 +3,12 @@
  * A subscription of a client, the streams that it reads, and its position in each of them. A subscription with IPC or spy destinations has
  * one link for each of them, all with the same registration id. Conductor only.
  */
+
 import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
 import type { DriverEvents } from '../../events/driver-events.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import type { ReceiveEndpointRecord } from '../network/receive-endpoint-record.ts';
+import type { SendEndpointRecord } from '../network/send-endpoint-record.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { AeronClient } from './aeron-client.ts';
 
@@ -103,13 +105,13 @@ export class SubscriptionLink implements ManagedResource {
   }
 
   /** For spies. */
-  matchesPublication(channel: UdpChannel, streamId: number, sessionId: number): boolean {
+  matchesPublication(endpoint: SendEndpointRecord, streamId: number, sessionId: number): boolean {
     const spied = this.spiedChannel;
     if (spied === undefined || this.streamId !== streamId) {
       return false;
     }
-    const isSameTag = spied.tag !== undefined && spied.tag === channel.tag;
-    return isSameTag || (this.wantsSession(sessionId) && spied.canonicalForm === channel.canonicalForm);
+    const isSameTag = spied.tag !== undefined && spied.tag === endpoint.channel.tag;
+    return isSameTag || (this.wantsSession(sessionId) && endpoint.isNamedBy(spied));
   }
 
   /** Its client is checked before it in the same tick. */
