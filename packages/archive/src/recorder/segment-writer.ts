@@ -85,6 +85,13 @@ export class SegmentWriter {
     if (secondHalfLength > 0) {
       this.#prepareNext(2 * secondHalfLength);
     }
+    if (segmentOffset + length === segmentFileLength) {
+      try {
+        this.#rollOver(); // as in the reference, an empty segment follows a full one
+      } catch {
+        // Only a further block needs the file. Its append tries again, and reports the error.
+      }
+    }
   }
 
   /**

@@ -172,6 +172,7 @@ it('a torn frame ends a strict start, and is cut off and counted by a normal one
   await open();
   const { recordingId } = await record(1);
   const file = stage.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write');
+  stage.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`); // it follows a complete write only
   file.truncate(SEGMENT_LENGTH - 512);
   file.truncate(SEGMENT_LENGTH);
   await expect(restart({ strictRecovery: true })).rejects.toThrow('recording is damaged: recordingId=0 position=64512');

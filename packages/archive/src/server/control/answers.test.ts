@@ -36,6 +36,18 @@ it('a subscription counts towards the limit only until its first recording has e
   await expect(client.ask('StartRecordingRequest', { ...STREAM, streamId: 1002 })).rejects.toThrow('max concurrent');
 });
 
+it('stopping one recording leaves the others of its subscription active, and blocks no new publisher', async () => {
+  const { stage, client, startId } = await recording();
+  const addPublisher = () => stage.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
+  const nextSignal = () => client.messageFor('RecordingSignalEvent', startId);
+  await addPublisher();
+  await nextSignal();
+  await client.ask('StopRecordingByIdentityRequest', { recordingId: 0 });
+  await addPublisher();
+  expect(await nextSignal()).toMatchObject({ recordingId: 0, signal: RecordingSignal.STOP });
+  expect(await nextSignal()).toMatchObject({ recordingId: 2, signal: RecordingSignal.START });
+});
+
 it('a stop request is served although its client has closed the response channel', async () => {
   const { stage, client } = await recording();
   client.closeResponses();

@@ -59,13 +59,13 @@ export const REQUESTS: RequestTable = {
     recordings.start(request, { ...requestedRecording(message), isAutoStop: message.autoStop }),
   ),
   ExtendRecordingRequest: answeredInOrder((message, { recordings }, request) =>
-    recordings.start(request, { ...requestedRecording(message), extendedRecordingId: possibleId(message.recordingId) }),
+    recordings.start(request, { ...requestedRecording(message), extendedRecordingId: message.recordingId }),
   ),
   ExtendRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
     recordings.start(request, {
       ...requestedRecording(message),
       isAutoStop: message.autoStop,
-      extendedRecordingId: possibleId(message.recordingId),
+      extendedRecordingId: message.recordingId,
     }),
   ),
   StopRecordingRequest: answeredLater(({ channel, streamId }, { recordings }, request) =>
@@ -131,8 +131,8 @@ export const REQUESTS: RequestTable = {
   PurgeSegmentsRequest: ({ recordingId, newStartPosition }, { segments }, request) =>
     segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
   AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
-  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments }, request) =>
-    segments.migrate(request, possibleId(srcRecordingId), possibleId(dstRecordingId)),
+  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, services }, request) =>
+    segments.migrate(request, knownRecording(services.catalog, srcRecordingId).recordingId, possibleId(dstRecordingId)),
   UpdateChannelRequest: answeredLater(updateChannel),
 
   StartPositionRequest: ({ recordingId }, { services }) => knownRecording(services.catalog, recordingId).startPosition,
@@ -192,7 +192,7 @@ function requestedReplay(
 ): RequestedReplay {
   const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength } = message;
   const requested = {
-    recordingId: possibleId(recordingId),
+    recordingId,
     position,
     length,
     streamId: replayStreamId,

@@ -43,6 +43,7 @@ export class RecordingSubscription implements Session {
   readonly #recordings = new Set<ActiveRecording>();
   #subscription: Subscription | undefined;
   #isStopped = false;
+  #isRetired = false;
   #hasHadImage = false;
 
   constructor(
@@ -75,22 +76,23 @@ export class RecordingSubscription implements Session {
     return this.#recordings;
   }
 
-  /** Whether no further recording will begin. */
+  /** Whether it is gone for clients. */
   get isStopped(): boolean {
-    return this.#isStopped;
+    return this.#isStopped || this.#isRetired;
   }
 
   /** The images are needed until their recordings have stopped. */
   get isDone(): boolean {
-    return this.#isStopped && this.#recordings.size === 0;
+    return this.isStopped && this.#recordings.size === 0;
   }
 
   get awaitsFirstImage(): boolean {
     return !this.#hasHadImage && !this.#isStopped;
   }
 
-  ignoreNewImages(): void {
-    this.#isStopped = true;
+  /** It ends with its last recording. Until then it records new images, which would otherwise block their publishers. */
+  retire(): void {
+    this.#isRetired = true;
   }
 
   /** Stops its recordings, and begins no more. */
@@ -111,7 +113,7 @@ export class RecordingSubscription implements Session {
   }
 
   doWork(nowNs: number): number {
-    if (this.#isStopped) {
+    if (this.#isStopped || this.isDone) {
       return 0;
     }
     if (this.#subscription === undefined) {

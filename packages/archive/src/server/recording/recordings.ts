@@ -10,7 +10,7 @@ import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import { checkDescribable, recordingKey, strippedChannel } from '../rules/channels.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import { knownRecording, possibleId } from '../rules/known-recording.ts';
 import type { Deletions } from '../segments/deletions.ts';
 import type { ActiveRecording } from './active-recording.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
@@ -24,7 +24,7 @@ export interface RequestedRecording {
   /** Whether the first recording that stops ends the subscription. */
   readonly isAutoStop: boolean;
   /** Recording to continue. Left out: each image becomes a new recording. */
-  readonly extendedRecordingId?: number;
+  readonly extendedRecordingId?: number | bigint;
   /** Identifies the stream. By default it is made of channel and stream id, by which clients can then stop the recording. */
   readonly key?: string;
 }
@@ -63,8 +63,10 @@ export class Recordings {
    * @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
-    const { channel, streamId, isLocal, isAutoStop, extendedRecordingId } = requested;
-    this.#checkLimit(extendedRecordingId === undefined ? 'reached' : 'reached at');
+    const { channel, streamId, isLocal, isAutoStop } = requested;
+    this.#checkLimit(requested.extendedRecordingId === undefined ? 'reached' : 'reached at');
+    const extendedRecordingId =
+      requested.extendedRecordingId === undefined ? undefined : possibleId(requested.extendedRecordingId);
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
@@ -126,7 +128,7 @@ export class Recordings {
   stopRecording(recordingId: number): boolean {
     knownRecording(this.#services.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
-    subscription?.ignoreNewImages();
+    subscription?.retire();
     this.find(recordingId)?.stop('stop recording by identity');
     return subscription !== undefined;
   }

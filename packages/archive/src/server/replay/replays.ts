@@ -25,7 +25,7 @@ import { ActiveReplay, type ActiveReplayFacts } from './active-replay.ts';
 
 /** A part of a recording that a client wants. */
 export interface RequestedReplay {
-  readonly recordingId: number;
+  readonly recordingId: number | bigint;
   /** See `replayRange`. */
   readonly position: number;
   readonly length: number;
@@ -88,7 +88,7 @@ export class Replays {
       range,
       ...this.#channelOf(requested, recording, range.replayPosition),
       streamId: requested.streamId,
-      fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength, recording),
+      fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength),
       isRecordingStarting: () => {
         const active = this.#recordings.find(recording.recordingId);
         return active !== undefined && active.positionCounter === undefined;
@@ -157,11 +157,8 @@ export class Replays {
       : counterReference(this.#services.aeron.countersReader, counter.id);
   }
 
-  #fileIoMaxLength(wanted: number, { mtuLength }: RecordingDescriptor): number {
+  #fileIoMaxLength(wanted: number): number {
     const { fileIoMaxLength } = this.#services.config;
-    if (wanted > 0 && wanted < mtuLength) {
-      throw new ArchiveError('GENERIC', `fileIoMaxLength=${wanted} < mtuLength=${mtuLength}`);
-    }
     return wanted > 0 ? Math.min(wanted, fileIoMaxLength) : fileIoMaxLength;
   }
 

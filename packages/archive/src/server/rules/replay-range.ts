@@ -13,6 +13,8 @@ export interface ReplayRequestRange {
   readonly position: number;
   /** Bytes, REPLAY_ALL_AND_FOLLOW or REPLAY_ALL_AND_STOP. */
   readonly length: number;
+  /** Most bytes to read at once; 0 or less for the setting of the archive. */
+  readonly fileIoMaxLength?: number;
 }
 
 export interface ReplayRange {
@@ -26,11 +28,11 @@ export interface ReplayRange {
  * @throws ArchiveError for a range that the recording does not have.
  */
 export function replayRange(
-  recording: Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'stopPosition'>,
-  { position, length }: ReplayRequestRange,
+  recording: Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'stopPosition' | 'mtuLength'>,
+  { position, length, fileIoMaxLength = 0 }: ReplayRequestRange,
   limitPosition: number | undefined,
 ): ReplayRange {
-  const { recordingId, startPosition, stopPosition } = recording;
+  const { recordingId, startPosition, stopPosition, mtuLength } = recording;
   const isLive = limitPosition !== undefined;
   const endPosition = limitPosition ?? stopPosition;
   const replayPosition = position === FROM_START ? startPosition : position;
@@ -45,6 +47,9 @@ export function replayRange(
   }
   // More may come at the end of a live recording. An empty one that has stopped can only be replayed by asking for its start.
   const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
+  if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
+    throw new ArchiveError('GENERIC', `fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);
+  }
   if (isBehindStop || replayPosition > endPosition) {
     const text = `must be less than the limit position=${isBehindStop ? stopPosition : endPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);

@@ -39,9 +39,9 @@ describe('the range of a replay', () => {
   const STOP = 4096;
   const LIVE = 8192;
   const NO_LIMIT = 2 ** 63;
-  const stopped = { recordingId: 7, startPosition: START, stopPosition: STOP };
-  const live = { recordingId: 7, startPosition: START, stopPosition: -1 };
-  const empty = { recordingId: 7, startPosition: START, stopPosition: START };
+  const stopped = { recordingId: 7, mtuLength: 1408, startPosition: START, stopPosition: STOP };
+  const live = { recordingId: 7, mtuLength: 1408, startPosition: START, stopPosition: -1 };
+  const empty = { recordingId: 7, mtuLength: 1408, startPosition: START, stopPosition: START };
 
   it.each([
     ['all of a stopped one', stopped, undefined, FROM_START, REPLAY_ALL_AND_FOLLOW, START, STOP],

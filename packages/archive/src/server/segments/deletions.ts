@@ -64,8 +64,15 @@ export class Deletions {
       pendingChanges.remove(change);
       throw error;
     }
+    const isPrepared = isReady();
+    if (isPrepared) {
+      prepare(); // before the client gets its answer
+    }
+    const blocksOthers = !isPrepared || fileNames.length > 0;
     const onClosed = (isComplete: boolean): void => {
-      this.#active.delete(recordingId);
+      if (blocksOthers) {
+        this.#active.delete(recordingId);
+      }
       if (isComplete) {
         pendingChanges.remove(change);
       }
@@ -75,8 +82,17 @@ export class Deletions {
       this.#lastTurnNs = nowNs;
       return isFree;
     };
-    const facts = { recordingId, fileNames, isReady, prepare, takeTurn, onClosed };
-    this.#active.set(recordingId, plan);
+    const facts = {
+      recordingId,
+      fileNames,
+      isReady,
+      prepare: isPrepared ? () => undefined : prepare,
+      takeTurn,
+      onClosed,
+    };
+    if (blocksOthers) {
+      this.#active.set(recordingId, plan);
+    }
     sessions.add(new SegmentDeletion(this.#services, request, facts));
     return fileNames.length;
   }

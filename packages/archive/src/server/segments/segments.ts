@@ -176,9 +176,7 @@ export class Segments {
     }
     pendingChanges.remove(migration);
     const emptySegments = this.#fileNames(sourceId, (base) => base >= source.stopPosition);
-    if (migration.renames.length > 0 || emptySegments.length > 0) {
-      deletions.start(request, { recordingId: sourceId, fileNames: emptySegments });
-    }
+    deletions.start(request, { recordingId: sourceId, isAtEnd: true, fileNames: emptySegments });
     return migration.renames.length;
   }
 
