@@ -22,6 +22,12 @@ const PROPERTIES = {
   'aeron.archive.segment.file.length': '128k',
   'aeron.counters.buffer.length': '1m',
   'aeron.archive.dir': '/var/archive',
+  'aeron.cluster.dir': '/var/cluster',
+  'aeron.cluster.members': '0,a:9002,a:9003,a:9004,a:9005,a:9001',
+  'aeron.cluster.member.id': '0',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
+  // A simulated sync takes a millisecond, which would hide a timer.
+  'aeron.archive.file.sync.level': '0',
 };
 
 export class SleepyWorld {

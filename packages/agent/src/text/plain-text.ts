@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Building blocks of log text. Escapes external input, so that it can't end a quoted text or start a new line. */
 import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
-import { NS_PER_S } from '@aeron/core/internal';
+import { NS_PER_SECOND } from '@aeron/core/internal';
 
 /** Replaces the rest of a record that ends too early. */
 export const CUT = '...';
@@ -10,8 +10,8 @@ const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\
 
 /** Formats a time as `[seconds.nnnnnnnnn]`. */
 export function timestamp(timeNs: number): string {
-  const seconds = Math.floor(timeNs / NS_PER_S);
-  return `[${seconds}.${String(timeNs - seconds * NS_PER_S).padStart(9, '0')}]`;
+  const seconds = Math.floor(timeNs / NS_PER_SECOND);
+  return `[${seconds}.${String(timeNs - seconds * NS_PER_SECOND).padStart(9, '0')}]`;
 }
 
 /** Escapes the control characters of a text without quotes. */

@@ -8,6 +8,7 @@
 import {
   checkedPartsLength,
   isConnected,
+  LOG_METADATA_WAKE_TOPICS_OFFSET,
   type LogBuffers,
   logTopic,
   PublicationLog,
@@ -19,7 +20,7 @@ import {
   watchLimit,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
-import { NO_TOPIC, type Topic, type Watch } from '@aeron/core/internal';
+import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/internal';
 import type { PublicationParameters, PublicationPort, WaitOptions } from '../conductor/ports.ts';
 import { waitFor } from '../streams/wait-for.ts';
 import type { Interest } from '../waiting/interest.ts';
@@ -242,8 +243,9 @@ export abstract class Publication {
     if (result === TRY_OTHERWISE) {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
-    if (result > 0) {
-      this.dataTopic.signal();
+    // The first step of `signal`, inline: V8 inlines only a limited amount of code into the caller's loop.
+    if (((log.metadataWords[LOG_METADATA_WAKE_TOPICS_OFFSET >> 2] as number) & TOPIC_FLAGS) !== 0) {
+      this.signalled(result);
     }
     // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is inlined, as
     // this small method is. `| 0` above tells the compiler that both results are integers, so that it allocates neither.

@@ -368,10 +368,6 @@ export class Image extends ImageState {
     }
     const changedBits = (this.counterValues.int32[this.counterOffset >> 2] as number) ^ position;
     this.counterValues.putInt64Release(this.counterOffset, position);
-    this.#signal(changedBits);
-  }
-
-  #signal(changedBits: number): void {
     if ((changedBits & this.stepMask) !== 0) {
       this.consumedTopic.signal();
     }
@@ -385,18 +381,15 @@ export class Image extends ImageState {
   #publishInTerm(termBeginPosition: number, offset: number): void {
     const words = this.counterValues.int32;
     const word = this.counterOffset >> 2;
+    const low = (this.#termBeginLow + offset) | 0;
     // Inside a term only the low word changes. The term may have changed if the handler has polled, too.
     if (
       termBeginPosition === this.#termBeginPosition &&
       offset < this.#readableLength &&
-      words[word + 1] === this.#termBeginHigh
+      words[word + 1] === this.#termBeginHigh &&
+      (((words[word] as number) ^ low) & this.stepMask) === 0
     ) {
-      const low = (this.#termBeginLow + offset) | 0;
-      const changedBits = (words[word] as number) ^ low;
       storeInt32Release(words, word, low);
-      if ((changedBits & this.stepMask) !== 0) {
-        this.#signal(changedBits);
-      }
     } else {
       this.#publish(termBeginPosition + offset);
     }

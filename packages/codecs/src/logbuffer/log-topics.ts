@@ -10,7 +10,7 @@ import {
 
 /**
  * `data`: there are new frames, or the stream has ended. `window`: the publisher's limit or connection has changed.
- * `consumed`: a subscriber has moved on by a step.
+ * `consumed`: a subscriber has moved on by a step. `Publication.offer` relies on `data` being the first.
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 

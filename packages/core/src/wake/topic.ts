@@ -27,9 +27,9 @@ const STATE = 0;
 const TOKEN = 1;
 const SLEEPERS = 2;
 
-const FENCED = 1;
 const ARMED = 2;
-const FLAGS = FENCED | ARMED;
+/** ARMED, and the lowest bit, which asks for a fence. `signal` does nothing while both are clear in the first word. */
+export const TOPIC_FLAGS = 3;
 const EPOCH_STEP = 4;
 const SIGNALS_UNTIL_UNFENCED = 256;
 const NO_WORDS = new Int32Array(TOPIC_LENGTH >> 2);
@@ -64,7 +64,7 @@ export class Topic {
 
   /** Wakes those who wait. Call it after the work is in shared memory. It costs one load while nobody sleeps. */
   signal(): void {
-    if (((this.#words[STATE] as number) & FLAGS) !== 0) {
+    if (((this.#words[STATE] as number) & TOPIC_FLAGS) !== 0) {
       this.#signalFenced();
     }
   }
@@ -72,7 +72,7 @@ export class Topic {
   /** Asks for one wake-up. The caller needs a fence before it polls again. @returns the epoch, which is not negative. */
   arm(slot: number): number {
     Atomics.or(this.#words, SLEEPERS + (slot >> 5), 1 << slot);
-    return Atomics.or(this.#words, STATE, FLAGS) >>> 2;
+    return Atomics.or(this.#words, STATE, TOPIC_FLAGS) >>> 2;
   }
 
   #signalFenced(): void {
@@ -83,7 +83,7 @@ export class Topic {
       this.#wakeSleepers();
     } else if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
       this.#unheardCount = 0;
-      Atomics.compareExchange(this.#words, STATE, state, ((state & ~FLAGS) + EPOCH_STEP) | 0);
+      Atomics.compareExchange(this.#words, STATE, state, ((state & ~TOPIC_FLAGS) + EPOCH_STEP) | 0);
     }
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Doorbell, Doorbells, Platform, WaitResult } from '../../ports.ts';
 import { nodePlatform } from '../node-platform.ts';
@@ -56,6 +56,11 @@ const LONG_NS = 20e9;
     await ended;
     expect(sync.state).toBe('done');
     file.close();
+  });
+
+  it('can be read by those who may write them, and by nobody else', () => {
+    const { mode } = statSync(`${directory}/bell`);
+    expect(mode & 0o444).toBe((mode & 0o222) << 1);
   });
 
   it('do not follow a link, which another user may have planted', () => {

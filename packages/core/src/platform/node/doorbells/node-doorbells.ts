@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Doorbells as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
+
+import { chmodSync, statSync } from 'node:fs';
 import type { BellPush, Doorbell, Doorbells, WaitResult } from '../../ports.ts';
-import { NS_PER_S } from '../../time-units.ts';
+import { NS_PER_SECOND } from '../../time-units.ts';
 import { POLLIN } from '../datagram/batch/linux-constants.ts';
 import { tryLock } from '../file-lock.ts';
 import { Fifo } from './fifo.ts';
 import { type NativeCalls, nativeCalls } from './native-calls.ts';
 
-/** The umask decides, as for all files of a driver. */
-const MODE = 0o666;
+/** The umask decides who may write, as for all files of a driver. */
+const MODE = 0o222;
 /** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
 const BELL = 0;
 const SOCKETS = 2;
@@ -41,7 +43,13 @@ class NodeDoorbells implements Doorbells {
   }
 
   create(path: string): boolean {
-    return this.#native.mkfifo(path, MODE) === 0;
+    if (this.#native.mkfifo(path, MODE) !== 0) {
+      return false;
+    }
+    // Only writers may read, because a reader can take a ring away from the sleeper.
+    const writers = statSync(path).mode & MODE;
+    chmodSync(path, writers | (writers << 1));
+    return true;
   }
 
   claim(path: string): Doorbell | undefined {
@@ -66,8 +74,8 @@ class NodeDoorbells implements Doorbells {
     const polled = this.#polled;
     polled[BELL] = fifo?.descriptor ?? NO_DESCRIPTOR;
     polled[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
-    this.#timespec[0] = timeoutNs / NS_PER_S;
-    this.#timespec[2] = timeoutNs % NS_PER_S;
+    this.#timespec[0] = timeoutNs / NS_PER_SECOND;
+    this.#timespec[2] = timeoutNs % NS_PER_SECOND;
     const count = this.#native.ppoll(polled, 3, this.#timespec, null);
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call

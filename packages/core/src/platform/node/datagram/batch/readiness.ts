@@ -6,7 +6,7 @@
  * @hot
  */
 import { performance } from 'node:perf_hooks';
-import { NS_PER_S } from '../../../time-units.ts';
+import { NS_PER_SECOND } from '../../../time-units.ts';
 import { EPOLL_CTL_ADD, EPOLLIN, POLLIN } from './linux-constants.ts';
 import { NativeBlock } from './native-block.ts';
 import { type NativeSockets, systemCallError } from './native-sockets.ts';
@@ -112,9 +112,9 @@ export class Readiness {
       return;
     }
     const block = this.#block;
-    const seconds = floor(timeoutNs / NS_PER_S);
+    const seconds = floor(timeoutNs / NS_PER_SECOND);
     block.putWord(TIMEOUT, seconds);
-    block.putWord(TIMEOUT + 8, timeoutNs - seconds * NS_PER_S);
+    block.putWord(TIMEOUT + 8, timeoutNs - seconds * NS_PER_SECOND);
     this.#native.ppoll(block.bytes, this.#epoll < 0 ? 0 : 1, this.#timeout, null);
   }
 
