@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Shows that a cluster survives its leader: starts three nodes, counts through them, kills the leader half-way, and checks that every number was counted once.
+ * Then it damages the log of the killed node, which repairs it.
  * `npm start -- cluster` runs it. The exit status is 1 if a number is missing or came twice.
  */
 import { setTimeout } from 'node:timers/promises';
@@ -19,7 +20,7 @@ const HEARTBEAT_TIMEOUT = 'aeron.cluster.leader.heartbeat.timeout';
 await runProgram('cluster-demo', async (interruption) => {
   const options = parseOptions({
     name: 'cluster-demo',
-    description: 'Counts through a cluster of three nodes on this machine, and kills the leader half-way.',
+    description: 'Counts through a cluster of three nodes on this machine, kills the leader, and damages its log.',
     options: ['messages'],
     defaults: {
       'aeron.sample.messages': '10000',
@@ -37,18 +38,19 @@ await runProgram('cluster-demo', async (interruption) => {
   await using view = await AeronView.launch({ directories: [cluster.folder] });
   console.log(`Watch them live at ${view.url} (they run as long as you watch)`);
   const stopping = AbortSignal.any([interruption, cluster.failed]);
-  await cluster.awaitLeader(stopping);
+  await cluster.awaitOutput(/member \d+ leads/, stopping);
   console.log(`They have elected a leader after ${seconds(performance.now() - startMs)}.`);
 
   await using session = await connect(options, stopping);
   const { ingressEndpoints } = cluster;
   await using client = await connectCluster(session, { ...options, settings: { ...settings, ingressEndpoints } });
   console.log(`Counting to ${total}. A number counts when a majority of the nodes has it.`);
+  let leader = 0;
   const { counted, duplicates, repeated, outageMs } = await count(client, {
     total,
     signal: session.stopping,
     onHalf: () => {
-      const leader = client.session?.leaderMemberId ?? 0;
+      leader = client.session?.leaderMemberId ?? 0;
       console.log(`Half of them are answered. Killing the leader, member ${leader}: kill -9 ${cluster.kill(leader)}`);
     },
   });
@@ -64,6 +66,13 @@ await runProgram('cluster-demo', async (interruption) => {
       : `FAILED: ${counted} of ${total} numbers are counted, and ${duplicates} messages came twice.`,
   );
   process.exitCode = isIntact ? 0 : 1;
+
+  console.log(`Flipping one bit in the log of member ${leader}, and starting it again.`);
+  const damagedMs = performance.now();
+  await cluster.damageAndRevive(leader);
+  console.log(`It does not vote, because ${await cluster.awaitOutput(/the log is damaged: .*/, stopping)}`);
+  await cluster.awaitOutput(/the repair is complete/, stopping);
+  console.log(`It has repaired its log from the others after ${seconds(performance.now() - damagedMs)}.`);
   while (view.isWatched && !stopping.aborted) {
     await setTimeout(200);
   }

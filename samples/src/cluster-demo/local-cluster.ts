@@ -2,7 +2,7 @@
 /** Three nodes on this machine, started by `aeron-cluster dev` as from a terminal. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,6 +13,8 @@ const NODES = 3;
 const PROGRAM = fileURLToPath(new URL('./bin/aeron-cluster.js', import.meta.resolve('@aeron/cluster')));
 /** Printed with a failure. */
 const LAST_LINES = 10;
+/** Of a byte in the first entry of the log. */
+const DAMAGED_OFFSET = 50;
 
 export class LocalCluster implements AsyncDisposable {
   /** Aborted if a node ends by itself. The reason is an error with the last output of the nodes. */
@@ -63,11 +65,24 @@ export class LocalCluster implements AsyncDisposable {
     return this.#ingressEndpoints;
   }
 
-  /** Waits for the first leader. @throws the reason of the signal. */
-  async awaitLeader(signal: AbortSignal): Promise<void> {
-    while (!this.#output.some((line) => /member \d+ leads/.test(line))) {
+  /** Waits until a node has printed a matching line. @returns the match. @throws the reason of the signal. */
+  async awaitOutput(pattern: RegExp, signal: AbortSignal): Promise<string> {
+    for (;;) {
+      const [text] = pattern.exec(this.#output.join('\n')) ?? [];
+      if (text !== undefined) {
+        return text;
+      }
       await once(this.#launcher.stdout ?? this.#launcher, 'data', { signal }).catch(() => signal.throwIfAborted());
     }
+  }
+
+  /** Flips a bit in the log of a killed node, and starts the node again. */
+  async damageAndRevive(memberId: number): Promise<void> {
+    await using file = await open(join(this.folder, `node${memberId}`, 'archive', '0-0.rec'), 'r+');
+    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, DAMAGED_OFFSET);
+    await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, DAMAGED_OFFSET);
+    this.#killed.delete(memberId);
+    this.#launcher.kill('SIGUSR2');
   }
 
   /** Kills a node as a power failure would. @returns its process id. */
