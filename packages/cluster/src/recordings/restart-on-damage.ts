@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ArchiveSession } from '@aeron/archive';
+import { listDamage } from '@aeron/archive/internal';
 import { polling, type Task, toError } from '@aeron/core/internal';
 import { restartRequest } from '../restart-request.ts';
-import { listDamage } from './damage.ts';
 
 /** Runs a step of the start. If it fails on damage that arose after the verification, the member starts again. */
 export function* restartOnDamage<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {

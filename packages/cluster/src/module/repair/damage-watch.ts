@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** While a member runs: scrubs the cluster directory, and acts on damage that the archive has found. See ADR 106. */
 
+import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { maySitOut } from '../../consensus/plan-rejoin.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
-import { listDamage, type RecordingDamage } from '../../recordings/damage.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { ControlToggle } from '../control-toggle.ts';
 import type { LogContext } from '../log/log-context.ts';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Before a member votes, it verifies all that it will load: one set of snapshots, and the log after it. */
 import type { ArchiveSession } from '@aeron/archive';
+import { listDamage, verifyRecording } from '@aeron/archive/internal';
 import type { Task } from '@aeron/core/internal';
 import type { LogExtent } from '../../consensus/plan-recovery.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
 import type { Damage } from '../../files/state-copy.ts';
 import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
-import { listDamage, verifyRecording } from '../../recordings/damage.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { SNAPSHOT_TYPE_ID } from '../snapshots/module-snapshot.ts';
 import { firstMarker, lastLoggedTerm } from './cross-checks.ts';

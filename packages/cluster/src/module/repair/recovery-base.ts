@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The places from which a member can rebuild the state of its services. */
 
+import type { RecordingDamage } from '@aeron/archive/internal';
 import { AeronError } from '@aeron/core/internal';
 import { completeSets, type LogExtent } from '../../consensus/plan-recovery.ts';
 import { isSeed } from '../../files/judge-recording-log.ts';
-import type { RecordingDamage } from '../../recordings/damage.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /** A set of snapshots, or the start of a log that has the whole history. */

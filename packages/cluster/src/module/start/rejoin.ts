@@ -116,7 +116,7 @@ export class Rejoin {
     } else {
       const problem = `no member is known to have an intact copy: ${this.#finding.reason}`;
       readiness.report(REPAIR_TOPIC, problem);
-      onError(new AeronError('CLUSTER', `${problem}; restore the damaged files, or the cluster from a backup`));
+      onError(new AeronError('CLUSTER', `${problem}; restore the cluster from a backup`));
     }
   }
 
