@@ -67,7 +67,6 @@ export function choosePlan(seed: number): Plan {
     faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
     uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
     properties: {
-      [SYNC_LEVEL]: undefined,
       ...(random.chance(0.03) && SHIPPED_LENGTHS),
       ...settings,
     },

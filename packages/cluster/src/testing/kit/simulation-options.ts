@@ -37,7 +37,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly log?: (line: string) => void;
 }
 
-/** Small buffers and short timeouts make a run cheap. Archives sync, because acknowledged entries must survive a power failure of all members. */
+/** Only paths and lengths differ from a real node. Short terms and segments make a run cheap, and let it cross their borders. */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.dir': '/dev/shm/aeron',
   'aeron.term.buffer.length': '64k',
