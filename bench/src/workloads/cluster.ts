@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Three members and a client on this machine: round trips, throughput, the outage after the leader is killed, and the cost of an idle member. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../contenders/footprint.ts';
 import { freePort, newDirectory } from '../contenders/places.ts';
-import { Program, type Values } from '../contenders/program.ts';
+import { type Command, Program, type Values } from '../contenders/program.ts';
 import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';
 
 const MEMBER_IDS = [0, 1, 2];
@@ -43,21 +45,58 @@ const busyCluster: Workload = {
       targets: { '': { ratio: 1 } },
     },
   ],
-  run: (stage) =>
-    withCluster(stage, (members, ingress) =>
-      stage.withDriver(TERMS, async (driver) => {
-        const { warmUpMs, windowMs } = stage.scale;
-        const pids = members.map(({ pid }) => pid).join();
-        const args = { ingress, pids, length: 32, window: WINDOW, warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs };
-        const result = await driver.start('cluster-client', args).result();
-        return {
-          ...latencyValues('cluster.trip', result),
-          'cluster.rate': namedValue(result, 'rate') / 1e3,
-          'cluster.outage': namedValue(result, 'outageMs'),
-        };
-      }),
-    ),
+  run: async (stage) => {
+    const result = await runClient(stage);
+    return {
+      ...latencyValues('cluster.trip', result),
+      'cluster.rate': namedValue(result, 'rate') / 1e3,
+      'cluster.outage': namedValue(result, 'outageMs'),
+    };
+  },
 };
+
+/** The files of the members are in the directory for temporary files, which must be on a real disk. */
+interface Disk {
+  readonly syncLevel: number;
+  /** Added to each sync, by strace. */
+  readonly syncDelayMs?: number;
+}
+
+function onDisk(id: string, name: string, disk: Disk): Workload {
+  const targets = disk.syncLevel > 0 ? { '': { ratio: 1 } } : {};
+  return {
+    group: 'Cluster',
+    metrics: [{ id, name: `answered messages, on a disk, ${name}`, unit: 'k msg/s', isMoreBetter: true, targets }],
+    run: async (stage) => ({ [id]: namedValue(await runClient(stage, disk), 'rate') / 1e3 }),
+  };
+}
+
+function runClient(stage: Stage, disk?: Disk): Promise<Values> {
+  const use = (members: readonly Program[], ingress: string): Promise<Values> =>
+    stage.withDriver(TERMS, (driver) => {
+      const { warmUpMs, windowMs } = stage.scale;
+      const pids = members.map(({ pid }) => pid).join();
+      const args = { ingress, pids, length: 32, window: WINDOW, warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs };
+      return driver.start('cluster-client', args).result();
+    });
+  return withCluster(stage, use, disk);
+}
+
+/** The program keeps its process id, and only its syncs are traced. */
+function withSyncDelay(delayMs: number | undefined, program: Command): Command {
+  if (delayMs === undefined) {
+    return program;
+  }
+  const calls = 'fsync,fdatasync';
+  const options = [
+    '-Dfqq',
+    '--seccomp-bpf',
+    '-o/dev/null',
+    `--trace=${calls}`,
+    `--inject=${calls}:delay_exit=${delayMs}ms`,
+  ];
+  return { ...program, command: 'strace', args: [...options, program.command, ...program.args] };
+}
 
 const idleCluster: Workload = {
   group: 'Cluster',
@@ -78,7 +117,13 @@ const idleCluster: Workload = {
     }),
 };
 
-export const cluster: readonly Workload[] = [busyCluster, idleCluster];
+export const cluster: readonly Workload[] = [
+  busyCluster,
+  idleCluster,
+  onDisk('cluster.disk.unsynced', 'sync level 0', { syncLevel: 0 }),
+  onDisk('cluster.disk.synced', 'sync level 1', { syncLevel: 1 }),
+  onDisk('cluster.disk.slow', 'syncs 5 ms slower', { syncLevel: 1, syncDelayMs: 5 }),
+];
 
 /** In % of a core. */
 export async function loadOf(member: Program, durationMs: number): Promise<number> {
@@ -93,28 +138,37 @@ export async function loadOf(member: Program, durationMs: number): Promise<numbe
 async function withCluster(
   { contender }: Stage,
   use: (members: readonly Program[], ingressEndpoints: string) => Promise<Values>,
+  disk?: Disk,
 ): Promise<Values> {
   const directory = newDirectory('cluster');
   mkdirSync(directory);
+  const data = disk === undefined ? directory : mkdtempSync(join(tmpdir(), 'aeron-bench-'));
+  const syncLevel = disk?.syncLevel ?? 0; // memory needs no syncs
   const endpoints = await Promise.all(MEMBER_IDS.map(freeEndpoints));
   const members = endpoints.map(
     (own, id) =>
       new Program(
-        contender.clusterNode({
-          ...SETTINGS,
-          'aeron.dir': `${directory}/driver${id}`,
-          'aeron.archive.dir': `${directory}/archive${id}`,
-          'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
-          'aeron.cluster.dir': `${directory}/cluster${id}`,
-          'aeron.cluster.members': endpoints.map((each, memberId) => [memberId, ...each].join()).join('|'),
-          'aeron.cluster.member.id': id,
-        }),
+        withSyncDelay(
+          disk?.syncDelayMs,
+          contender.clusterNode({
+            ...SETTINGS,
+            'aeron.archive.file.sync.level': syncLevel,
+            'aeron.archive.catalog.file.sync.level': syncLevel,
+            'aeron.dir': `${directory}/driver${id}`,
+            'aeron.archive.dir': `${data}/archive${id}`,
+            'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
+            'aeron.cluster.dir': `${data}/cluster${id}`,
+            'aeron.cluster.members': endpoints.map((each, memberId) => [memberId, ...each].join()).join('|'),
+            'aeron.cluster.member.id': id,
+          }),
+        ),
       ),
   );
   try {
     return await use(members, endpoints.map(([ingress], id) => `${id}=${ingress}`).join());
   } finally {
     await Promise.all(members.map((member) => member.stop()));
+    rmSync(data, { recursive: true, force: true });
     rmSync(directory, { recursive: true, force: true });
   }
 }
