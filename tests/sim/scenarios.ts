@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenarios of the simulation, by name. */
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
+import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
@@ -25,5 +26,6 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   archive: (seed) => new ArchiveSimulation(seed),
   cluster: (seed) => new ClusterSimulation(seed),
   elections: (seed) => new ElectionStorm(seed),
+  'archive-changes': (seed) => new ChangesSimulation(seed),
   'archive-storage': (seed) => new StorageSimulation(seed),
 };

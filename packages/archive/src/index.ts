@@ -25,9 +25,11 @@ export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/follo
 export { type FollowListener, FROM_LIVE } from './client/following/follow-recording.ts';
 export { FOLLOW_STATES, type FollowState } from './client/following/follow-states.ts';
 export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
+export type { RecordingDamage } from './client/integrity.ts';
 export type { PersistentSubscriptionOptions } from './client/persistent-subscription/persistent-options.ts';
 export { PersistentSubscription } from './client/persistent-subscription/persistent-subscription.ts';
 export type { RecordingFilter } from './client/recording/list-recordings.ts';
+export type { PositionWaitOptions } from './client/recording/own-publications.ts';
 export type { RecordOptions, SourceLocationName } from './client/recording/record-options.ts';
 export type { RecordedPublication, ResumeOptions } from './client/recording/recorded-publication.ts';
 export type { StartedRecording } from './client/recording/start-recording.ts';

@@ -24,6 +24,7 @@ import { type RecordingMessagesOptions, recordingMessages } from './following/re
 import { Polling } from './polling.ts';
 import { awaitDurable } from './recording/await-recorded.ts';
 import { listRecordings, type RecordingFilter } from './recording/list-recordings.ts';
+import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
 import type { RecordOptions, SourceLocationName } from './recording/record-options.ts';
 import {
   addRecordedPublication,
@@ -77,6 +78,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
   readonly #polling: Polling;
+  readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
   #aeron: Aeron;
   #connectError: Error | undefined;
@@ -197,7 +199,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     options: ArchiveWaitOptions = {},
   ): Promise<RecordedPublication> {
     await this.#awaitSession(this.#deadlineNs(options), options.signal); // until then the media driver may be gone, too
-    return await addRecordedPublication(this, channel, streamId, options);
+    return this.#publications.add(await addRecordedPublication(this, channel, streamId, options));
   }
 
   /**
@@ -205,8 +207,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING.
    */
-  resumeRecording(recordingId: number, options: ResumeOptions = {}): Promise<RecordedPublication> {
-    return resumeRecording(this, recordingId, options);
+  async resumeRecording(recordingId: number, options: ResumeOptions = {}): Promise<RecordedPublication> {
+    return this.#publications.add(await resumeRecording(this, recordingId, options));
   }
 
   /**
@@ -214,21 +216,22 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param options without `timeoutMs` it waits until the recording stops.
    * @returns how far the recording has got.
-   * @throws AeronError ARCHIVE if the recording stops before the position; ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
+   * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued it;
+   * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
-  awaitRecorded(recordingId: number, position: number, options: ArchiveWaitOptions = {}): Promise<number> {
+  awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     this.#polling.wake();
-    return this.#recorded.wait(recordingId, position, options);
+    return this.#publications.checked(recordingId, this.#recorded.wait(recordingId, position, options), options);
   }
 
   /**
-   * As `awaitRecorded`, until the data would survive a power failure of the archive's machine. How long that takes is a matter of the
-   * archive's settings `aeron.archive.file.sync.interval` and `aeron.archive.file.sync.level`.
+   * As `awaitRecorded`, until the data would survive a power failure of the archive's machine.
+   * It starts a sync at once, which covers all that was recorded.
    *
    * @throws AeronError ARCHIVE also if the archive can't tell: the reference's can't.
    */
-  awaitDurable(recordingId: number, position: number, options: ArchiveWaitOptions = {}): Promise<number> {
-    return awaitDurable(this, recordingId, position, options);
+  awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
+    return this.#publications.checked(recordingId, awaitDurable(this, recordingId, position, options), options);
   }
 
   /**

@@ -35,7 +35,7 @@ export function nextMark(
   if (stopPosition !== NULL_POSITION) {
     return mark && { ...mark, durablePosition: Math.min(mark.durablePosition, stopPosition) };
   }
-  if (oldStopPosition === NULL_POSITION) {
+  if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
   // Active from now on. What the reference recorded before counts as durable, as it does for the reference.

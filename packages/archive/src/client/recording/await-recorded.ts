@@ -56,8 +56,7 @@ export async function awaitDurable(
     return undefined;
   };
   return await queryUntil(client, withinOneSession(client, facts, query), options, () => {
-    const advice = 'see aeron.archive.file.sync.interval and aeron.archive.file.sync.level of the archive';
-    return new AeronError('TIMEOUT', `not durable in time, ${advice}: ${facts} timeoutMs=${options.timeoutMs}`);
+    return new AeronError('TIMEOUT', `not durable in time: ${facts} timeoutMs=${options.timeoutMs}`);
   });
 }
 

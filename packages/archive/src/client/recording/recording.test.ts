@@ -118,11 +118,7 @@ describe('recording with an ArchiveClient', () => {
     const end = await publish(publication, 'precious');
     await stage.settle(archive.awaitRecorded(recordingId, end));
     expect(await stage.settle(archive.getDurablePosition(recordingId))).toBe(0);
-    await expect(stage.settle(archive.awaitDurable(recordingId, end, { timeoutMs: 100 }))).rejects.toMatchObject({
-      code: 'TIMEOUT',
-      message: expect.stringContaining('aeron.archive.file.sync.interval'),
-    });
-    expect(await stage.settle(archive.awaitDurable(recordingId, end))).toBe(end);
+    expect(await stage.settle(archive.awaitDurable(recordingId, end, { timeoutMs: 100 }))).toBe(end);
     const waiting = archive.awaitDurable(recordingId, end + 1);
     publication.close();
     await expect(stage.settle(waiting)).rejects.toThrow(`stopPosition=${end}`);

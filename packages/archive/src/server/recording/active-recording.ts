@@ -175,6 +175,9 @@ export class ActiveRecording implements Session {
       this.#request.session.protectsRecordings ||
       catalog.seals.get(recordingId) !== undefined;
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
+    if (catalog.recoveryMark(recordingId) === undefined) {
+      catalog.setDurablePosition(recordingId, position); // without a boot id; an unmarked recording counts as durable
+    }
     if (syncLevel > 0) {
       durability.request(recording, position);
     }

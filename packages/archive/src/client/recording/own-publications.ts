@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A position names a message only together with its publication. After a crash a recording may be resumed before that
+ * position, which then gets other data. So a position is confirmed only while its publication was the last one recorded.
+ */
+import type { Publication } from '@aeron/client';
+import { AeronError } from '@aeron/core/internal';
+import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveWaitOptions } from '../archive-operations.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import type { RecordedPublication } from './recorded-publication.ts';
+
+/** The publications of so many recordings are remembered. */
+const MAX_COUNT = 1000;
+
+/** Options of a wait for a position. */
+export interface PositionWaitOptions extends ArchiveWaitOptions {
+  /** The publication that returned the position. By default the last one that this client added to the recording. */
+  readonly publication?: Pick<Publication, 'sessionId'> | undefined;
+}
+
+export class OwnPublications {
+  readonly #client: ArchiveClient;
+  /** By recording id. */
+  readonly #last = new Map<
+    number,
+    { readonly publication: Publication; readonly session: ArchiveSession | undefined }
+  >();
+
+  constructor(client: ArchiveClient) {
+    this.#client = client;
+  }
+
+  add(added: RecordedPublication): RecordedPublication {
+    this.#last.set(added.recording.recordingId, { publication: added.publication, session: this.#client.session });
+    for (const [recordingId, { publication }] of this.#last.size > MAX_COUNT ? this.#last : []) {
+      if (publication.isClosed && this.#last.size > MAX_COUNT) {
+        this.#last.delete(recordingId);
+      }
+    }
+    return added;
+  }
+
+  /** @returns the answer. @throws AeronError ARCHIVE if another publication has continued the recording. */
+  async checked(recordingId: number, answer: Promise<number>, options: PositionWaitOptions): Promise<number> {
+    const { publication = this.#last.get(recordingId)?.publication } = options;
+    const position = await answer;
+    if (publication === undefined || this.#isUninterrupted(recordingId, publication)) {
+      return position;
+    }
+    const sessionId = (await this.#client.listRecording(recordingId, options))?.sessionId;
+    if (sessionId !== publication.sessionId) {
+      const facts = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
+      throw new AeronError(
+        'ARCHIVE',
+        `another publication has continued the recording, so the position may hold other data: ${facts}`,
+      );
+    }
+    return position;
+  }
+
+  /** A publication loses its connection when its recording fails. */
+  #isUninterrupted(recordingId: number, publication: PositionWaitOptions['publication']): boolean {
+    const last = this.#last.get(recordingId);
+    return (
+      last !== undefined &&
+      last.publication === publication &&
+      last.session === this.#client.session &&
+      (last.publication.isConnected || last.publication.isClosed)
+    );
+  }
+}

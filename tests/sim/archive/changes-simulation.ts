@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Recordings are extended, truncated, purged and replicated under a seed. A crash may interrupt each change, a sync may
+ * fail, and one file may be damaged while the archive is down. What must hold after each restart:
+ *
+ * - a recording has the right message at each position, and all that was confirmed as durable;
+ * - otherwise the archive reports damage, with a confirmed position that is not too low;
+ * - a crash alone is never reported as damage, and neither is damage of the catalog or the mark file.
+ */
+import { ok } from 'node:assert/strict';
+import { verifyRecording } from '@aeron/archive/internal';
+import { ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { ProtectedStage } from '@aeron/archive/testing/protected-stage';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { RunLog } from '../run-log.ts';
+import type { SimulatedRun } from '../scenarios.ts';
+import type { RunSummary } from '../simulation.ts';
+
+const LIVES = 5;
+const SEGMENT_LENGTH = 64 * 1024;
+/** After this time the last confirmation is on the disk: see ADR 103. */
+const CHECKPOINT_MS = 70;
+
+interface Model {
+  readonly recordingId: number;
+  messages: { readonly end: number; readonly text: string }[];
+  durablePosition: number;
+  /** What lies before it may be gone. */
+  purgedPosition: number;
+}
+
+export class ChangesSimulation implements SimulatedRun {
+  readonly world: SimulatedWorld;
+  readonly #log: RunLog;
+  readonly #stage: ArchiveStage;
+  readonly #member: ProtectedStage;
+  readonly #isProtected: boolean;
+  readonly #models = new Set<Model>();
+  readonly #copies: ReadonlyMap<string, Uint8Array>[] = [];
+  #messageCount = 0;
+  #checkedLength = 0;
+
+  constructor(seed: number) {
+    this.world = new SimulatedWorld(seed);
+    this.#log = new RunLog(this.world);
+    this.#stage = new ArchiveStage(this.world);
+    this.#isProtected = this.world.random.chance(0.8);
+    this.#member = new ProtectedStage(this.#stage, this.#isProtected);
+  }
+
+  get trace(): readonly string[] {
+    return this.#log.trace;
+  }
+
+  async run(): Promise<RunSummary> {
+    const { random } = this.world;
+    await this.#stage.startDriver();
+    await this.#stage.startArchive({
+      segmentFileLength: SEGMENT_LENGTH,
+      catalogCapacity: '4k',
+      ...random.pick([{}, {}, { fileSyncLevel: 0 }, { fileSyncLevel: 1 }]),
+      errorHandler: (error) => this.#log.note('archive error', error.message),
+      notice: (text) => this.#log.note('archive notice', text),
+    });
+    await this.#member.connect();
+    for (let life = 0; life < LIVES; life++) {
+      for (let count = random.nextInt(4); count >= 0; count--) {
+        await this.#stopAll();
+        this.#copies.push(this.#member.copyFiles());
+        await this.#change();
+      }
+      await this.#crash();
+    }
+    const { counts: actions, fingerprint } = this.#log;
+    return {
+      steps: 0,
+      virtualMs: this.world.nowNs / 1e6,
+      messages: this.#messageCount,
+      checkedLength: this.#checkedLength,
+      images: 0,
+      actions,
+      fingerprint,
+    };
+  }
+
+  /** Starts a change, and does not wait for its end. */
+  async #change(): Promise<void> {
+    const { random } = this.world;
+    const { client } = this.#member;
+    const filled = [...this.#models].filter(({ messages }) => messages.length > 0);
+    if (filled.length === 0) {
+      return this.#append();
+    }
+    const model = random.pick(filled);
+    const { end } = random.pick(model.messages);
+    const name = random.pick(['extend', 'extend', 'extend', 'truncate', 'purge segments', 'replicate', 'purge']);
+    this.#log.note(name, `${model.recordingId} ${end}`);
+    if (name === 'extend') {
+      await this.#append(model);
+    } else if (name === 'replicate') {
+      await this.#replicate(model);
+    } else if (name === 'truncate') {
+      await this.#truncate(model, end);
+    } else if (name === 'purge') {
+      this.#models.delete(model);
+      await this.#stage.settle(client.purgeRecording(model.recordingId));
+    } else if (end >= model.purgedPosition + SEGMENT_LENGTH) {
+      model.purgedPosition = end - (end % SEGMENT_LENGTH);
+      await this.#stage.settle(client.purgeSegments(model.recordingId, model.purgedPosition));
+    }
+  }
+
+  async #append(known?: Model): Promise<void> {
+    const { random } = this.world;
+    const { publication, recordingId } = await this.#member.record(known?.recordingId);
+    const model = known ?? { recordingId, messages: [], durablePosition: 0, purgedPosition: 0 };
+    this.#models.add(model);
+    if (random.chance(0.15)) {
+      this.#log.note('failing sync');
+      this.#stage.host.disk.faults.failedSyncDropsData = true;
+      this.#stage.host.disk.faults.failNext(
+        { operation: 'sync', pathIncludes: ARCHIVE_DIRECTORY, after: random.nextInt(6) },
+        'EIO',
+      );
+    }
+    for (let rounds = random.nextInt(12); rounds >= 0; rounds--) {
+      await (random.chance(0.3) ? this.#confirm(model) : this.#stage.tick());
+      for (let count = random.nextInt(40); count >= 0; count--) {
+        const text = `${this.#messageCount++}`.padEnd(random.nextInt(1300), '.');
+        const end = publication.offer(text);
+        model.messages.push(...(end > 0 ? [{ end, text }] : []));
+      }
+    }
+  }
+
+  async #confirm(model: Model): Promise<void> {
+    const waiting = this.#member.client.awaitDurable(model.recordingId, model.messages.at(-1)?.end ?? 0);
+    const position = await this.#stage.settle(
+      waiting.catch((error: Error) => void this.#log.note('refused', error.message)),
+    );
+    model.durablePosition = position ?? model.durablePosition;
+  }
+
+  async #truncate(model: Model, position: number): Promise<void> {
+    model.durablePosition = Math.min(model.durablePosition, position);
+    model.messages = model.messages.filter(({ end }) => end <= position);
+    await this.#stage.settle(this.#member.client.truncateRecording(model.recordingId, position));
+  }
+
+  async #replicate(source: Model): Promise<void> {
+    const { client } = this.#member;
+    const { controlChannel, controlStreamId } = this.#stage.archive.config;
+    let copy: Model | undefined;
+    client.on('recordingSignal', ({ signal, recordingId }) => {
+      copy ??=
+        signal === 'REPLICATE'
+          ? { ...source, recordingId, messages: [...source.messages], durablePosition: 0 }
+          : undefined;
+    });
+    await this.#stage.settle(client.replicate(source.recordingId, controlStreamId, controlChannel));
+    await this.#stage.until(() => copy !== undefined);
+    const model = copy as unknown as Model;
+    this.#models.add(model);
+    while ((await this.#stage.settle(client.getMaxRecordedPosition(model.recordingId))) === model.purgedPosition) {
+      await this.#stage.tick();
+    }
+    if (this.world.random.chance(0.5)) {
+      await this.#confirm(model);
+    }
+  }
+
+  async #stopAll(): Promise<void> {
+    const { client } = this.#member;
+    this.#stage.host.disk.faults.clear();
+    for (const model of this.#models) {
+      await this.#stage.settle(client.tryStopRecordingByIdentity(model.recordingId));
+    }
+    await this.#stage.advance(100, 4);
+    for (const model of this.#models) {
+      const stopPosition = await this.#stage.settle(client.getStopPosition(model.recordingId));
+      model.messages = model.messages.filter(({ end }) => end > model.purgedPosition && end <= stopPosition);
+    }
+  }
+
+  async #crash(): Promise<void> {
+    const { random } = this.world;
+    const end = random.pick(['stop', 'kill', 'lost', 'random'] as const);
+    const isDamaging = this.#isProtected && random.chance(0.6);
+    await this.#stage.advance(isDamaging && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
+    this.#log.note('crash', end);
+    let damagedFile = '';
+    await this.#member.restart(end, () => {
+      this.#stage.host.disk.faults.clear();
+      damagedFile = isDamaging ? this.#damageFile() : '';
+    });
+    for (const model of this.#models) {
+      await this.#check(model, Number.parseInt(damagedFile, 10) === model.recordingId);
+    }
+  }
+
+  #damageFile(): string {
+    const { random } = this.world;
+    const [name, content] = random.pick([...this.#member.copyFiles()]);
+    const offset = random.nextInt(content.findLastIndex((byte) => byte !== 0) + 2);
+    const flipped = content.slice();
+    flipped[offset] = (content[offset] ?? 0) ^ (1 << random.nextInt(8));
+    const kinds = {
+      flipped,
+      cut: content.slice(0, offset),
+      emptied: new Uint8Array(0),
+      deleted: undefined,
+      old: random.pick(this.#copies).get(name),
+    };
+    const kind = random.pick(['flipped', 'flipped', 'cut', 'emptied', 'deleted', 'old', 'old'] as const);
+    this.#log.note('damage', `${name} ${kind} ${offset}`);
+    this.#member.plant(name, kinds[kind]);
+    return name;
+  }
+
+  async #check(model: Model, mayBeDamaged: boolean): Promise<void> {
+    const { recordingId } = model;
+    const { client } = this.#member;
+    if ((await this.#stage.settle(client.listRecording(recordingId))) === undefined) {
+      ok(model.durablePosition === 0, `lost a recording: recordingId=${recordingId}`);
+      this.#models.delete(model);
+      return;
+    }
+    const damage = await this.#member.run((session) => verifyRecording(session, recordingId));
+    if (damage !== undefined) {
+      const isHonest = damage.confirmedPosition < 0 || damage.confirmedPosition >= model.durablePosition;
+      ok(mayBeDamaged && isHonest, `wrong report: ${JSON.stringify(damage)} durablePosition=${model.durablePosition}`);
+      this.#log.note('reported', damage.reason);
+      await this.#truncate(model, damage.intactPosition);
+    }
+    const stopPosition = await this.#stage.settle(client.getStopPosition(recordingId));
+    ok(stopPosition >= model.durablePosition, `lost data: recordingId=${recordingId} stopPosition=${stopPosition}`);
+    model.messages = model.messages.filter(({ end }) => end > model.purgedPosition && end <= stopPosition);
+    const texts = await this.#member.read(recordingId);
+    ok(texts.join() === model.messages.map(({ text }) => text).join(), `wrong messages: recordingId=${recordingId}`);
+    this.#checkedLength += stopPosition - model.purgedPosition;
+  }
+}
