@@ -9,7 +9,9 @@ const SPIN_NS = 50_000;
 const MAX_SKIP_COUNT = 63;
 /** A thread that never sleeps has got the core, and has kept it. A sleeper would have got it back at once. */
 const LOST_CORE_NS = 1_500_000;
-const LOST_CORE_PAUSE_NS = 100_000_000;
+/** Spinning then pauses for so long that such losses take 2 % of the time. */
+const LOST_CORE_PAUSE_FACTOR = 50;
+const MAX_PAUSE_NS = 10_000_000_000;
 
 export class Spin {
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -53,8 +55,9 @@ export class Spin {
       return false;
     }
     this.#doorbells?.yieldCore();
-    if (this.#clock.nanoTime() - nowNs > LOST_CORE_NS) {
-      this.#pauseEndNs = nowNs + LOST_CORE_PAUSE_NS;
+    const lostNs = this.#clock.nanoTime() - nowNs;
+    if (lostNs > LOST_CORE_NS) {
+      this.#pauseEndNs = nowNs + Math.min(lostNs * LOST_CORE_PAUSE_FACTOR, MAX_PAUSE_NS);
     }
     return true;
   }
