@@ -76,6 +76,7 @@ it('keeps its leader through growing stalls, and when a follower returns', () =>
 
 it.each<[string, (scene: Scene) => void]>([
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
+  ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
   ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
 ])('a leader with %s is not ready, and gives way in one election', (_, fault) =>
