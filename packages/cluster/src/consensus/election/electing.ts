@@ -12,7 +12,7 @@ import { compareLogs, type LogEnd } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
 import { defersToOthers } from './give-way.ts';
 import { announceHandOver, holdsBack, statusIntervalMs, successorId } from './hand-over.ts';
-import { hearHeartbeat, meetLeader } from './meet-leader.ts';
+import { meetLeader } from './meet-leader.ts';
 
 const comparing: StateRules = {
   CanvassPosition: onCanvassPosition,
@@ -35,7 +35,6 @@ export const INIT: StateRules = {
 export const CANVASS: StateRules = {
   ...comparing,
   enter: (member) => member.peers.forgetElection(),
-  CommitPosition: hearHeartbeat,
   tick: (member) => {
     canvass(member);
     if (!member.isPaused && canCampaign(member)) {

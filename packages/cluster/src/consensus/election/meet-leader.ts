@@ -2,7 +2,7 @@
 /** A member without a leader hears of one: whether it may follow, and what its log needs first. */
 import { type ConflictingSuffix, compareWithLeader } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
-import { type CommitPosition, type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';
+import { type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';
 import { Follower } from '../roles.ts';
 import { skipFiller, withoutSkipped } from './reference-peers.ts';
 import { startElection } from './start-election.ts';
@@ -44,13 +44,6 @@ export function meetLeader(member: Member, message: NewLeadershipTerm): void {
     case 'none':
       member.follow(new Follower(message));
       break;
-  }
-}
-
-/** A leader of the reference does not answer a member whose log has a later term. Only its heartbeats show it. */
-export function hearHeartbeat(member: Member, { leaderMemberId, leadershipTermId }: CommitPosition): void {
-  if (member.peers.get(leaderMemberId).isReference && leadershipTermId < member.log.terms.lastTermId) {
-    rejectLeader(member, leaderMemberId);
   }
 }
 
