@@ -64,6 +64,27 @@ it.each([
   }),
 );
 
+it('a leader answers after a failure only if the others have failed, too', () =>
+  simulate(options, async (cluster) => {
+    const client = await cluster.connect();
+    const failOnce = (...nodes: SimulatedNode<Sum>[]) => {
+      for (const sum of nodes.map(sumOf)) {
+        sum.step = () => {
+          sum.step = () => 1;
+          throw new Error('once');
+        };
+      }
+      return client.offerAsync('fail');
+    };
+    await failOnce(...cluster.nodes);
+    const startMs = cluster.nowMs;
+    expect(await add(client)).toBe('1');
+    expect(cluster.nowMs - startMs).toBeLessThan(150);
+    await failOnce(await nodeWith(cluster, 'LEADER'));
+    await expect(client.request('add', () => true, { timeoutMs: 2500 })).rejects.toMatchObject({ code: 'TIMEOUT' });
+    await agreement(cluster, 3);
+  }));
+
 it('a bad snapshot is not stored, even while the deciding member is down', () =>
   simulate(options, async (cluster) => {
     await add(await cluster.connect());
@@ -78,6 +99,23 @@ it('a bad snapshot is not stored, even while the deciding member is down', () =>
     absent.start();
     await agreement(cluster, 1);
   }));
+
+it('a rolling upgrade to other rules keeps a confirmed result, because the first member copies the state', () => {
+  let deployedStep = 1;
+  const service = (step = deployedStep): Sum => ({ ...createSum(), step: () => step });
+  return simulate({ ...options, service }, async (cluster) => {
+    await add(await cluster.connect());
+    deployedStep = 100;
+    for (const node of cluster.nodes) {
+      await node.stop();
+      node.properties['aeron.cluster.app.version'] = '2';
+      await cluster.recover();
+      await cluster.until(() => node.isReady, 20_000);
+    }
+    expect(cluster.nodes.map((node) => sumOf(node).total)).toEqual([1, 1, 1]);
+    expect(cluster.nodes[0]?.errors.join()).toContain('applies entries of another version');
+  });
+});
 
 it('all members go on if no majority agrees', () =>
   simulate(options, async (cluster) => {

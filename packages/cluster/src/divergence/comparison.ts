@@ -9,48 +9,55 @@ export interface MemberDigest extends ServiceDigest {
 
 export class Comparison {
   readonly own: MemberDigest;
-  readonly others: MemberDigest[] = [];
+  others: readonly MemberDigest[] = [];
   /** Members that have not answered. */
   readonly awaited: Set<number>;
   /** Whether a member has answered with nothing that speaks for or against this one. */
   hasAbstention = false;
   isDisputed = false;
+  /** Whether this member is part of a majority. */
+  isConfirmed: boolean;
   /** When to ask the awaited members. */
   dueNs = Number.NEGATIVE_INFINITY;
-  #missingConfirmations: number;
+  readonly #peerIds: readonly number[];
+  readonly #quorum: number;
 
   constructor(own: MemberDigest, peerIds: readonly number[], quorum: number) {
     this.own = own;
     this.awaited = new Set(peerIds);
-    this.#missingConfirmations = quorum - 1;
-  }
-
-  /** Whether this member is part of a majority. */
-  get isConfirmed(): boolean {
-    return this.#missingConfirmations <= 0;
+    this.isConfirmed = quorum === 1;
+    this.#peerIds = peerIds;
+    this.#quorum = quorum;
   }
 
   get isDecided(): boolean {
     return this.isConfirmed || this.awaited.size === 0;
   }
 
-  /** @param other undefined if the member has no digest. @returns false for a repetition, and for a stranger. */
+  /** Whether all members have a digest here. */
+  get isComplete(): boolean {
+    return this.others.length === this.#peerIds.length;
+  }
+
+  /**
+   * A later digest of a member replaces its earlier one: it has applied the log again.
+   *
+   * @param other undefined if the member has no digest.
+   * @returns false for a stranger.
+   */
   add(memberId: number, other: MemberDigest | undefined): boolean {
-    if (!this.awaited.delete(memberId)) {
+    if (!this.#peerIds.includes(memberId)) {
       return false;
     }
-    if (other?.startPosition !== this.own.startPosition) {
-      this.hasAbstention = true;
-      return true;
+    this.awaited.delete(memberId);
+    if (other?.startPosition === this.own.startPosition) {
+      this.others = [...this.others.filter((each) => each.memberId !== memberId), other];
     }
-    this.others.push(other);
-    if (confirms(other, this.own)) {
-      this.#missingConfirmations--;
-    } else if (disputeOf(other, this.own) === undefined) {
-      this.hasAbstention = true;
-    } else {
-      this.isDisputed = true;
-    }
+    const confirmationCount = this.others.filter((each) => confirms(each, this.own)).length;
+    const disputeCount = this.others.filter((each) => disputeOf(each, this.own) !== undefined).length;
+    this.isConfirmed = confirmationCount + 1 >= this.#quorum;
+    this.isDisputed = disputeCount > 0;
+    this.hasAbstention = confirmationCount + disputeCount + this.awaited.size < this.#peerIds.length;
     return true;
   }
 }

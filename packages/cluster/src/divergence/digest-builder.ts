@@ -2,7 +2,7 @@
 /**
  * Hashes what passes through a service. The hashes begin anew at each snapshot, so a member that starts from one gets
  * the same as the others. All members make digests at the same positions without talking to each other: behind the last
- * entry of each period of cluster time, at each snapshot, and where the log pauses.
+ * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
  */
 import type { LogState } from '../service/cluster.ts';
 import type { OutputKind } from '../service/observe/service-observer.ts';
@@ -74,6 +74,12 @@ export class DigestBuilder {
     } else {
       this.#actionHash = kind === 'offer' ? mix(this.#actionHash, hash) : (this.#actionHash + hash) | 0;
     }
+  }
+
+  /** A failure ends its entry, and is compared at once. @returns false if that is not possible now. */
+  onFailure(): boolean {
+    this.#post();
+    return this.#postedPosition === this.#logPosition;
   }
 
   onSnapshotBegin(): void {

@@ -152,6 +152,11 @@ export class ActiveMember {
       links: this.#links,
       hasReferencePeer: () => this.#inbox.hasReferencePeer,
       trySnapshot,
+      releaseAnswers: (serviceId, logPosition) => {
+        if (state.timers.expiries.knowsPositions) {
+          serviceLink.send('ReleaseAnswers', { serviceId, logPosition });
+        }
+      },
       stepDown: () => this.maintenance.stepDown(-1, { resolve: () => undefined, reject: services.onError }),
     });
     this.#backups = new BackupRequests(sessionContext);

@@ -120,7 +120,11 @@ async function assemble(
   const tap = newTap(plan, state, link);
   const count = (): void => void (counters.errors.isClosed || counters.errors.increment());
   const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
-  const callbacks = new ServiceCallbacks(tap, failures);
+  const callbacks = new ServiceCallbacks(tap, failures, () => {
+    if (link.isGreeted && state.role === 'LEADER') {
+      link.hold.failedPosition = state.logPosition;
+    }
+  });
   const sessions = new ClientSessions(link, {
     aeron,
     state,

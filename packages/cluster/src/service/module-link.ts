@@ -15,6 +15,7 @@ import {
 } from '@aeron/codecs/cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AnswerHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
@@ -32,6 +33,7 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 export class ModuleLink {
   /** For all messages of the service, also those to clients. */
   readonly claims = new Claims();
+  readonly hold = new AnswerHold();
   /** Whether the module takes the messages that the reference does not have. See ADR 85. */
   isGreeted = false;
   /** A longer message could never be appended, and would block each leader. */
@@ -122,6 +124,12 @@ export class ModuleLink {
   /** Hands over hashes, for comparison with the other members. */
   postDigest(digest: ServiceDigest): void {
     this.post(new ServiceDigestFlyweight(), { ...digest, memberId: -1, isRebuilding: false, isAnswer: false });
+  }
+
+  onReleaseAnswers(serviceId: number, logPosition: number): void {
+    if (serviceId === this.#serviceId) {
+      this.hold.release(logPosition);
+    }
   }
 
   /** Sends what waits, as far as the module takes it. @returns how many messages were sent. */

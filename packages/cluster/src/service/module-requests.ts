@@ -41,6 +41,7 @@ export class ModuleRequests {
       ModuleGreeting: () => {
         link.isGreeted = true;
       },
+      ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;
       },

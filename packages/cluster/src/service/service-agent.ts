@@ -65,6 +65,7 @@ export class ServiceAgent implements Agent {
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
       tap.digests?.poll(nowNs);
+      link.hold.poll(nowNs);
       this.#parts.entries.versions.poll(nowNs, this.#parts.readiness);
       return workCount;
     } catch (error) {

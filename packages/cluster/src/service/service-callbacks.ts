@@ -32,9 +32,11 @@ const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
 export class ServiceCallbacks {
   readonly #tap: ServiceTap;
   readonly #failures: ServiceFailures;
+  readonly #holdAnswers: () => void;
   #current: CallbackName | undefined;
 
-  constructor(tap: ServiceTap, failures: ServiceFailures) {
+  constructor(tap: ServiceTap, failures: ServiceFailures, holdAnswers: () => void) {
+    this.#holdAnswers = holdAnswers;
     this.#tap = tap;
     this.#failures = failures;
   }
@@ -71,7 +73,9 @@ export class ServiceCallbacks {
       if (error instanceof AgentTerminationError) {
         throw error;
       }
-      this.#tap.onOutput('throw', -1);
+      if (this.#tap.onFailure()) {
+        this.#holdAnswers();
+      }
       this.#failures.report(name, error);
       return undefined;
     } finally {

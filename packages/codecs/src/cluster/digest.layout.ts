@@ -34,3 +34,11 @@ export const noServiceDigest = message(
   { logPosition: i64.at(0), memberId: i32.at(8).about('The sender.'), serviceId: i32.at(12) },
   { doc: 'Answers a ServiceDigest: the member has none for this position, and will have none.' },
 );
+
+export const releaseAnswers = message(
+  cluster,
+  1132,
+  'ReleaseAnswers',
+  { logPosition: i64.at(0), serviceId: i32.at(8) },
+  { doc: 'From the leading module to a service: no majority is against what it has done up to this position.' },
+);

@@ -32,6 +32,7 @@ interface GuardedMember {
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
   stepDown(): void;
+  releaseAnswers(serviceId: number, logPosition: number): void;
 }
 
 /** The first step of a start. A member that is outvoted again and again waits longer each time. */
@@ -50,6 +51,8 @@ export class DivergenceGuard {
   readonly #file: DivergedFile;
   /** By service and member: start of the hashes for which a difference was reported. It lasts until a snapshot. */
   readonly #reported = new Map<string, number>();
+  /** By service id. */
+  readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
   #hasSteppedDown = false;
@@ -76,6 +79,7 @@ export class DivergenceGuard {
       this.#termination ??= this.#rebuild(own, vote.difference, vote.majority);
       throw this.#termination;
     }
+    this.#releaseAnswers(comparison);
     for (const other of others) {
       const against = findMajorityAgainst(other, all, digests.quorum);
       this.#wantsSnapshot ||= against !== undefined && other.isRebuilding;
@@ -91,6 +95,9 @@ export class DivergenceGuard {
     const { digests, links, view } = this.#member;
     const { current } = digests;
     digests.ask(current, nowNs, links);
+    for (const comparison of current) {
+      this.#releaseAnswers(comparison);
+    }
     const divergedPosition = this.#file.logPosition;
     if (
       divergedPosition !== undefined &&
@@ -137,6 +144,15 @@ export class DivergenceGuard {
       yield 'AWAIT_VOTE';
     }
     return false;
+  }
+
+  /** With members of the reference there may never be a majority. */
+  #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
+    const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
+    if (isNew && (isConfirmed || isComplete || this.#member.hasReferencePeer())) {
+      this.#releasedPositions.set(serviceId, logPosition);
+      this.#member.releaseAnswers(serviceId, logPosition);
+    }
   }
 
   #report(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {

@@ -67,6 +67,12 @@ export class ServiceTap {
     };
   }
 
+  /** @returns whether the members vote on the failure. */
+  onFailure(): boolean {
+    this.onOutput('throw', -1);
+    return this.#isInEntry && this.digests?.onFailure() === true;
+  }
+
   onEntryEnd(): void {
     this.#isInEntry = false;
     this.#observer?.onEntryEnd();

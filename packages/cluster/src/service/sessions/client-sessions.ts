@@ -19,11 +19,12 @@ export class ClientSessions {
   /** Those that have something to do. */
   readonly #busy = new Set<SessionEgress>();
 
-  constructor(link: ModuleLink, services: Omit<EgressServices, 'postClose' | 'busy' | 'claims'>) {
+  constructor(link: ModuleLink, services: Omit<EgressServices, 'postClose' | 'busy' | 'claims' | 'hold'>) {
     this.#egressServices = {
       ...services,
       busy: this.#busy,
       claims: link.claims,
+      hold: link.hold,
       postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
     };
   }

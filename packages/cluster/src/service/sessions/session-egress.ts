@@ -12,6 +12,7 @@ import {
 import type { PendingResource } from '@aeron/client/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
+import type { AnswerHold } from '../../divergence/answer-hold.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../cluster.ts';
@@ -27,6 +28,7 @@ export interface EgressServices {
   readonly aeron: Aeron;
   readonly state: LogState;
   readonly claims: Claims;
+  readonly hold: AnswerHold;
   readonly tap: ServiceTap;
   /** Bytes that may wait for one client. */
   readonly maxWaitingLength: number;
@@ -41,6 +43,8 @@ interface WaitingMessage {
   readonly bytes: Uint8Array;
   readonly leadershipTermId: number;
   readonly timestamp: number;
+  /** See `AnswerHold`. */
+  readonly failedPosition: number;
 }
 
 export class SessionEgress {
@@ -102,7 +106,7 @@ export class SessionEgress {
       return;
     }
     const { leadershipTermId, time: timestamp } = this.#services.state;
-    if (this.#waiting.length === 0 && this.#publication !== undefined) {
+    if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#services.hold.isHolding) {
       this.#stamp(leadershipTermId, timestamp);
       if (this.#offer(this.#publication, message, offset, length)) {
         return;
@@ -113,14 +117,14 @@ export class SessionEgress {
     if (this.#waitingLength > this.#services.maxWaitingLength) {
       this.#giveUp('a client does not read what the service sends', `waiting=${this.#waitingLength} bytes`);
     } else {
-      this.#waiting.push({ bytes, leadershipTermId, timestamp });
+      this.#waiting.push({ bytes, leadershipTermId, timestamp, failedPosition: this.#services.hold.failedPosition });
       this.#services.busy.add(this);
     }
   }
 
   claim(length: number, write: ClaimWriter): void {
     const { claims, tap, state } = this.#services;
-    const maySend = this.#waiting.length === 0;
+    const maySend = this.#waiting.length === 0 && !this.#services.hold.isHolding;
     this.#stamp(state.leadershipTermId, state.time);
     const tapped = tap.claimWriter('send', this.#facts.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
@@ -158,9 +162,9 @@ export class SessionEgress {
       return 0;
     }
     let sent = 0;
-    for (const { bytes, leadershipTermId, timestamp } of this.#waiting) {
+    for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#waiting) {
       this.#stamp(leadershipTermId, timestamp);
-      if (!this.#offer(publication, bytes)) {
+      if (failedPosition > this.#services.hold.releasedPosition || !this.#offer(publication, bytes)) {
         break;
       }
       if (this.#publication === undefined) {

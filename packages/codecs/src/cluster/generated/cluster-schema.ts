@@ -40,6 +40,7 @@ import { NoServiceDigestFlyweight } from './no-service-digest.ts';
 import { OperatorResponseFlyweight } from './operator-response.ts';
 import { PendingMessageTrackerFlyweight } from './pending-message-tracker.ts';
 import { PurgeRequestFlyweight } from './purge-request.ts';
+import { ReleaseAnswersFlyweight } from './release-answers.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
@@ -149,5 +150,6 @@ export const CLUSTER_SCHEMA = {
     SnapshotProgress: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotProgressFlyweight },
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
+    ReleaseAnswers: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseAnswersFlyweight },
   },
 } as const satisfies SbeSchema;

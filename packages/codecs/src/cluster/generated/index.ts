@@ -56,6 +56,7 @@ export * from './operator-response.ts';
 export * from './pending-message-tracker.ts';
 export * from './purge-request.ts';
 export * from './recording-log-entry.ts';
+export * from './release-answers.ts';
 export * from './remove-member.ts';
 export * from './request-service-ack.ts';
 export * from './request-vote.ts';
