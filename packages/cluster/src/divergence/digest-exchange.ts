@@ -39,6 +39,8 @@ export class DigestExchange {
   readonly quorum: number;
   /** Told to the other members. */
   isRebuilding = false;
+  /** Set by each digest of this member. */
+  hasNews = false;
   readonly #memberId: number;
   readonly #peerIds: readonly number[];
   /** By service id. A service of the reference, or one without the check, has none. */
@@ -97,6 +99,7 @@ export class DigestExchange {
     };
     this.#histories.set(serviceId, history);
     history.logPosition = logPosition;
+    this.hasNews = true;
     if (logPosition > startPosition) {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#peerIds, this.quorum);

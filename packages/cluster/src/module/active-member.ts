@@ -217,6 +217,7 @@ export class ActiveMember {
       workCount += this.submit(TICK);
     }
     this.#clients.sendNews();
+    this.#divergence.sendNews(nowNs);
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     publishCommitPosition(this.#context, this.view, this.#commitTopic);
     return workCount;

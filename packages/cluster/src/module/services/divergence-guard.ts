@@ -22,6 +22,8 @@ const VOTE_TIMEOUT_NS = 30e9;
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
+/** Failures in quick succession must leave room for heartbeats on the channel. */
+const NEWS_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 
 interface GuardedMember {
@@ -55,6 +57,7 @@ export class DivergenceGuard {
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
+  #newsAtNs = Number.NEGATIVE_INFINITY;
   #hasSteppedDown = false;
   #snapshotAtNs = Number.NEGATIVE_INFINITY;
 
@@ -87,6 +90,16 @@ export class DivergenceGuard {
     }
   }
 
+  /** In each duty cycle, because answers may wait for the vote on a new digest. */
+  sendNews(nowNs: number): void {
+    const { digests } = this.#member;
+    if (digests.hasNews && nowNs >= this.#newsAtNs) {
+      digests.hasNews = false;
+      this.#newsAtNs = nowNs + NEWS_INTERVAL_NS;
+      this.poll(nowNs);
+    }
+  }
+
   /** Every few milliseconds. @throws as `onMessage`. */
   poll(nowNs: number): void {
     if (this.#termination !== undefined) {
@@ -102,7 +115,8 @@ export class DivergenceGuard {
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
-      current.every((each) => each.isDecided)
+      // The others may have forgotten the digests of a long replay.
+      current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
       this.#file.set(undefined);
       digests.isRebuilding = false;
