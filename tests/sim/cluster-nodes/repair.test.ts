@@ -66,12 +66,15 @@ class Site {
 
 function onSite(nodes: number, script: (site: Site) => Promise<void>, allowsNodeFailures = false): Promise<unknown> {
   const seed = Number(process.env.SEED ?? 1);
-  return simulate({ service: createCounter, nodes, seed, allowsNodeFailures }, async (cluster) => {
-    await cluster.settle();
-    const site = new Site(cluster, await cluster.connect());
-    await site.write();
-    await script(site);
-  });
+  return simulate(
+    { service: createCounter, nodes, seed, allowsNodeFailures, timeLimitMs: 200_000 },
+    async (cluster) => {
+      await cluster.settle();
+      const site = new Site(cluster, await cluster.connect());
+      await site.write();
+      await script(site);
+    },
+  );
 }
 
 /** The path, and the offset of a byte that matters. */
@@ -112,6 +115,26 @@ it.each(Object.entries(FILES))('a stopped follower recovers from each kind of da
       damage(node.disk, ...locate(site, node), older);
       await site.expectWhole();
     }
+  }),
+);
+
+it.each(Object.entries(DAMAGES))('a running follower gets an intact log back after it was %s', (_, damage) =>
+  onSite(3, async (site) => {
+    const [node] = site.followers;
+    const older = node.disk.copy(site.segment(node));
+    await site.write();
+    const messageCount = (): number =>
+      node.disk.files().includes(site.segment(node))
+        ? Buffer.from(node.disk.copy(site.segment(node)).data)
+            .toString('latin1')
+            .split('one more').length - 1
+        : 0;
+    damage(node.disk, older.path, Buffer.from(older.data).indexOf('one more'), older);
+    await site.write();
+    while (messageCount() < site.leader.service.count) {
+      await site.cluster.advance(500);
+    }
+    await site.expectWhole();
   }),
 );
 
