@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Separate simulated processes with their real runners and idle strategies. The fall-back timer is off, and servers park
- * for seconds. So a lost wake-up shows as a call that takes too much virtual time.
+ * for 20 ms or more. So a lost wake-up shows as a call that takes too much virtual time.
  */
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
@@ -12,7 +12,6 @@ import { MediaDriver } from '@aeron/driver';
 const TURN_NS = 10_000;
 const PROPERTIES = {
   'aeron.driver.dormant.park.period': '2s',
-  'aeron.archive.dormant.park.period': '2s',
   // These would limit the park period.
   'aeron.timer.interval': '5s',
   'aeron.rcv.status.message.timeout': '2s',

@@ -60,7 +60,9 @@ describe.each([IPC, UDP])('without the fall-back timer, %s', (channel) => {
   });
 
   it('sleeps while back-pressured, and goes on when the subscriber reads', async () => {
-    const { world, publication, subscription } = await stream(channel);
+    const { world, publisher, publication, subscription } = await stream(channel);
+    // With this many streams the driver skips idle ones.
+    await world.within(50, Promise.all(Array.from({ length: 70 }, (_, i) => publisher.addPublication(IPC, 100 + i))));
     const offers = Array.from({ length: 500 }, () => publication.offerAsync(new Uint8Array(1000)));
     const closed = Promise.all(offers).then(() => publication.close());
     await world.pass(10);

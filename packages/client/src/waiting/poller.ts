@@ -171,7 +171,7 @@ export class Poller {
       this.#runTurn(false);
     };
     if (Number.isFinite(intervalMs)) {
-      this.#fallbackTimer = this.ports.scheduler.after(intervalMs, onTimer, false);
+      this.#fallbackTimer = this.ports.scheduler.after(intervalMs * this.#sleeper.fallbackFactor, onTimer, false);
     }
   }
 

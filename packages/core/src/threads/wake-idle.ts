@@ -73,7 +73,10 @@ export class WakeIdleStrategy implements IdleStrategy {
     }
     const { clock, doorbells } = this.#ports;
     const nowNs = clock.nanoTime();
-    if (doorbells !== undefined && nowNs - this.#lastFallbackNs > doorbells.fallbackIntervalMs * NS_PER_MS) {
+    if (
+      doorbells !== undefined &&
+      nowNs - this.#lastFallbackNs > doorbells.fallbackIntervalMs * watches.sleeper.fallbackFactor * NS_PER_MS
+    ) {
       this.#lastFallbackNs = nowNs;
       watches.sleeper.fireAll();
       return IDLE_CONTINUE;

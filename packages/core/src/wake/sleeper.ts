@@ -3,6 +3,9 @@
 import type { Doorbell } from '../platform/ports.ts';
 import type { Berth, WakeFile } from './wake-file.ts';
 
+const KEYS_PER_FALLBACK_INTERVAL = 200;
+const MAX_FALLBACK_FACTOR = 5;
+
 interface Listener {
   fire(): void;
 }
@@ -58,6 +61,11 @@ export class Sleeper {
   /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */
   takeSignals(): boolean {
     return this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) ?? false;
+  }
+
+  /** Stretches the interval of `fireAll` for many topics, so that it takes a fixed share of the time. */
+  get fallbackFactor(): number {
+    return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
   /** Fires all watches, in case a signal was lost. */

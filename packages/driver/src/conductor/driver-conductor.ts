@@ -15,6 +15,7 @@ import {
   toError,
 } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
+import { FEW_STREAMS } from '../agents/idle-turns.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { BlockedCommandsCheck } from './blocked-commands-check.ts';
@@ -40,6 +41,8 @@ export class DriverConductor implements Agent {
   readonly #senderTopic: Topic;
   readonly #receiverTopic: Topic;
   #hasSlept = false;
+  #hasWorked = false;
+  #changeCount = 0;
   #blockedCommands: BlockedCommandsCheck;
   #threadCheckDeadlineNs = 0;
   #epochUpdateDeadlineNs = 0;
@@ -136,6 +139,7 @@ export class DriverConductor implements Agent {
         this.#report(error);
       }
     }
+    this.#hasWorked = workCount > 0;
     return workCount;
   }
 
@@ -153,16 +157,29 @@ export class DriverConductor implements Agent {
   }
 
   #trackStreams(now: CycleTime): number {
-    const { images, networkPublications, ipcPublications } = this.#services;
+    const { images, networkPublications } = this.#services;
     const imageWorkCount = images.track(now);
     if (imageWorkCount > 0 || images.needsPolling) {
       this.#receiverTopic.signal();
     }
-    const workCount = imageWorkCount + networkPublications.track(now) + ipcPublications.track(now);
+    const workCount = imageWorkCount + networkPublications.track(now) + this.#trackIpc(now);
     if (networkPublications.needsPolling) {
       this.#senderTopic.signal();
     }
     return workCount;
+  }
+
+  /** Many streams are left alone while none has signalled, and no command or tick can have changed them. */
+  #trackIpc(now: CycleTime): number {
+    const { ipcPublications, watches } = this.#services;
+    if (watches !== undefined && ipcPublications.items.length > FEW_STREAMS) {
+      const { changeCount } = watches;
+      if (changeCount === this.#changeCount && watches.isArmed && !this.#hasWorked && !ipcPublications.needsPolling) {
+        return 0;
+      }
+      this.#changeCount = changeCount;
+    }
+    return ipcPublications.track(now);
   }
 
   #startTimers(): BlockedCommandsCheck {

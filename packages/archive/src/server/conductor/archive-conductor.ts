@@ -70,7 +70,6 @@ export class ArchiveConductor implements Agent {
   hasPendingWork(): boolean {
     const { platform, aeron } = this.#archive.services;
     return (
-      this.#controlSessions.hasClients ||
       !this.#recorderReplies.isEmpty ||
       !this.#replayerReplies.isEmpty ||
       platform.clock.nanoTime() > this.#activityDeadlineNs ||

@@ -44,10 +44,10 @@ export const threadSettings = settingsTable(
     replayerIdleStrategyInitArgs: idleStrategyArgsSetting(REPLAYER_IDLE),
     dormantParkPeriodNs: duration({
       property: 'aeron.archive.dormant.park.period',
-      default: '20ms',
+      default: '100ms',
       doc:
-        'Longest sleep of a thread with the idle strategy `wake`. It can delay timers, and on a Java or C driver the first ' +
-        'request. At least 1 ms is used.',
+        'Longest sleep of a thread with the idle strategy `wake`, from 1 ms on. It can delay timers. The recorder sleeps for at ' +
+        'most 20 ms, and so do all threads on a Java or C driver.',
     }),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),

@@ -96,11 +96,6 @@ export class ControlSessions {
     return this.#sessions.size;
   }
 
-  /** Whether somebody can send requests. */
-  get hasClients(): boolean {
-    return this.count > 0 || this.#sources.some(({ subscription }) => subscription.imageCount > 0);
-  }
-
   /** Forgets a request of which only a part had arrived. */
   onImageGone({ sessionId, subscription }: Image): void {
     this.#sources.find((source) => source.subscription === subscription)?.assembler.freeSessionBuffer(sessionId);

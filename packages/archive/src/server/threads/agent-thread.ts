@@ -55,6 +55,6 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const tracker = cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]);
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
-  const dormantParkPeriodNs = longestParkNs(config);
+  const dormantParkPeriodNs = longestParkNs(thread, config, ports.wakeFile !== undefined);
   return runAgent({ agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError }, platform, 'owner');
 }
