@@ -48,6 +48,7 @@ export class Load {
   burst(): number {
     const durationMs = this.#random.nextInt(MAX_BURST_STEPS) * this.#plan.stepMs;
     this.#burstEndMs = this.#cluster.nowMs + durationMs;
+this.#cluster.setCalmStep(1);
     return durationMs;
   }
 
@@ -61,6 +62,7 @@ export class Load {
     const isCatchingUp = (): boolean => cluster.nodes.some(({ electionState }) => electionState === 'FOLLOWER_CATCHUP');
     while (!this.#isOver) {
       const { nowMs } = cluster;
+      cluster.setCalmStep(isBurst() || isCatchingUp() ? 1 : this.#plan.calmStepMs);
       // A follower can't gain on a load that fills the window, so the load that lasts has short messages.
       const lengths = isCatchingUp() && !isBurst() ? [16] : this.#plan.messageLengths;
       for (const client of this.#clients) {

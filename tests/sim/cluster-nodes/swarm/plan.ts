@@ -14,6 +14,8 @@ export interface Plan {
   readonly clientCount: number;
   /** Time of one duty cycle. */
   readonly stepMs: number;
+  /** The same while only heartbeats and single messages travel. */
+  readonly calmStepMs: number;
   /** One way. */
   readonly delayMs: number;
   readonly syncMs: number;
@@ -66,6 +68,7 @@ export function choosePlan(seed: number): Plan {
     // The sync level matters only if the power fails.
     faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
     uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
+    calmStepMs: seed % 8 === 0 ? 1 : 40,
     properties: {
       ...(random.chance(0.03) && SHIPPED_LENGTHS),
       ...settings,

@@ -8,6 +8,8 @@ import type { Duty } from './duty.ts';
 const MAX_STEP_MS = 16;
 /** An agent misses some of its turns, so that each seed has another order of events. */
 const MISSED_TURN_RATE = 0.1;
+/** The cluster is calm after this many steps without a `stir`. */
+const STIRRED_STEPS = 24;
 /** Taken before a test can install fake timers. */
 const nextTurn = setImmediate;
 
@@ -17,6 +19,9 @@ export class Timeline {
   readonly duties = new Set<Duty>();
   /** How often a script was resumed. */
   resumeCount = 0;
+  /** Shortest step while the cluster is calm. Heartbeats are most of the work then, and long steps bundle them. */
+  calmStepMs = 1;
+  #stirredMs = 0;
   readonly #waiters = new Set<() => void>();
   readonly #random: SeededRandom;
   readonly #log: ((line: string) => void) | undefined;
@@ -35,7 +40,13 @@ export class Timeline {
     return this.world.nowNs / NS_PER_MS;
   }
 
+  /** Something happens whose timing matters. */
+  stir(): void {
+this.#stirredMs = this.nowMs;
+}
+
   note(text: string): void {
+this.stir();
     const line = `${(this.nowMs / 1000).toFixed(3).padStart(8)} ${text}`;
     this.trace.push(line);
     this.#log?.(line);
@@ -110,8 +121,9 @@ export class Timeline {
       }
     }
     this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);
+    const isCalm = nowMs > this.#stirredMs + STIRRED_STEPS * this.#busyStepMs;
     do {
-      this.world.step(this.#busyStepMs * NS_PER_MS);
+      this.world.step(Math.max(this.#busyStepMs, isCalm ? this.calmStepMs : 0) * NS_PER_MS);
     } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyDue());
     for (const check of this.#waiters) {
       check();
