@@ -48,7 +48,7 @@ export class Load {
   burst(): number {
     const durationMs = this.#random.nextInt(MAX_BURST_STEPS) * this.#plan.stepMs;
     this.#burstEndMs = this.#cluster.nowMs + durationMs;
-this.#cluster.setCalmStep(1);
+    this.#cluster.setCalmStep(1);
     return durationMs;
   }
 

@@ -42,7 +42,7 @@ export class Script {
 
   async run(): Promise<void> {
     this.#cluster.delay(this.#plan.delayMs);
-this.#cluster.setCalmStep(this.#plan.calmStepMs);
+    this.#cluster.setCalmStep(this.#plan.calmStepMs);
     this.#endFaults(1);
     await this.#cluster.advance(this.#plan.uptimeMs);
     await this.load.connect();

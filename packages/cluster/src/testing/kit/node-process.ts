@@ -193,7 +193,7 @@ export class NodeProcess {
     }
     if (name === 'driver' && this.#traffic?.hasNotifiedClients()) {
       this.#notificationCount++;
-this.#timeline.stir();
+      this.#timeline.stir();
     }
   }
 

@@ -233,8 +233,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** @internal Lets duty cycles take this long while no stream changes and nothing is reported. */
   setCalmStep(stepMs: number): void {
-this.#timeline.calmStepMs = stepMs;
-}
+    this.#timeline.calmStepMs = stepMs;
+  }
 
   /** Adds a line to the trace. */
   note(text: string): void {

@@ -42,11 +42,11 @@ export class Timeline {
 
   /** Something happens whose timing matters. */
   stir(): void {
-this.#stirredMs = this.nowMs;
-}
+    this.#stirredMs = this.nowMs;
+  }
 
   note(text: string): void {
-this.stir();
+    this.stir();
     const line = `${(this.nowMs / 1000).toFixed(3).padStart(8)} ${text}`;
     this.trace.push(line);
     this.#log?.(line);
