@@ -7,13 +7,14 @@
  */
 import { SessionMessageHeaderFlyweight } from '../../packages/codecs/src/cluster/generated/session-message-header.ts';
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
-import { CarFlyweight, Model } from '../../tests/support/sbe/generated/car/index.ts';
+import { CarFlyweight, CarFuelFigures, Model } from '../../tests/support/sbe/generated/car/index.ts';
 import { measure } from './micro.ts';
 
 const CALLS = 1_000_000;
 const buffer = AtomicBuffer.allocate(4096);
 const header = new SessionMessageHeaderFlyweight();
 const car = new CarFlyweight();
+const cursor = new CarFuelFigures();
 let sum = 0;
 
 function repeat(operation: () => void): (count: number) => void {
@@ -31,7 +32,7 @@ function writeCar(): void {
   car.available = true;
   car.code = Model.A;
   car.engine.capacity = 2000;
-  const figures = car.fuelFigures;
+  const figures = car.fuelFiguresWith(cursor);
   for (let speed = 30; speed < 60; speed += 10) {
     figures.add().speed = speed;
     figures.mpg = 35.9;
@@ -45,7 +46,7 @@ function readCar(): void {
   car.wrap(buffer, 1024);
   if (car.validate(512) === undefined) {
     sum = (sum + car.serialNumberNumber + car.modelYear + car.engine.capacity) | 0;
-    const figures = car.fuelFigures;
+    const figures = car.fuelFiguresWith(cursor);
     while (figures.hasNext) {
       sum = (sum + figures.next().speed + figures.usageDescriptionLength) | 0;
     }

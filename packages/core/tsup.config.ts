@@ -6,6 +6,7 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
+    portable: 'src/portable.ts',
     program: 'src/program.ts',
     testing: 'src/testing.ts',
   }),

@@ -2,14 +2,13 @@
 /** For tests: random values for the fields of SBE messages. */
 import fc from 'fast-check';
 import type { Block, Data, Definition, Encoding, Field, Group } from '../../packages/sbe/src/model.ts';
-import { ENCODING_LENGTH } from '../../packages/sbe/src/model.ts';
+import { limitsOf, parseEnumValue } from '../../packages/sbe/src/schema/values.ts';
 
 /** Plain object with the fields of a message. */
 export type Values = Readonly<Record<string, unknown>>;
 
-const SAFE = Number.MAX_SAFE_INTEGER;
+const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 const INT64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
-const UINT64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const BEYOND_NUMBERS = INT64.filter((value) => !Number.isSafeInteger(Number(value)));
 const MAX_DATA_LENGTH = 70;
 const MAX_ELEMENTS = 4;
@@ -17,7 +16,10 @@ const MAX_ELEMENTS = 4;
 /** Values for all fields, groups and data of a block. `definitions` are the enumerations and composites that its fields use. */
 export function valuesOf(block: Block, definitions: readonly Definition[]): fc.Arbitrary<Values> {
   const elements = (group: Group): fc.Arbitrary<unknown> =>
-    fc.array(valuesOf(group, definitions), { maxLength: MAX_ELEMENTS });
+    fc.array(valuesOf(group, definitions), {
+      minLength: group.counts?.[0] ?? 0,
+      maxLength: Math.min(group.counts?.[1] ?? MAX_ELEMENTS, (group.counts?.[0] ?? 0) + MAX_ELEMENTS),
+    });
   return fc.record({
     ...fieldsOf(block.fields, definitions),
     ...Object.fromEntries(block.groups.map((group) => [group.name, elements(group)])),
@@ -29,72 +31,75 @@ function fieldsOf(fields: readonly Field[], definitions: readonly Definition[]):
   return Object.fromEntries(
     fields.map((field) => {
       const values = fieldValue(field, definitions).filter(
-        (value) => field.nullValue === undefined || String(value) !== field.nullValue,
+        (value) =>
+          field.nullValue === undefined ||
+          String(typeof value === 'string' ? value.charCodeAt(0) : value) !== field.nullValue,
       );
       return [field.name, field.absent === 'undefined' ? fc.option(values, { nil: undefined }) : values];
     }),
   );
 }
 
-function fieldValue({ type, length }: Field, definitions: readonly Definition[]): fc.Arbitrary<unknown> {
+function fieldValue({ type, length, range, flags }: Field, definitions: readonly Definition[]): fc.Arbitrary<unknown> {
   switch (type.kind) {
     case 'bigint':
-      return type.encoding === 'i64' ? INT64 : UINT64;
+      return bigintOf(range ?? limitsOf(type.encoding));
     case 'boolean':
       return fc.boolean();
     case 'char':
-      return fc.integer({ min: 1, max: 0x7f }).map((code) => String.fromCharCode(code));
+      return fc.integer({ min: Number(range?.min), max: Number(range?.max) }).map((code) => String.fromCharCode(code));
     case 'text':
       return text(1, 0x7f, length);
     case 'bytes':
       return fc.uint8Array({ minLength: length, maxLength: length });
     case 'array': {
-      const element = type.isBigint ? INT64 : numberOf(type.encoding);
+      const element = type.isBigint ? bigintOf(range ?? limitsOf(type.encoding)) : numberOf(type.encoding, range);
       return fc.array<unknown>(element, { minLength: type.count, maxLength: type.count });
     }
     case 'number':
       return type.withExact || type.isWide
         ? fc.oneof(numberOf(type.encoding), BEYOND_NUMBERS)
-        : numberOf(type.encoding);
+        : numberOf(type.encoding, flags === undefined ? range : undefined);
     case 'enum': {
-      const row = definitions.find(({ name }) => name === type.name);
+      const row = definitions.find(({ kind, name }) => kind === `sbe-${type.kind}` && name === type.name);
       const values = row?.kind === 'sbe-enum' ? row.values.map(({ value }) => value) : [];
-      return fc.constantFrom(...values.map((value) => (value.startsWith("'") ? value.slice(1, -1) : Number(value))));
+      return fc.constantFrom(...values.map((value) => parseEnumValue(value)));
     }
     case 'composite': {
-      const row = definitions.find(({ name }) => name === type.name);
+      const row = definitions.find(({ kind, name }) => kind === `sbe-${type.kind}` && name === type.name);
       return fc.record(row?.kind === 'sbe-composite' ? fieldsOf(row.fields, definitions) : {});
     }
   }
 }
 
-function numberOf(encoding: Encoding): fc.Arbitrary<number> {
-  if (encoding === 'f32') {
-    return fc.float({ noNaN: true });
-  }
-  if (encoding === 'f64') {
-    return fc.double({ noNaN: true });
-  }
-  if (ENCODING_LENGTH[encoding] === 8) {
-    const least = encoding === 'i64' ? -SAFE : 0;
-    return fc.oneof(fc.integer({ min: least, max: SAFE }), fc.constantFrom(0, SAFE, least, 2 ** 32));
-  }
-  const count = 256 ** ENCODING_LENGTH[encoding];
-  return encoding.startsWith('u')
-    ? fc.integer({ min: 0, max: count - 1 })
-    : fc.integer({ min: -count / 2, max: count / 2 - 1 });
+function bigintOf(range: ReturnType<typeof limitsOf>): fc.Arbitrary<bigint> {
+  const [min, max] = [BigInt(range.min), BigInt(range.max)];
+  return fc.oneof(
+    fc.bigInt({ min, max }),
+    fc.constantFrom(...[min, max, 0n, 2n ** 32n].filter((edge) => edge >= min && edge <= max)),
+  );
 }
 
-function dataOf({ encoding }: Data): fc.Arbitrary<unknown> {
+function numberOf(encoding: Encoding, { min, max } = limitsOf(encoding)): fc.Arbitrary<number> {
+  if (encoding === 'f32' || encoding === 'f64') {
+    return (encoding === 'f32' ? fc.float : fc.double)({ noNaN: true, min: Number(min), max: Number(max) });
+  }
+  return bigintOf({ min: BigInt(min) < -SAFE ? `${-SAFE}` : min, max: BigInt(max) > SAFE ? `${SAFE}` : max }).map(
+    Number,
+  );
+}
+
+function dataOf({ encoding, maxLength: limit = MAX_DATA_LENGTH }: Data): fc.Arbitrary<unknown> {
+  const maxLength = Math.min(limit, MAX_DATA_LENGTH);
   switch (encoding) {
     case 'bytes':
-      return fc.uint8Array({ maxLength: MAX_DATA_LENGTH });
+      return fc.uint8Array({ maxLength });
     case 'ascii':
-      return text(0, 0x7f, MAX_DATA_LENGTH);
+      return text(0, 0x7f, maxLength);
     case 'latin1':
-      return text(0, 0xff, MAX_DATA_LENGTH);
+      return text(0, 0xff, maxLength);
     case 'utf8':
-      return fc.string({ unit: 'grapheme', maxLength: MAX_DATA_LENGTH / 10 });
+      return fc.string({ unit: 'binary', maxLength: Math.floor(maxLength / 4) });
   }
 }
 

@@ -3,7 +3,7 @@
  * The interface of all generated flyweights, and the operations on variable-length fields that they share. A flyweight reads and writes a
  * message in place. It owns no memory, and is wrapped again for each message. It must not trust any length in the message.
  */
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer } from '@aeron/core/portable';
 
 /** The buffer of a flyweight before it is wrapped: any access throws a RangeError. */
 export const NO_BUFFER: AtomicBuffer = AtomicBuffer.allocate(0);
@@ -103,7 +103,12 @@ export function tooShortFor(field: string, length: number): string {
 /** Returns `Name{field=value …}`, with bytes in hexadecimal. */
 export function formatFields(name: string, fields: DissectedFields): string {
   const texts = Object.entries(fields).map(([key, value]) => {
-    return `${key}=${value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value}`;
+    return `${key}=${value instanceof Uint8Array ? toHex(value) : value}`;
   });
   return `${name}{${texts.join(' ')}}`;
+}
+
+/** Two hexadecimal digits for each byte. */
+export function toHex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }

@@ -59,13 +59,6 @@ describe('a schema that is wrong', () => {
     ],
     ['a missing type', '', '<field name="a"/>', MESSAGE_LINE, '<field name="a"> has no type'],
     [
-      'a name that is no identifier',
-      '',
-      '<field name="a b" type="int8"/>',
-      MESSAGE_LINE,
-      'has a name that is no identifier',
-    ],
-    [
       'two fields of one name',
       '',
       '<field name="a" type="int8"/><field name="a" type="int8"/>',
@@ -79,7 +72,6 @@ describe('a schema that is wrong', () => {
       MESSAGE_LINE,
       'comes behind a <group>',
     ],
-    ['an unknown element', '', '<fields name="a"/>', MESSAGE_LINE, '<fields name="a"> is unknown here'],
     [
       'fields that overlap',
       '',
@@ -123,20 +115,6 @@ describe('a schema that is wrong', () => {
       '<composite name="groupSizeEncoding"> has no length',
     ],
     [
-      'two types of one name',
-      '<type name="T" primitiveType="int8"/><enum name="T" encodingType="int8"/>',
-      '',
-      TYPES_LINE,
-      'is defined twice',
-    ],
-    [
-      'an unknown character encoding',
-      '<type name="T" primitiveType="char" length="4" characterEncoding="KOI8"/>',
-      '<field name="a" type="T"/>',
-      TYPES_LINE,
-      'has the unsupported characterEncoding "KOI8"',
-    ],
-    [
       'a value outside its encoding',
       '<enum name="E" encodingType="uint8"><validValue name="A">300</validValue></enum>',
       '',
@@ -175,7 +153,6 @@ describe('a schema that is wrong', () => {
   it.each([
     ['<messageSchema', `${PATH}:1: the file is not well-formed XML`],
     ['<schema/>', `${PATH}:1: <schema> is no SBE schema`],
-    ['<messageSchema id="1" byteOrder="middle"/>', `${PATH}:1: <messageSchema> has the unknown byteOrder "middle"`],
     ['<messageSchema id="1"/>', `${PATH}:1: <messageSchema> needs the composite "messageHeader"`],
     [
       schema('', '').replace('</message>', '</message><message name="Other" id="1"/>'),
@@ -184,6 +161,25 @@ describe('a schema that is wrong', () => {
   ])('is refused as a whole: %#', (text, problem) => {
     expect(errorOf(text)).toContain(problem);
   });
+});
+
+it.each([
+  ['', '<fields name="a"/>', '<fields name="a"> is ignored'],
+  ['<type name="T" primitiveType="int8"/><enum name="T" encodingType="int8"/>', '', 'is defined twice'],
+  [
+    '<type name="T" primitiveType="char" length="4" characterEncoding="KOI8"/>',
+    '<field name="a" type="T"/>',
+    'so its fields are bytes',
+  ],
+  [
+    '<type name="T" primitiveType="char" presence="optional" nullValue="0"/>',
+    '<field name="a" type="T"/>',
+    'taken as the byte 0',
+  ],
+])('a doubtful schema that sbe-tool accepts gives one warning: %s%s', (types, message, warning) => {
+  const warnings: string[] = [];
+  generateSbe({ path: PATH, text: schema(types, message) }, { onWarning: (text) => warnings.push(text) });
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
 });
 
 describe('included files', () => {

@@ -17,6 +17,8 @@ export interface GenerateOptions {
   readonly int64?: Int64Type;
   /** End of the modules' names in imports: `.js` (default), `.ts`, or nothing, as your compiler wants it. */
   readonly importExtension?: string;
+  /** Called once for each part of the schema that is ignored or may be a mistake. The text names file and line. */
+  readonly onWarning?: (warning: string) => void;
 }
 
 /**
@@ -32,7 +34,13 @@ export function generateSbe(
   readInclude: ReadInclude = refuseInclude,
 ): EmittedFile[] {
   const { int64 = 'bigint', importExtension = '.js' } = options;
-  const { schema, definitions, messages } = readSchema(file, readInclude, int64);
+  const warnings = new Set<string>();
+  const { schema, definitions, messages } = readSchema(file, readInclude, int64, ({ message }) =>
+    warnings.add(message),
+  );
+  for (const warning of warnings) {
+    options.onWarning?.(warning);
+  }
   const source = file.path.split(/[\\/]/).at(-1);
   const heading = (name: string): string =>
     `/* eslint-disable */\n/** ${name}, ${GENERATED_MARK} ${source}: change the schema, never this file. */`;

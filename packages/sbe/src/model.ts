@@ -49,6 +49,14 @@ export type FieldType =
   /** Several fields as one. */
   | { readonly kind: 'composite'; readonly name: string };
 
+/** The values of a field, or of each of its elements, as decimal text. Characters are given by their codes. */
+export interface Range {
+  readonly min: string;
+  readonly max: string;
+  /** Written for "no value". A required member of a composite has one too, for a composite that is left out. */
+  readonly nullValue: string;
+}
+
 /** A field at a fixed place of a block. */
 export interface Field {
   readonly name: string;
@@ -64,6 +72,10 @@ export interface Field {
   readonly absent: string;
   /** What stands for no value on the wire, if the field can have none: a number or bigint as source text, or NaN. */
   readonly nullValue: string | undefined;
+  /** What setters accept. Without it they check nothing. */
+  readonly range?: Range | undefined;
+  /** Name of the set, if the number consists of flags. */
+  readonly flags?: string | undefined;
 }
 
 /** A field that is not on the wire, because it always has the same value. */
@@ -73,6 +85,8 @@ export interface Constant {
   readonly value: string;
   /** Type as source text. */
   readonly type: string;
+  /** The value in JSON. */
+  readonly json: string | number | boolean;
   readonly doc: string;
 }
 
@@ -80,7 +94,9 @@ export interface Constant {
 export interface Data {
   readonly name: string;
   readonly encoding: TextEncoding | 'bytes';
-  readonly lengthEncoding: 'u8' | 'u16' | 'u32';
+  readonly lengthEncoding: 'u8' | 'u16' | 'u32' | 'u64';
+  /** Most bytes that the setter accepts. Without it the setter does not check the characters either. */
+  readonly maxLength?: number;
   readonly doc: string;
   readonly sinceVersion: number;
 }
@@ -99,6 +115,8 @@ export interface Block {
 export interface HeaderNumber {
   readonly offset: number;
   readonly encoding: Encoding;
+  /** The value, if it is not on the wire. */
+  readonly constant?: number;
 }
 
 /** A repeating group. */
@@ -106,6 +124,10 @@ export interface Group extends Block {
   readonly name: string;
   readonly doc: string;
   readonly sinceVersion: number;
+  /** Default: the name of what is around the group, followed by its own. */
+  readonly className?: string;
+  /** Least and most elements. */
+  readonly counts?: readonly [min: number, max: number];
   /** What is in front of the elements. */
   readonly header: { readonly length: number; readonly blockLength: HeaderNumber; readonly count: HeaderNumber };
 }
@@ -129,13 +151,24 @@ export interface Schema {
   /** Where the schema is written down, for docstrings. */
   readonly source: string;
   readonly isLittleEndian: boolean;
+  /**
+   * Whether messages have `toJSON` and clear their unused bytes. Those of our own tables do not: they are loaded by
+   * every server, and files keep other data between their fields.
+   */
+  readonly isForUsers: boolean;
   readonly header: MessageHeader;
 }
 
-/** An enumeration. */
-export interface Enumeration {
-  readonly kind: 'sbe-enum';
+/** What has a file of its own. */
+export interface Named {
   readonly name: string;
+  /** Name of the file without its extension. Default: `name` in kebab case. */
+  readonly module?: string;
+}
+
+/** An enumeration. */
+export interface Enumeration extends Named {
+  readonly kind: 'sbe-enum';
   readonly doc: string;
   readonly encoding: Encoding | 'char';
   /** Values as source text. */
@@ -143,29 +176,28 @@ export interface Enumeration {
 }
 
 /** Flags that share a number. */
-export interface FlagSet {
+export interface FlagSet extends Named {
   readonly kind: 'sbe-set';
-  readonly name: string;
   readonly doc: string;
   readonly encoding: Encoding;
   readonly bits: readonly { readonly name: string; readonly bit: number; readonly doc: string }[];
 }
 
 /** Several fields as one type. */
-export interface Composite {
+export interface Composite extends Named {
   readonly kind: 'sbe-composite';
   readonly schema: Schema;
-  readonly name: string;
   readonly doc: string;
+  /** Bytes. */
+  readonly length: number;
   readonly fields: readonly Field[];
   readonly constants: readonly Constant[];
 }
 
 /** A message. */
-export interface Message extends Block {
+export interface Message extends Block, Named {
   readonly kind: 'sbe-message';
   readonly schema: Schema;
-  readonly name: string;
   readonly templateId: number;
   readonly sinceVersion: number;
   readonly doc: string;

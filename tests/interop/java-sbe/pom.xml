@@ -9,7 +9,7 @@
     <dependency>
       <groupId>uk.co.real-logic</groupId>
       <artifactId>sbe-tool</artifactId>
-      <version>1.35.6</version>
+      <version>1.38.1</version>
     </dependency>
   </dependencies>
 </project>

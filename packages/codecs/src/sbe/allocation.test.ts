@@ -4,7 +4,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import { allocationPerCall } from '@aeron/core/testing';
 import { SessionConnectRequestFlyweight } from '../cluster/generated/session-connect-request.ts';
 import { SessionMessageHeaderFlyweight } from '../cluster/generated/session-message-header.ts';
-import { SnapshotRecordingsFlyweight } from '../cluster/generated/snapshot-recordings.ts';
+import { SnapshotRecordingsFlyweight, SnapshotRecordingsSnapshots } from '../cluster/generated/snapshot-recordings.ts';
 
 const CALLS = 100_000;
 /** Below this it is bookkeeping of the measurement. */
@@ -14,6 +14,7 @@ const buffer = AtomicBuffer.allocate(1024);
 const header = new SessionMessageHeaderFlyweight();
 const request = new SessionConnectRequestFlyweight();
 const recordings = new SnapshotRecordingsFlyweight();
+const cursor = new SnapshotRecordingsSnapshots();
 let sum = 0;
 
 const OPERATIONS: Readonly<Record<string, () => void>> = {
@@ -35,10 +36,10 @@ const OPERATIONS: Readonly<Record<string, () => void>> = {
     sum = (sum + request.clientInfoOffset + request.clientInfoLength) | 0;
   },
   'writing and reading a group': () => {
-    const { snapshots } = recordings.wrapAndApplyHeader(buffer, 128);
+    const snapshots = recordings.wrapAndApplyHeader(buffer, 128).snapshotsWith(cursor);
     snapshots.add().serviceId = 1;
     snapshots.add().serviceId = 2;
-    const written = recordings.snapshots;
+    const written = recordings.snapshotsWith(cursor);
     while (written.hasNext) {
       sum = (sum + written.next().serviceId) | 0;
     }

@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reading and writing of variable-length data: a length, and that many bytes behind it. */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer } from '@aeron/core/portable';
+import { getUint64Data, putInt64Data, putOctets } from './values.ts';
 
 /** How the length in front of data is encoded; `be` is big-endian. */
-export type DataLength = 'u8' | 'u16' | 'u32' | 'u16be' | 'u32be';
+export type DataLength = 'u8' | 'u16' | 'u32' | 'u64' | 'u16be' | 'u32be' | 'u64be';
 
-const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = { u8: 1, u16: 2, u32: 4, u16be: 2, u32be: 4 };
+const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = {
+  u8: 1,
+  u16: 2,
+  u32: 4,
+  u64: 8,
+  u16be: 2,
+  u32be: 4,
+  u64be: 8,
+};
 /** SBE keeps the largest length for "no value"; those of 32 bits end where offsets do. */
 const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
   u8: 0xfe,
@@ -13,9 +22,9 @@ const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
   u32: 0x7fffffff,
   u16be: 0xfffe,
   u32be: 0x7fffffff,
+  u64: 0x7fffffff,
+  u64be: 0x7fffffff,
 };
-const MAX_ASCII = 0x7f;
-const TEXT_ENCODER = new TextEncoder();
 
 /**
  * Finds the end of length-prefixed data.
@@ -46,6 +55,8 @@ function readLength(buffer: AtomicBuffer, offset: number, encoding: DataLength):
       return buffer.view.getUint16(offset);
     case 'u32be':
       return buffer.view.getInt32(offset);
+    default:
+      return getUint64Data(buffer, offset, encoding === 'u64');
   }
 }
 
@@ -70,6 +81,8 @@ function writeLength(buffer: AtomicBuffer, dataOffset: number, length: number, e
     case 'u32be':
       buffer.view.setInt32(offset, length);
       break;
+    default:
+      putInt64Data(buffer, offset, length, encoding === 'u64');
   }
 }
 
@@ -90,41 +103,14 @@ export function putAsciiData(
   return offset + value.length;
 }
 
-/** Writes text in ISO-8859-1 behind its length. `offset` and the result are those of {@link putAsciiData}. */
-export function putLatin1Data(
-  buffer: AtomicBuffer,
-  offset: number,
-  value: string,
-  encoding: DataLength = 'u32',
-): number {
-  return putByteData(buffer, offset, Buffer.from(value, 'latin1'), encoding);
-}
-
-/** Writes text in UTF-8 behind its length in bytes. `offset` and the result are those of {@link putAsciiData}. */
-export function putUtf8Data(buffer: AtomicBuffer, offset: number, value: string, encoding: DataLength = 'u32'): number {
-  return isAscii(value)
-    ? putAsciiData(buffer, offset, value, encoding)
-    : putByteData(buffer, offset, TEXT_ENCODER.encode(value), encoding);
-}
-
-/** ASCII text is the same in UTF-8, and needs no array of its own. */
-function isAscii(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    if (text.charCodeAt(i) > MAX_ASCII) {
-      return false;
-    }
-  }
-  return true;
-}
-
-/** Writes bytes behind their length. `offset` and the result are those of {@link putAsciiData}. */
+/** Writes bytes, or one byte for each character, behind their length. `offset` and the result are those of {@link putAsciiData}. */
 export function putByteData(
   buffer: AtomicBuffer,
   offset: number,
-  value: Uint8Array,
+  value: Uint8Array | string,
   encoding: DataLength = 'u32',
 ): number {
   writeLength(buffer, offset, value.length, encoding);
-  buffer.putUint8Array(offset, value);
+  putOctets(buffer, offset, value);
   return offset + value.length;
 }

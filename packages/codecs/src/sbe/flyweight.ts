@@ -3,9 +3,10 @@
  * Everything that generated SBE messages share. A message is a window on a buffer. It owns nothing, and it is moved to the next
  * message by wrapping again.
  */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer } from '@aeron/core/portable';
+import { toHex } from '../flyweight.ts';
 
-export { NO_BUFFER, putFixedBytes, tooShort, tooShortFor } from '../flyweight.ts';
+export { NO_BUFFER, tooShort, tooShortFor } from '../flyweight.ts';
 export * from './data.ts';
 export * from './values.ts';
 
@@ -52,7 +53,7 @@ export function describeMessage(name: string, message: SbeFlyweight): string {
 
 function formatValue(value: unknown): string {
   if (value instanceof Uint8Array) {
-    return Buffer.from(value).toString('hex');
+    return toHex(value);
   }
   if (Array.isArray(value)) {
     return `[${value.map(formatValue).join(' ')}]`;

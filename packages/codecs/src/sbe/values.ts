@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reading and writing of fixed fields for which AtomicBuffer has no method: 64-bit numbers of either byte order, text, and arrays. */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import type { AtomicBuffer } from '@aeron/core/portable';
 
 const TWO_32 = 2 ** 32;
 
@@ -61,33 +61,27 @@ export function getFixedText(
   return encoding === 'utf8' ? buffer.getUtf8(offset, end - offset) : buffer.getAscii(offset, end - offset);
 }
 
-/** Writes text and fills the field up with zeros. @throws RangeError for text that is longer than the field. */
-export function putFixedText(
-  buffer: AtomicBuffer,
-  offset: number,
-  length: number,
-  encoding: FixedTextEncoding,
-  value: string,
-): void {
-  const bytes = Buffer.from(value, encoding === 'ascii' ? 'latin1' : encoding);
-  if (bytes.length > length) {
-    throw new RangeError(`text is too long: value=${value} length=${bytes.length} max=${length}`);
+/** Writes bytes, or one byte for each character of a string. */
+export function putOctets(buffer: AtomicBuffer, offset: number, value: Uint8Array | string): void {
+  if (typeof value !== 'string') {
+    buffer.putUint8Array(offset, value);
+    return;
   }
-  buffer.setMemory(offset, length, 0);
-  buffer.putUint8Array(offset, bytes);
+  for (let i = 0; i < value.length; i++) {
+    buffer.putUint8(offset + i, value.charCodeAt(i));
+  }
+}
+
+/** Writes the result of `checkText` or `checkBytes`, and fills the field up with zeros. */
+export function putFixedOctets(buffer: AtomicBuffer, offset: number, length: number, value: Uint8Array | string): void {
+  putOctets(buffer, offset, value);
+  buffer.setMemory(offset + value.length, length - value.length, 0);
 }
 
 /** @returns `index`. @throws RangeError unless it is one of `count` elements. */
 export function arrayIndex(index: number, count: number): number {
-  if (!(index >= 0 && index < count)) {
+  if (!(Number.isInteger(index) && index >= 0 && index < count)) {
     throw new RangeError(`no such element: index=${index} count=${count}`);
   }
   return index;
-}
-
-/** @throws RangeError unless an array has as many elements as its field. */
-export function arrayLength(length: number, count: number): void {
-  if (length !== count) {
-    throw new RangeError(`the field has ${count} elements: given=${length}`);
-  }
 }

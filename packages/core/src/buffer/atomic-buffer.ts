@@ -9,6 +9,7 @@
  * @hot
  */
 import { type CopyViews, copyArray, copyBytes } from './copy.ts';
+import { decodeLatin1, decodeUtf8 } from './decode-text.ts';
 import {
   compareAndSetInt64,
   getAndAddInt64,
@@ -325,7 +326,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   /** Reads an ASCII string. */
   getAscii(offset: number, length: number): string {
     this.boundsCheck(offset, length);
-    return asBuffer(this.bytes).latin1Slice(offset, offset + length);
+    return decodeLatin1(this.bytes, offset, length);
   }
 
   /** Writes a string as ASCII, with `?` for other characters, as the reference does. @returns number of bytes written. */
@@ -341,7 +342,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   /** Reads a UTF-8 string. */
   getUtf8(offset: number, length: number): string {
     this.boundsCheck(offset, length);
-    return asBuffer(this.bytes).utf8Slice(offset, offset + length);
+    return decodeUtf8(this.bytes, offset, length);
   }
 
   /** @cold Output of `console.log`: the first bytes instead of all views. */
@@ -350,15 +351,6 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const more = this.capacity > INSPECTED_BYTES ? ' …' : '';
     return `AtomicBuffer{capacity=${this.capacity} ${shown.join(' ')}${more}}`;
   }
-}
-
-interface BufferMethods {
-  latin1Slice(this: Uint8Array, start: number, end: number): string;
-  utf8Slice(this: Uint8Array, start: number, end: number): string;
-}
-
-function asBuffer(bytes: Uint8Array): Buffer & BufferMethods {
-  return Buffer.from(bytes.buffer as ArrayBuffer, bytes.byteOffset, bytes.byteLength) as Buffer & BufferMethods;
 }
 
 // The second test rejects offsets that the shift would wrap into range: fractions, and values beyond 31 bits.

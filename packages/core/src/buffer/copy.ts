@@ -35,13 +35,18 @@ export const LONG_MESSAGE_LENGTH = 32 * 1024;
 /** From this length on, a fragment is copied by a call. */
 const BLOCK_FRAGMENT_LENGTH = 1024;
 /** On Node 20, `Buffer.copy` creates a view too, and takes 30 ns longer for it. */
-const HAS_FAST_COPY = Number.parseInt(process.versions.node, 10) >= 22;
+const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 
 interface BufferMethods {
-  copy(this: Uint8Array, target: Uint8Array, targetStart: number, sourceStart: number, sourceEnd: number): number;
+  copy(this: Uint8Array, target: Uint8Array, targetStart: number, sourceStart: number, sourceEnd: number): void;
 }
 
-const bufferCopy = (Buffer.prototype as unknown as BufferMethods).copy;
+const bufferCopy = typeof Buffer === 'undefined' ? copyRange : (Buffer.prototype as unknown as BufferMethods).copy;
+
+/** For browsers, which have no Buffer. */
+function copyRange(this: Uint8Array, target: Uint8Array, targetStart: number, start: number, end: number): void {
+  target.set(this.subarray(start, end), targetStart);
+}
 
 /** Copies `length` bytes. The caller has checked both ranges. They must not overlap. */
 export function copyBytes(

@@ -15,7 +15,8 @@
 const { load, store } = Atomics;
 
 /** `AERON_MEMORY_ORDER=atomics` selects `Atomics` on every processor, for tests. */
-export const IS_STRONGLY_ORDERED: boolean = process.arch === 'x64' && process.env['AERON_MEMORY_ORDER'] !== 'atomics';
+export const IS_STRONGLY_ORDERED: boolean =
+  globalThis.process?.arch === 'x64' && process.env['AERON_MEMORY_ORDER'] !== 'atomics';
 
 function loadPlain(words: Int32Array, index: number): number {
   return words[index] as number;

@@ -1,12 +1,13 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** Generates TypeScript from an SBE schema file. */
+/** Generates TypeScript from an SBE schema file, or prints captured messages by it. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { join } from 'node:path';
 import { boolean, choice, settingsTable } from '@aeron/core/internal';
-import { EXIT_FAILURE, explainError, runProgram } from '@aeron/core/program';
+import { EXIT_FAILURE, type Program, runProgram } from '@aeron/core/program';
 import { GENERATED_MARK, generateSbe } from '../generate.ts';
-import { SchemaError, type SchemaFile } from '../schema/element.ts';
+import { printProgram } from './print.ts';
+import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 /** `--import-extension none`: module names in imports have no end. */
 const NO_EXTENSION = 'none';
@@ -23,7 +24,7 @@ const settings = settingsTable({
   check: boolean({ default: false, doc: 'Write nothing, and fail if a file would change.' }),
 });
 
-void runProgram({
+const generateProgram: Program<typeof settings> = {
   name: 'aeron-sbe',
   description: 'Generates TypeScript from an SBE schema. The code needs the package @aeron/codecs.',
   arguments: [
@@ -32,15 +33,18 @@ void runProgram({
   ],
   settings,
   options: { int64: '--int64 <type>', importExtension: '--import-extension <text>', check: '--check' },
-  examples: ['aeron-sbe orders.xml src/orders', 'aeron-sbe orders.xml src/orders --check    for CI'],
+  examples: [
+    'aeron-sbe orders.xml src/orders',
+    'aeron-sbe orders.xml src/orders --check    for CI',
+    'aeron-sbe print orders.xml capture.bin     prints messages; see aeron-sbe print --help',
+  ],
   explain,
   run: async (call) => {
     const [schema = '', folder = ''] = call.arguments;
     const { int64, importExtension, check } = call.resolve();
     const options = { int64, importExtension: importExtension === NO_EXTENSION ? '' : importExtension };
-    const files = generateSbe(readSchemaFile(schema), options, (href, from) =>
-      readSchemaFile(join(dirname(from), href)),
-    );
+    const onWarning = (warning: string): void => console.error(`aeron-sbe: warning: ${warning}`);
+    const files = generateSbe(readSchemaFile(schema), { ...options, onWarning }, readIncludedFile);
     const stale = generatedIn(folder).filter((name) => !files.some((file) => file.name === name));
     const changed = files.filter(({ name, text }) => readText(join(folder, name)) !== text);
     if (check) {
@@ -56,19 +60,9 @@ void runProgram({
     console.log(`${folder}: files=${files.length} changed=${changed.length} removed=${stale.length}`);
     return undefined;
   },
-});
+};
 
-function explain(error: unknown): readonly string[] | undefined {
-  if (error instanceof SchemaError) {
-    return [error.message];
-  }
-  const isFileError = error instanceof Error && 'syscall' in error;
-  return isFileError ? [error.message, 'Check the path and its permissions.'] : explainError(error);
-}
-
-function readSchemaFile(path: string): SchemaFile {
-  return { path: normalize(path), text: readFileSync(path, 'utf8') };
-}
+void (process.argv[2] === 'print' ? runProgram(printProgram, process.argv.slice(3)) : runProgram(generateProgram));
 
 /** Files that an earlier run wrote, perhaps for messages that are no longer in the schema. */
 function generatedIn(folder: string): string[] {

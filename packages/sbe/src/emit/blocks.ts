@@ -1,12 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits what a message and an element of a group have in common: their properties, and the copies to and from plain objects. */
-import type { Block, Data, Field, Group } from '../model.ts';
-import { constantAccessor, fieldAccessors, plainField } from './fields.ts';
-import { readNumber } from './numbers.ts';
-import { emptyParts, groupName, lengthArgument, partsOf, prefixLength, returnStart, type Scope } from './parts.ts';
-import { body, documented, indented, setter } from './source-text.ts';
+import type { Block, Data, Field, Group, Schema } from '../model.ts';
+import { clearGaps, versionCheck } from './checks.ts';
+import { canBeLeftOut, constantAccessor, fieldAccessors, plainField } from './fields.ts';
+import { writeNull } from './nulls.ts';
+import {
+  dataLength,
+  emptyParts,
+  groupName,
+  lengthArgument,
+  partsOf,
+  prefixLength,
+  returnStart,
+  type Scope,
+} from './parts.ts';
+import { body, documented, getter, setter } from './source-text.ts';
 
-const PUT_DATA = { ascii: 'putAsciiData', latin1: 'putLatin1Data', utf8: 'putUtf8Data', bytes: 'putByteData' } as const;
 const GET_DATA = { ascii: 'getAscii', latin1: 'getAscii', utf8: 'getUtf8', bytes: 'subarray' } as const;
 
 /** The interface with the fields of a block as a plain object. */
@@ -24,13 +33,13 @@ export function plainInterface(name: string, fields: readonly string[]): string[
   const doc = `The fields of ${name} as a plain object.`;
   return fields.length === 0
     ? documented(doc, [`export type ${name}Fields = Readonly<Record<string, never>>;`])
-    : documented(doc, [`export interface ${name}Fields {`, ...indented(fields), '}']);
+    : documented(doc, [`export interface ${name}Fields {`, ...fields, '}']);
 }
 
 /** One property for each field, group and data, and one block of lines for each. */
 export function blockAccessors(block: Block, scope: Scope): string[][] {
   return [
-    ...block.fields.flatMap((field) => fieldAccessors(field, scope.schema)),
+    ...block.fields.flatMap((field) => fieldAccessors(field, scope.schema, `'${scope.name}'`)),
     ...block.constants.map(constantAccessor),
     ...block.groups.flatMap((group, index) => groupAccessors(block, scope, group, index)),
     ...block.data.flatMap((data, index) => dataAccessors(block, scope, data, block.groups.length + index)),
@@ -41,16 +50,19 @@ function groupAccessors(block: Block, scope: Scope, group: Group, index: number)
   const { name, doc, sinceVersion } = group;
   const className = groupName(scope.name, group);
   const older =
-    sinceVersion === 0
-      ? []
-      : [`if (this.actingVersion < ${sinceVersion}) {`, `  return this.#${name}.wrapNothing();`, '}'];
+    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, 'return cursor.wrapNothing();', '}'];
   return [
-    [`readonly #${name} = new ${className}();`],
     body(`get #${name}Start(): number`, returnStart(scope, block, index)),
+    getter(
+      name,
+      className,
+      `this.${name}With(new ${className}())`,
+      `${doc} Each access gives a new cursor, before the first element.`.trim(),
+    ),
     body(
-      `get ${name}(): ${className}`,
-      [...older, `return this.#${name}.wrap(this.buffer, this.#${name}Start, this.actingVersion);`],
-      `${doc} Each access starts again before the first element.`.trim(),
+      `${name}With(cursor: ${className}): ${className}`,
+      [...older, `return cursor.wrap(this.buffer, this.#${name}Start, this.actingVersion);`],
+      `Moves a cursor that you keep to the start of \`${name}\`, which allocates nothing.`,
     ),
   ];
 }
@@ -60,16 +72,16 @@ function dataType(data: Data): string {
 }
 
 function dataAccessors(block: Block, scope: Scope, data: Data, index: number): string[][] {
-  const { name, encoding, lengthEncoding, doc, sinceVersion } = data;
+  const { name, encoding, doc, sinceVersion } = data;
   const { schema } = scope;
   const prefix = prefixLength(data);
-  // Lengths beyond 2^31 are refused before, so the signed method serves.
-  const lengthAs = lengthEncoding === 'u32' ? 'i32' : lengthEncoding;
-  const length = readNumber(lengthAs, schema.isLittleEndian, `this.${name}Offset - ${prefix}`);
+  const length = dataLength(data, schema, `this.${name}Offset`);
   const unlessOlder = (absent: string): string[] =>
-    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `  return ${absent};`, '}'];
+    sinceVersion === 0 ? [] : [`if (this.actingVersion < ${sinceVersion}) {`, `return ${absent};`, '}'];
   const age = sinceVersion === 0 ? '' : `Since version ${sinceVersion}; empty from an older sender.`;
-  const put = `${PUT_DATA[encoding]}(this.buffer, this.${name}Offset, value${lengthArgument(data, schema)})`;
+  const put = putData(data, scope);
+  const guard = schema.isForUsers ? versionCheck(data, `'${scope.name}'`) : [];
+  const accepted = schema.isForUsers && encoding !== 'bytes' ? 'string | Uint8Array' : dataType(data);
   const parts = partsOf(block);
   const hasTail = index < parts.length - 1 || scope.outerTail.length > 0;
   const tailFrom = emptyParts(parts.slice(0, index + 1), schema).length;
@@ -89,8 +101,19 @@ function dataAccessors(block: Block, scope: Scope, data: Data, index: number): s
       ],
       `${doc} ${age}`.trim(),
     ),
-    setter(name, dataType(data), hasTail ? [`const end = ${put};`, emptied] : [`${put};`]),
+    setter(name, accepted, [...guard, ...(hasTail ? [`const end = ${put};`, emptied] : [`${put};`])]),
   ];
+}
+
+function putData(data: Data, { name: owner, schema }: Scope): string {
+  const { name, encoding, maxLength } = data;
+  const call = (put: string, value: string): string =>
+    `${put}(this.buffer, this.${name}Offset, ${value}${lengthArgument(data, schema)})`;
+  if (maxLength === undefined) {
+    return call(encoding === 'bytes' ? 'putByteData' : 'putAsciiData', 'value');
+  }
+  const subject = `'${owner}', '${name}', value, ${maxLength}`;
+  return call('putByteData', encoding === 'bytes' ? `checkBytes(${subject})` : `checkText(${subject}, '${encoding}')`);
 }
 
 /** The methods that copy all fields into a plain object and back. */
@@ -101,10 +124,21 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
     ...block.data.map(({ name, encoding }) => `${name}: this.${name}${encoding === 'bytes' ? '.slice()' : ''},`),
   ];
   const emptied = `this.buffer.putUint8Array(this.offset + this.actingBlockLength, ${scope.emptyTail});`;
+  const owner = `'${scope.name}'`;
+  const newest = [...block.fields, ...partsOf(block)].sort((a, b) => b.sinceVersion - a.sinceVersion).slice(0, 1);
+  const prepare = [
+    ...newest.flatMap((member) => versionCheck(member, owner)),
+    ...clearGaps(block.fields, block.blockLength),
+  ];
+  const elements = ({ name, counts }: Group): string =>
+    counts === undefined
+      ? `values.${name}`
+      : `checkElements(${owner}, '${name}', values.${name}, ${counts.join(', ')})`;
   const write = [
+    ...(scope.schema.isForUsers ? prepare : []),
     ...(block.groups.length > 0 ? [emptied] : []),
-    ...block.fields.map(fromPlain),
-    ...block.groups.map(({ name }) => `this.${name}.addAll(values.${name});`),
+    ...block.fields.map((field) => fromPlain(field, scope.schema, owner)),
+    ...block.groups.map((group) => `this.${group.name}.addAll(${elements(group)});`),
     ...block.data.map(({ name }) => `this.${name} = values.${name};`),
   ];
   return plainMethods(scope.name, read, write);
@@ -114,12 +148,15 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
 export function plainMethods(name: string, read: readonly string[], write: readonly string[]): string[][] {
   const type = `${name}Fields`;
   if (read.length === 0) {
-    return [body(`toObject(): ${type}`, ['return {};']), body(`set(_values: ${type}): this`, ['return this;'])];
+    return [
+      body(`toObject(): ${type}`, ['return {};']),
+      body(`set(_values: ${type}): this`, [...write, 'return this;']),
+    ];
   }
   return [
     body(
       `toObject(): ${type}`,
-      ['return {', ...indented(read), '};'],
+      ['return {', ...read, '};'],
       'A copy, which stays valid when the buffer is used again.',
     ),
     body(`set(values: ${type}): this`, [...write, 'return this;'], 'Sets all fields in the order of the schema.'),
@@ -127,22 +164,26 @@ export function plainMethods(name: string, read: readonly string[], write: reado
 }
 
 /** The row of a field in `toObject`. */
-export function toPlain({ name, type, absent }: Field): string {
+export function toPlain({ name, type, absent, sinceVersion }: Field): string {
   if (type.kind === 'number' && type.withExact) {
     return `${name}: exactValue(this.${name}Exact),`;
   }
   if (type.kind === 'composite') {
-    return `${name}: this.${name}${absent === 'undefined' ? '?' : ''}.toObject(),`;
+    const composite = `this.${name}${sinceVersion > 0 ? '?' : ''}`;
+    return `${name}: ${absent === '' ? '' : `${composite}.isNull ? undefined : `}${composite}.toObject(),`;
   }
   return `${name}: this.${name}${type.kind === 'bytes' ? '.slice()' : ''},`;
 }
 
 /** The statement of a field in `set`. */
-export function fromPlain({ name, type, absent }: Field): string {
+export function fromPlain(field: Field, schema: Schema, owner: string): string {
+  const { name, type, absent, sinceVersion } = field;
+  const value = `values.${name}`;
   if (type.kind !== 'composite') {
-    return `this.${name} = values.${name};`;
+    return `this.${name} = ${value}${canBeLeftOut(field, schema) && absent !== 'undefined' ? ` ?? ${absent}` : ''};`;
   }
-  return absent === 'undefined'
-    ? `if (values.${name} !== undefined) {\n  this.${name}?.set(values.${name});\n}`
-    : `this.${name}.set(values.${name});`;
+  const set = `this.${name}${sinceVersion > 0 ? '?' : ''}.set(checkObject(${owner}, '${name}', ${value}));`;
+  return absent === ''
+    ? set
+    : `if (${value} === undefined || ${value} === null) {\n${writeNull(field, schema)}\n} else {\n${set}\n}`;
 }

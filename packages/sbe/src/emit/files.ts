@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Puts emitted pieces into files, with the imports that their text needs. */
-import type { Definition, Message, Schema } from '../model.ts';
+import type { Definition, Message, Named, Schema } from '../model.ts';
+import { format } from './format.ts';
 import { emitMessage } from './messages.ts';
 import { kebab } from './names.ts';
-import { brokenLines, byModule, importOf } from './source-text.ts';
+import { byModule } from './source-text.ts';
 import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types.ts';
 
 /** How generated code finds other code. */
@@ -30,7 +31,18 @@ export interface EmittedFile {
 /** What generated code takes from the flyweight module, each imported where the text uses it. */
 const SHARED = [
   'arrayIndex',
-  'arrayLength',
+  'checkBoolean',
+  'checkBytes',
+  'checkChar',
+  'checkDouble',
+  'checkElements',
+  'checkEnum',
+  'checkFloat',
+  'checkInt64',
+  'checkInteger',
+  'checkObject',
+  'checkText',
+  'checkVersion',
   'dataEnd',
   'describeMessage',
   'exactValue',
@@ -41,18 +53,24 @@ const SHARED = [
   'NO_BUFFER',
   'putAsciiData',
   'putByteData',
-  'putFixedBytes',
-  'putFixedText',
+  'putFixedOctets',
   'putInt64Data',
-  'putLatin1Data',
-  'putUtf8Data',
+  'SbeJsonReader',
   'tooShort',
   'tooShortFor',
+  'type SbeFlyweight',
+  'type SbeJson',
+  'type SbeJsonValue',
+  'type SbeLayout',
 ];
+
+const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|'[^'\n]*'|"(?:\\.|[^"\\\n])*"|`[^`]*`/g;
+/** A name that is neither a property nor being declared as one. */
+const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
 /** The file of an enumeration, set, composite or message. */
 export function emitDefinition(definition: Definition, others: readonly Definition[], target: Target): EmittedFile {
-  return file(definition.name, piecesOf(definition), others, target);
+  return file(definition, piecesOf(definition), others, target);
 }
 
 function piecesOf(definition: Definition): string[][] {
@@ -70,7 +88,7 @@ function piecesOf(definition: Definition): string[][] {
 
 /** The file with the table of messages. */
 export function emitSchemaFile(schema: Schema, messages: readonly Message[], target: Target): EmittedFile {
-  return file(`${schema.name}Schema`, emitSchema(schema, messages), messages, target);
+  return file({ name: `${schema.name}Schema` }, emitSchema(schema, messages), messages, target);
 }
 
 /** The file that exports all others. */
@@ -79,38 +97,39 @@ export function emitIndex(files: readonly EmittedFile[], heading: string, extens
   return { name: 'index.ts', text: `${heading}\n${modules.map((name) => `export * from './${name}';`).join('\n')}\n` };
 }
 
-function file(name: string, pieces: readonly string[][], others: readonly Definition[], target: Target): EmittedFile {
-  const code = pieces.map((piece) => brokenLines(piece).join('\n')).join('\n\n');
-  const statements = code.replace(/^ *(\/\*\*|\*).*$/gm, '');
-  const uses = (word: string): boolean => new RegExp(`\\b${word}\\b`).test(statements);
-  const imports = [
-    ...(uses('AtomicBuffer') ? [[target.bufferModule, 'type AtomicBuffer'] as const] : []),
-    ...SHARED.filter(uses).map((shared) => [target.flyweightModule, shared] as const),
-    ...(uses('SbeFlyweight') ? [[target.flyweightModule, 'type SbeFlyweight'] as const] : []),
-    ...(uses('SbeSchema') ? [[target.schemaModule, 'type SbeSchema'] as const] : []),
-    ...others
-      .filter((other) => other.name !== name)
-      .flatMap((other) =>
-        namesOf(other, uses, statements).map((used) => [`./${kebab(other.name)}${target.extension}`, used] as const),
-      ),
+function file(own: Named, pieces: readonly string[][], others: readonly Definition[], target: Target): EmittedFile {
+  const code = pieces.map((piece) => piece.join('\n')).join('\n\n');
+  const used = new Set(code.replace(COMMENT_OR_STRING, '').match(REFERENCE));
+  const offers: [module: string, names: readonly string[]][] = [
+    [target.bufferModule, ['type AtomicBuffer']],
+    [target.flyweightModule, SHARED],
+    [target.schemaModule, ['type SbeSchema']],
   ];
-  const byName = new Map<string, string[]>();
-  for (const [module, used] of imports) {
-    byName.set(module, [...(byName.get(module) ?? []), used]);
+  for (const other of others.filter((definition) => definition !== own)) {
+    offers.push([`./${moduleOf(other)}${target.extension}`, exportsOf(other)]);
   }
-  const own = [...byName.keys()].filter((module) => module.startsWith('./'));
-  const foreign = [...byName.keys()].filter((module) => !module.startsWith('./'));
-  const lines = [...foreign, ...byModule(own)].map((module) => importOf(byName.get(module) ?? [], module));
-  const head = [target.heading(name), ...lines].join('\n');
-  return { name: `${kebab(name)}.ts`, text: `${head}\n\n${code}\n` };
+  const imports = new Map<string, string[]>();
+  for (const [module, names] of offers) {
+    for (const name of names.filter((offered) => used.has(offered.replace('type ', '')))) {
+      imports.set(module, [...(imports.get(module) ?? []), name]);
+    }
+  }
+  const lines = Array.from(imports, ([module, names]) => importOf(names, module));
+  const name = `${moduleOf(own)}.ts`;
+  const text = format(name, `${lines.join('\n')}\n\n${code}\n`);
+  return { name, text: `${target.heading(own.name)}\n${lines.length === 0 ? '\n' : ''}${text}` };
 }
 
-/** The names of another definition that the code uses. */
-function namesOf(other: Definition, uses: (word: string) => boolean, statements: string): string[] {
-  if (other.kind === 'sbe-enum') {
-    const isValue = statements.includes(`${other.name}.`);
-    return uses(other.name) ? [isValue ? other.name : `type ${other.name}`] : [];
-  }
-  const names = [`type ${other.name}Fields`, `${other.name}Flyweight`];
-  return other.kind === 'sbe-set' ? [] : names.filter((name) => uses(name.replace('type ', '')));
+function moduleOf({ name, module }: Named): string {
+  return module ?? kebab(name);
+}
+
+function exportsOf({ kind, name }: Definition): string[] {
+  return kind === 'sbe-enum' || kind === 'sbe-set' ? [name] : [`type ${name}Fields`, `${name}Flyweight`];
+}
+
+function importOf(names: readonly string[], module: string): string {
+  return names.every((name) => name.startsWith('type '))
+    ? `import type { ${names.map((name) => name.replace('type ', '')).join(', ')} } from '${module}';`
+    : `import { ${names.join(', ')} } from '${module}';`;
 }

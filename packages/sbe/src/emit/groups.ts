@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of a repeating group: one window that moves over the elements. */
-import { ENCODING_LENGTH, type Encoding, type Group, type HeaderNumber, type Schema } from '../model.ts';
+import { ENCODING_LENGTH, type Encoding, type Group } from '../model.ts';
 import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
+import { blockJson } from './json.ts';
 import { upperSnake } from './names.ts';
-import { readNumber, writeNumber } from './numbers.ts';
+import { plus, readHeader, readNumber, writeNumber } from './numbers.ts';
 import {
   emptyParts,
   groupName,
@@ -14,7 +15,7 @@ import {
   returnStart,
   type Scope,
 } from './parts.ts';
-import { body, documented, getter, indented, joined } from './source-text.ts';
+import { body, documented, getter, joined } from './source-text.ts';
 
 /** Largest number of elements that this implementation writes. */
 const MAX_COUNT = 2 ** 31 - 1;
@@ -60,6 +61,7 @@ function emitClass(group: Group, scope: Scope, hasTail: boolean): string[] {
     ...positionMembers(group, scope),
     ...blockAccessors(group, scope),
     ...objectMethods(group, scope),
+    ...blockJson(group, scope, scope.name),
     endFunction(group, scope),
   ];
   return [`export class ${scope.name} {`, ...joined(members), '}'];
@@ -96,7 +98,13 @@ function wrapMembers(group: Group, { schema }: Scope): string[][] {
     ),
     ...(group.sinceVersion === 0
       ? []
-      : [body('wrapNothing(): this', ['this.count = 0;', 'this.#passed = 0;', 'return this;'], 'For older senders.')]),
+      : [
+          body(
+            'wrapNothing(): this',
+            ['this.buffer = NO_BUFFER;', 'this.count = 0;', 'this.#passed = 0;', 'return this;'],
+            'For older senders.',
+          ),
+        ]),
   ];
 }
 
@@ -107,7 +115,7 @@ function iterationMembers(): string[][] {
       'next(): this',
       [
         'if (this.#passed >= this.count) {',
-        `  throw new RangeError(\`no more elements: count=\${this.count}\`);`,
+        `throw new RangeError(\`no more elements: count=\${this.count}\`);`,
         '}',
         'return this.#advance();',
       ],
@@ -116,17 +124,19 @@ function iterationMembers(): string[][] {
   ];
 }
 
-function addMembers({ header }: Group, scope: Scope, hasTail: boolean): string[][] {
+function addMembers({ header, counts }: Group, scope: Scope, hasTail: boolean): string[][] {
   const countAt = plus('this.#start', header.count.offset);
   return [
     body(
       'add(): this',
       [
+        // Another cursor may have added elements.
+        `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countAt)};`,
         'while (this.hasNext) {',
-        '  this.#advance();',
+        'this.#advance();',
         '}',
-        `if (this.count === ${maxCount(header.count.encoding)}) {`,
-        `  throw new RangeError(\`too many elements: count=\${this.count}\`);`,
+        `if (this.count >= ${counts?.[1] ?? maxCount(header.count.encoding)}) {`,
+        `throw new RangeError(\`too many elements in ${scope.name}: count=\${this.count}\`);`,
         '}',
         'this.count++;',
         writeNumber(header.count.encoding, scope.schema.isLittleEndian, countAt, 'this.count'),
@@ -138,7 +148,7 @@ function addMembers({ header }: Group, scope: Scope, hasTail: boolean): string[]
     ),
     body(
       `addAll(elements: readonly ${scope.name}Fields[]): this`,
-      ['for (const element of elements) {', '  this.add().set(element);', '}', 'return this;'],
+      ['for (const element of elements) {', 'this.add().set(element);', '}', 'return this;'],
       'Adds an element for each plain object.',
     ),
   ];
@@ -148,28 +158,34 @@ function positionMembers(group: Group, scope: Scope): string[][] {
   return [
     body('#advance(): this', [
       'if (this.#passed > 0) {',
-      '  this.offset = this.#end;',
+      'this.offset = this.#end;',
       '}',
       'this.#passed++;',
       'return this;',
     ]),
     body('get #end(): number', returnStart(scope, group, partsOf(group).length), 'Where the current element ends.'),
-    body('*[Symbol.iterator](): Generator<this>', ['while (this.hasNext) {', '  yield this.next();', '}']),
+    body(
+      `*[Symbol.iterator](): Generator<${scope.name}>`,
+      [
+        'const { buffer, count, actingVersion } = this;',
+        'const start = this.#start;',
+        `let offset = start + ${group.header.length};`,
+        'for (let passed = 1; passed <= count; passed++) {',
+        `const element = new ${scope.name}().wrap(buffer, start, actingVersion);`,
+        'element.offset = offset;',
+        'element.#passed = passed;',
+        'yield element;',
+        'offset = element.#end;',
+        '}',
+      ],
+      'Gives a view of each element, from the first. No cursor moves.',
+    ),
   ];
 }
 
 /** SBE keeps the largest value for "no value". */
 function maxCount(encoding: Encoding): number {
   return Math.min(MAX_COUNT, 2 ** (8 * ENCODING_LENGTH[encoding]) - 2);
-}
-
-/** Reads a number of the group's header, which is at `start`. */
-function readHeader({ encoding, offset }: HeaderNumber, { isLittleEndian }: Schema): string {
-  return readNumber(encoding, isLittleEndian, plus('start', offset), 'buffer');
-}
-
-function plus(at: string, offset: number): string {
-  return offset === 0 ? at : `${at} + ${offset}`;
 }
 
 function endFunction(group: Group, scope: Scope): string[] {
@@ -188,28 +204,31 @@ function endFunction(group: Group, scope: Scope): string[] {
       ...(index === 0 ? [] : ['end >= 0']),
       ...(part.sinceVersion === 0 ? [] : [`actingVersion >= ${part.sinceVersion}`]),
     ];
-    return conditions.length === 0 ? [step] : [`if (${conditions.join(' && ')}) {`, `  ${step}`, '}'];
+    return conditions.length === 0 ? [step] : [`if (${conditions.join(' && ')}) {`, `${step}`, '}'];
   });
   const loop = [
     `let end = start + ${header.length};`,
     'for (let i = 0; i < count && end >= 0; i++) {',
-    '  end += blockLength;',
-    ...indented(steps),
+    'end += blockLength;',
+    ...steps,
     '}',
     'return end > limit ? -1 : end;',
   ];
+  // Elements without bytes are not bounded by the length of the message.
+  const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
   const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
   return body(
     usesVersion ? signature : signature.replace('actingVersion', '_actingVersion'),
     [
       `if (start + ${header.length} > limit) {`,
-      '  return -1;',
+      'return -1;',
       '}',
       `const blockLength = ${readHeader(header.blockLength, scope.schema)};`,
       `const count = ${readHeader(header.count, scope.schema)};`,
       `if (count > 0 && blockLength < ${required.includes('?') ? `(${required})` : required}) {`,
-      '  return -1;',
+      'return -1;',
       '}',
+      ...(ENCODING_LENGTH[header.count.encoding] > 2 ? tooMany : []),
       ...(parts.length === 0 ? fixed : loop),
     ],
     'Where the group with its header at `start` ends, or -1 if it does not end before `limit`.',

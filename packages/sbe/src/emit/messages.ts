@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of one SBE message, with its groups and with its fields as an interface. */
-import type { HeaderNumber, Message } from '../model.ts';
+import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model.ts';
 import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
+import { clearGaps } from './checks.ts';
 import { emitGroup, emptyTailConstant } from './groups.ts';
+import { blockJson } from './json.ts';
 import { upperSnake } from './names.ts';
-import { readNumber, writeNumber } from './numbers.ts';
+import { plus, readHeader, writeNumber } from './numbers.ts';
 import {
   emptyParts,
   groupName,
@@ -16,7 +18,7 @@ import {
   returnStart,
   type Scope,
 } from './parts.ts';
-import { body, indented, joined } from './source-text.ts';
+import { body, joined } from './source-text.ts';
 
 /** The top-level pieces of a message. */
 export function emitMessage(message: Message): string[][] {
@@ -41,9 +43,9 @@ function constants(message: Message): string[] {
     ...(withOffsets
       ? fields.map((field) => `export const ${prefix}_${upperSnake(field.name)}_OFFSET = ${field.offset};`)
       : []),
-    `const TEMPLATE_ID = ${templateId};`,
+    ...(schema.header.templateId.constant === undefined ? [`const TEMPLATE_ID = ${templateId};`] : []),
     `const BLOCK_LENGTH = ${blockLength};`,
-    `const SCHEMA_ID = ${schema.id};`,
+    ...(schema.header.schemaId.constant === undefined ? [`const SCHEMA_ID = ${schema.id};`] : []),
     `const SCHEMA_VERSION = ${schema.version};`,
   ];
 }
@@ -56,11 +58,11 @@ function classDoc({ doc, sinceVersion, schema, templateId }: Message): string[] 
 function emitClass(message: Message, scope: Scope): string[] {
   const { name, schema } = message;
   const { header } = schema;
-  const at = (offset: number): string => (offset === 0 ? 'offset' : `offset + ${offset}`);
-  const write = ({ encoding, offset }: HeaderNumber, value: string): string =>
-    writeNumber(encoding, schema.isLittleEndian, at(offset), value, 'buffer');
-  const read = ({ encoding, offset }: HeaderNumber): string =>
-    readNumber(encoding, schema.isLittleEndian, at(offset), 'buffer');
+  const write = ({ encoding, offset, constant }: HeaderNumber, value: string): string[] =>
+    constant === undefined
+      ? [writeNumber(encoding, schema.isLittleEndian, plus('offset', offset), value, 'buffer')]
+      : [];
+  const read = (number: HeaderNumber): string => readHeader(number, schema, 'offset');
   const hasTail = partsOf(message).length > 0;
   const blocks = [
     [
@@ -71,15 +73,16 @@ function emitClass(message: Message, scope: Scope): string[] {
       'actingVersion = SCHEMA_VERSION;',
     ],
     body('wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this', [
-      write(header.blockLength, 'BLOCK_LENGTH'),
-      write(header.templateId, 'TEMPLATE_ID'),
-      write(header.schemaId, 'SCHEMA_ID'),
-      write(header.version, 'SCHEMA_VERSION'),
+      ...clearHeader(schema),
+      ...write(header.blockLength, 'BLOCK_LENGTH'),
+      ...write(header.templateId, 'TEMPLATE_ID'),
+      ...write(header.schemaId, 'SCHEMA_ID'),
+      ...write(header.version, 'SCHEMA_VERSION'),
       ...(hasTail ? [`buffer.putUint8Array(offset + ${header.length} + BLOCK_LENGTH, EMPTY_TAIL);`] : []),
       'return this.wrap(buffer, offset);',
     ]),
     body('wrap(buffer: AtomicBuffer, offset: number): this', [
-      `this.wrapWithoutHeader(buffer, ${at(header.length)}, ${read(header.blockLength)}, ${read(header.version)});`,
+      `this.wrapWithoutHeader(buffer, ${plus('offset', header.length)}, ${read(header.blockLength)}, ${read(header.version)});`,
       'this.messageStart = offset;',
       'return this;',
     ]),
@@ -99,9 +102,18 @@ function emitClass(message: Message, scope: Scope): string[] {
     body('get encodedLength(): number', returnStart(scope, message, partsOf(message).length, ' - this.messageStart')),
     validateMethod(message, scope),
     ...objectMethods(message, scope),
+    ...blockJson(message, scope, `${name}Flyweight`),
     body('toString(): string', [`return describeMessage('${name}', this);`]),
   ];
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
+}
+
+/** Statements that write zeros to what a header has besides the four standard numbers. */
+function clearHeader({ header, isForUsers }: Schema): string[] {
+  const used = [header.blockLength, header.templateId, header.schemaId, header.version]
+    .filter(({ constant }) => constant === undefined)
+    .map(({ offset, encoding }) => ({ offset, length: ENCODING_LENGTH[encoding] }));
+  return isForUsers ? clearGaps(used, header.length, '') : [];
 }
 
 function computeLength(message: Message): string[][] {
@@ -122,18 +134,16 @@ function validateMethod(message: Message, scope: Scope): string[] {
     `const required = ${requiredBlockLength(message)};`,
     `${partsOf(message).length > 0 ? 'let' : 'const'} end = this.offset + this.actingBlockLength;`,
     'if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {',
-    '  return tooShort(length);',
+    'return tooShort(length);',
     '}',
   ];
   for (const part of partsOf(message)) {
     const end = isGroup(part)
       ? `${groupName(message.name, part)}.end(this.buffer, end, this.actingVersion, limit)`
       : `dataEnd(this.buffer, end, limit${lengthArgument(part, scope.schema)})`;
-    const check = [`end = ${end};`, 'if (end < 0) {', `  return tooShortFor('${part.name}', length);`, '}'];
+    const check = [`end = ${end};`, 'if (end < 0) {', `return tooShortFor('${part.name}', length);`, '}'];
     lines.push(
-      ...(part.sinceVersion === 0
-        ? check
-        : [`if (this.actingVersion >= ${part.sinceVersion}) {`, ...indented(check), '}']),
+      ...(part.sinceVersion === 0 ? check : [`if (this.actingVersion >= ${part.sinceVersion}) {`, ...check, '}']),
     );
   }
   return body('validate(length: number): string | undefined', [...lines, 'return undefined;']);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Expressions that read and write numbers, by encoding and byte order. */
-import type { Encoding } from '../model.ts';
+import type { Encoding, HeaderNumber, Schema } from '../model.ts';
 
 /** Little-endian encodings for which AtomicBuffer has methods, with the ends of their names. */
 const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
@@ -65,17 +65,27 @@ export function writeNumber(
     return `${buffer}.put${method}(${at}, ${value});`;
   }
   return is64Bit(encoding)
-    ? writeInt64(isLittleEndian, at, value)
+    ? writeInt64(isLittleEndian, at, value, buffer)
     : `${buffer}.view.set${VIEW_METHODS[encoding]}(${at}, ${value}${isLittleEndian ? ', true' : ''});`;
 }
 
 /** Writes a number or a bigint as a 64-bit integer, signed or not. */
-export function writeInt64(isLittleEndian: boolean, at: string, value: string): string {
-  return `putInt64Data(this.buffer, ${at}, ${value}${isLittleEndian ? '' : ', false'});`;
+export function writeInt64(isLittleEndian: boolean, at: string, value: string, buffer = 'this.buffer'): string {
+  return `putInt64Data(${buffer}, ${at}, ${value}${isLittleEndian ? '' : ', false'});`;
 }
 
 /** The bytes of a small number. */
 export function bytesOf(value: number, length: number, isLittleEndian: boolean): number[] {
   const bytes = Array.from({ length }, (_, index) => Math.floor(value / 256 ** index) % 256);
   return isLittleEndian ? bytes : bytes.reverse();
+}
+
+/** The place `offset` bytes behind `at`. */
+export function plus(at: string, offset: number): string {
+  return offset === 0 ? at : `${at} + ${offset}`;
+}
+
+/** Reads a number of the header at `start` in the variable `buffer`. */
+export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
+  return constant?.toString() ?? readNumber(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
 }

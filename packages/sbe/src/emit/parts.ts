@@ -5,8 +5,7 @@
  */
 import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model.ts';
 import { capitalized } from './names.ts';
-import { bytesOf } from './numbers.ts';
-import { indented } from './source-text.ts';
+import { bytesOf, readNumber } from './numbers.ts';
 
 /** What a block belongs to. */
 export interface Scope {
@@ -32,12 +31,19 @@ export function partsOf(block: Block): readonly Part[] {
 
 /** Name of the class of a group's elements. `owner` is the name of the message or group around it. */
 export function groupName(owner: string, group: Group): string {
-  return `${owner}${capitalized(group.name)}`;
+  return group.className ?? `${owner}${capitalized(group.name)}`;
 }
 
 /** Bytes of the length in front of variable-length data. */
 export function prefixLength(data: Data): number {
   return ENCODING_LENGTH[data.lengthEncoding];
+}
+
+/** Reads the length of the data that starts at `start`. */
+export function dataLength(data: Data, { isLittleEndian }: Schema, start: string): string {
+  // Lengths beyond 2^31 are refused before, so the signed method serves.
+  const encoding = data.lengthEncoding === 'u32' ? 'i32' : data.lengthEncoding;
+  return readNumber(encoding, isLittleEndian, `${start} - ${prefixLength(data)}`);
 }
 
 /** The last argument of functions that read or write the length of data; none for the usual one, a little-endian u32. */
@@ -65,14 +71,18 @@ export function returnStart(scope: Scope, block: Block, index: number, change = 
       return [...statements, ...result];
     }
     // An older sender does not have it, so that this part follows the one before.
-    statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...indented(result), '}');
+    statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...result, '}');
   }
   return [...statements, `return this.offset + this.actingBlockLength${change};`];
 }
 
 function returnEnd(scope: Scope, part: Part, change: string): string[] {
   if (!isGroup(part)) {
-    return [`return this.${part.name}Offset + this.${part.name}Length${change};`];
+    // The offset is computed once. Twice would double the time with each further field.
+    return [
+      `const start = this.${part.name}Offset;`,
+      `return start + ${dataLength(part, scope.schema, 'start')}${change};`,
+    ];
   }
   const end = `${groupName(scope.name, part)}.end(this.buffer, this.#${part.name}Start, this.actingVersion)`;
   return change === '' ? [`return ${end};`] : [`const end = ${end};`, `return end${change};`];
@@ -99,9 +109,9 @@ export function emptyParts(parts: readonly Part[], schema: Schema): number[] {
 }
 
 function emptyGroup({ header, blockLength }: Group, { isLittleEndian }: Schema): number[] {
-  const { offset, encoding } = header.blockLength;
+  const { offset, encoding, constant } = header.blockLength;
   const bytes = new Array<number>(header.length).fill(0);
-  const length = ENCODING_LENGTH[encoding];
+  const length = constant === undefined ? ENCODING_LENGTH[encoding] : 0;
   bytes.splice(offset, length, ...bytesOf(blockLength, length, isLittleEndian));
   return bytes;
 }

@@ -39,9 +39,7 @@ export function singleValue(type: SingleType, nullValue: string | undefined, sch
       decode: itself,
       encode: itself,
       write: (wire) =>
-        type.withNumber || !isLittleEndian
-          ? writeInt64(isLittleEndian, at, wire)
-          : `this.buffer.putBigInt64(${at}, ${wire});`,
+        schema.isForUsers ? writeInt64(isLittleEndian, at, wire) : `this.buffer.putBigInt64(${at}, ${wire});`,
       nothing,
     };
   }
@@ -52,7 +50,8 @@ export function singleValue(type: SingleType, nullValue: string | undefined, sch
   }
   const isChar = type.kind === 'char' || type.encoding === 'char';
   const encoding = type.kind === 'char' || type.encoding === 'char' ? 'u8' : type.encoding;
-  const takesBigint = is64Bit(encoding) && (nullValue !== undefined || (type.kind === 'number' && type.withExact));
+  const takesBigint =
+    is64Bit(encoding) && (schema.isForUsers || nullValue !== undefined || (type.kind === 'number' && type.withExact));
   const cast = type.kind === 'enum' && !type.isOpen ? ` as ${type.name}` : '';
   const decode = isChar
     ? (wire: string): string => `String.fromCharCode(${wire})${cast}`
@@ -62,7 +61,10 @@ export function singleValue(type: SingleType, nullValue: string | undefined, sch
     : (value: string): string => (type.kind === 'boolean' ? `${value} ? 1 : 0` : value);
   return {
     type: typeName(type),
-    wire: readNumber(encoding, isLittleEndian, at),
+    wire:
+      type.kind === 'enum' && is64Bit(encoding)
+        ? readBigint(encoding, isLittleEndian, at)
+        : readNumber(encoding, isLittleEndian, at),
     decode,
     encode,
     write: (wire) =>
@@ -82,7 +84,7 @@ function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): strin
 function nothingOf(type: SingleType, nullValue: string): Value['nothing'] {
   const is64 = type.kind !== 'char' && is64Bit(type.encoding);
   const written = is64 ? `${nullValue}n` : nullValue;
-  return { read: type.kind === 'bigint' ? written : numberText(nullValue), written };
+  return { read: type.kind !== 'number' || !is64 ? written : numberText(nullValue), written };
 }
 
 /** A number as source text that a reader can check, and that linters accept: large ones are powers of two. */
@@ -92,7 +94,10 @@ function numberText(value: string): string {
     return value;
   }
   const exponent = Math.log2(Math.abs(number));
-  const power = Number.isInteger(exponent) ? `2 ** ${exponent}` : `Number(${value.replace('-', '')}n)`;
+  const power =
+    2 ** Math.round(exponent) === Math.abs(number)
+      ? `2 ** ${Math.round(exponent)}`
+      : `Number(${value.replace('-', '')}n)`;
   return number < 0 ? `-(${power})` : power;
 }
 

@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the fields, groups and data of messages and groups. */
-import type { Block, Constant, Data, Field, Group, HeaderNumber } from '../model.ts';
+import { capitalized } from '../emit/names.ts';
+import type { Block, Constant, Data, Field, Group } from '../model.ts';
 import type { Element } from './element.ts';
+import { fieldOf, placeOf, suffixesOf } from './fields.ts';
+import { headerNumber, requireFit } from './headers.ts';
 import { MemberNames } from './member-names.ts';
-import { placeOf, type ResolvedType, suffixesOf, type Types } from './types.ts';
+import type { Types } from './types.ts';
 import { textEncodingOf } from './values.ts';
 
 /** Fields come first, then groups, then data. */
 const ORDER = ['field', 'group', 'data'];
 
-/** Encodings of the numbers in headers. */
-const HEADER_ENCODINGS: readonly string[] = ['u8', 'u16', 'u32'];
-/** The bytes behind the length of data. */
-const NO_LENGTH = { type: { kind: 'bytes' }, length: 0 } as const;
-
 /**
  * Reads what a message or group consists of.
  *
+ * @param owner name of the message or group in the code.
  * @param sinceVersion first schema version with the message. Every sender has the fields of that version.
  */
-export function readBlock(element: Element, types: Types, sinceVersion: number): Block {
+export function readBlock(element: Element, types: Types, owner: string, sinceVersion: number): Block {
   const names = new MemberNames();
   const fields: Field[] = [];
   const constants: Constant[] = [];
@@ -27,22 +26,28 @@ export function readBlock(element: Element, types: Types, sinceVersion: number):
   const data: Data[] = [];
   let last = 0;
   let end = 0;
-  for (const child of element.children) {
+  for (const child of element.childrenOf(ORDER, types.warn)) {
     const order = ORDER.indexOf(child.tag);
     if (order < last) {
       const advice = 'Write the fields first, then the groups, then the data.';
-      throw child.error(order < 0 ? 'is unknown here' : `comes behind a <${ORDER[last]}>`, advice);
+      throw child.error(`comes behind a <${ORDER[last]}>`, advice);
     }
     last = order;
     const since = versionOf(child, types);
     const newer = since > sinceVersion ? since : 0;
     if (child.tag === 'group') {
-      groups.push(readGroup(child, types, names, newer, Math.max(since, sinceVersion)));
+      const name = names.add(child, ['With']);
+      const className = types.names.identifier('group', owner + capitalized(name));
+      groups.push({ name, sinceVersion: newer, ...readGroup(child, types, className, Math.max(since, sinceVersion)) });
     } else if (child.tag === 'data') {
       data.push(readData(child, types, names, newer));
     } else {
+      // A constant takes no room, but its offset moves the fields behind it.
+      end = placeOf(child, end);
       const found = readField(child, types, names, newer, end);
-      if ('value' in found) {
+      if (found === undefined) {
+        types.warn(child.error('is constant and has no value, so it is left out', 'Remove the presence.'));
+      } else if ('value' in found) {
         constants.push(found);
       } else {
         fields.push(found);
@@ -50,7 +55,7 @@ export function readBlock(element: Element, types: Types, sinceVersion: number):
       }
     }
   }
-  const blockLength = element.integer('blockLength', end);
+  const blockLength = element.integer('blockLength', 0) || end;
   if (blockLength < end) {
     throw element.error(`has a blockLength of ${blockLength}`, `Its fields need at least ${end}.`);
   }
@@ -59,11 +64,12 @@ export function readBlock(element: Element, types: Types, sinceVersion: number):
 
 /** The first version that has a field. */
 function versionOf(child: Element, types: Types): number {
-  const version = child.integer('sinceVersion', 0);
-  if (version > types.schemaVersion) {
+  const ofType = child.tag === 'field' ? types.sinceVersionOf(child.require('type')) : 0;
+  const version = Math.max(child.integer('sinceVersion', 0), ofType);
+  if (version > types.schema.version) {
     throw child.error(
       `has the sinceVersion ${version}`,
-      `Raise the version of the schema, which is ${types.schemaVersion}.`,
+      `Raise the version of the schema, which is ${types.schema.version}.`,
     );
   }
   return version;
@@ -74,105 +80,61 @@ function readField(
   types: Types,
   names: MemberNames,
   sinceVersion: number,
-  end: number,
-): Field | Constant {
+  offset: number,
+): Field | Constant | undefined {
   const resolved = types.named(child.require('type'), child);
-  const { type, length } = resolved;
-  const doc = child.doc === '' ? resolved.doc : child.doc;
-  const name = names.add(child, suffixesOf(type));
-  if (child.get('presence') === 'constant' || resolved.constant !== undefined) {
-    return { name, doc, ...constantOf(child, resolved, types) };
+  const about = { name: names.add(child, suffixesOf(resolved.type)), doc: child.doc || resolved.doc };
+  const presence = child.get('presence');
+  if (resolved.constant === undefined && (presence !== 'constant' || resolved.length === 0)) {
+    return fieldOf(
+      resolved,
+      { ...about, offset, sinceVersion },
+      presence === undefined ? undefined : presence === 'optional',
+    );
   }
-  const offset = placeOf(child, end);
-  const isOptional =
-    child.get('presence') === 'optional' || (resolved.isOptional && child.get('presence') === undefined);
-  const canBeAbsent = isOptional || sinceVersion > 0;
-  const nullValue = canBeAbsent ? resolved.nullValue : undefined;
-  return { name, type, offset, length, doc, sinceVersion, absent: canBeAbsent ? absentOf(resolved) : '', nullValue };
-}
-
-/** What the getter of a field returns if the sender does not have it. */
-function absentOf({ type, nullValue }: ResolvedType): string {
-  switch (type.kind) {
-    case 'text':
-      return "''";
-    case 'bytes':
-      return 'new Uint8Array(0)';
-    case 'array':
-      return '[]';
-    default: {
-      const isSet = nullValue === undefined && type.kind !== 'composite';
-      return isSet ? (type.kind === 'bigint' ? '0n' : '0') : 'undefined';
-    }
-  }
-}
-
-/** The value of a constant field: that of its type, or the value of an enumeration that it refers to. */
-function constantOf(child: Element, { type, constant }: ResolvedType, types: Types): Pick<Constant, 'value' | 'type'> {
   const reference = child.get('valueRef');
-  if (reference !== undefined) {
-    return { value: types.valueRef(reference, child), type: type.kind === 'enum' ? type.name : 'number' };
-  }
-  if (constant === undefined) {
+  const constant = reference === undefined ? resolved.constant : types.valueRef(reference, child);
+  if (constant === undefined && resolved.type.kind !== 'composite' && resolved.flags === undefined) {
     throw child.error('is constant and has no value', 'Add valueRef="Enum.VALUE", or use a constant type.');
   }
-  return constant;
+  return constant && { ...about, ...constant };
 }
 
-function readGroup(child: Element, types: Types, names: MemberNames, sinceVersion: number, version: number): Group {
-  const dimension = types.composite(child.get('dimensionType') ?? 'groupSizeEncoding', child);
-  const { length, numbers } = readHeader(dimension, types, ['blockLength', 'numInGroup']);
-  const [blockLength, count] = numbers as [HeaderNumber, HeaderNumber];
-  const block = readBlock(child, types, version);
-  return { name: names.add(child), doc: child.doc, sinceVersion, header: { length, blockLength, count }, ...block };
-}
-
-/** The places of numbers in the composite of a header. */
-export function readHeader(
-  composite: Element,
+function readGroup(
+  child: Element,
   types: Types,
-  wanted: readonly string[],
-): { length: number; numbers: HeaderNumber[] } {
-  const found = new Map<string, HeaderNumber>();
-  let end = 0;
-  for (const child of composite.children) {
-    const isData = child.tag === 'type' && child.get('length') === '0';
-    const { type, length } = isData ? NO_LENGTH : types.member(child);
-    const offset = placeOf(child, end);
-    end = offset + length;
-    if (type.kind === 'number' && HEADER_ENCODINGS.includes(type.encoding)) {
-      found.set(child.identifier, { offset, encoding: type.encoding });
-    }
+  className: string,
+  version: number,
+): Omit<Group, 'name' | 'sinceVersion'> {
+  const dimension = types.composite(child.get('dimensionType') ?? 'groupSizeEncoding', child);
+  const blockLength = headerNumber(dimension, 'blockLength', types).place;
+  const { place: count, min, max } = headerNumber(dimension, 'numInGroup', types);
+  if (count.constant !== undefined) {
+    throw dimension.error('has a constant numInGroup', 'Remove its presence.');
   }
-  const numbers = wanted.map((name) => {
-    const number = found.get(name);
-    if (number === undefined) {
-      throw composite.error(
-        `has no ${name}`,
-        `Add <type name="${name}" primitiveType="uint16"/>; uint8 and uint32 work, too.`,
-      );
-    }
-    return number;
-  });
-  return { length: end, numbers };
+  const block = readBlock(child, types, className, version);
+  requireFit(child, 'blockLength', block.blockLength, blockLength);
+  const header = { length: types.membersOf(dimension).length, blockLength, count };
+  return { className, doc: child.doc, header, counts: [min, max], ...block };
 }
 
+/** As in sbe-tool, the bytes follow their length directly, whatever else the composite has. */
 function readData(child: Element, types: Types, names: MemberNames, sinceVersion: number): Data {
   const composite = types.composite(child.require('type'), child);
-  const { numbers } = readHeader(composite, types, ['length']);
-  const [length] = numbers as [HeaderNumber];
-  const content = composite.children.find((element) => element.get('name') === 'varData');
-  if (content === undefined || length.offset !== 0 || composite.children.length !== 2) {
+  const { place, max } = headerNumber(composite, 'length', types);
+  const member = composite.children.find((element) => element.get('name') === 'varData');
+  if (member === undefined) {
     throw composite.error(
       'is no type for <data>',
       'It consists of <type name="length" …/> and <type name="varData" length="0" …/>.',
     );
   }
-  const isText = types.primitive(content, 'primitiveType').encoding === 'char';
+  const content = types.targetOf(member);
   return {
     name: names.add(child, ['Offset', 'Length']),
-    encoding: textEncodingOf(content) ?? (isText ? 'ascii' : 'bytes'),
-    lengthEncoding: length.encoding as Data['lengthEncoding'],
+    encoding: textEncodingOf(content, types.primitive(content), types.warn),
+    lengthEncoding: place.encoding as Data['lengthEncoding'],
+    maxLength: max,
     doc: child.doc,
     sinceVersion,
   };

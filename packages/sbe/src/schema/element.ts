@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The elements of a schema file, each with its place, so that every error can say where it is. */
-import { parseXml, XmlElement, XmlError } from '@rgrove/parse-xml';
+import { parseXml, XmlElement, XmlError, XmlText } from '@rgrove/parse-xml';
 
 /** A schema file. */
 export interface SchemaFile {
@@ -22,12 +22,15 @@ export class SchemaError extends Error {
   }
 }
 
+/** Takes a problem that does not keep the schema from being used. */
+export type Warn = (warning: SchemaError) => void;
+
 /** One element of a schema file. */
 export class Element {
   /** Without its namespace. */
   readonly tag: string;
   readonly children: readonly Element[];
-  /** Text directly inside the element. */
+  /** Text directly inside the element, with its blanks. */
   readonly text: string;
   /** File and line. */
   readonly place: string;
@@ -74,29 +77,35 @@ export class Element {
     if (value === undefined) {
       return fallback ?? 0;
     }
-    if (!/^\d{1,9}$/.test(value)) {
+    if (!/^\+?\d{1,10}$/.test(value)) {
       throw this.error(`has an invalid ${attribute}: "${value}"`, 'Use a whole number that is not negative.');
     }
     return Number(value);
   }
 
-  /** The name, which becomes a name in the code. */
+  /** The name in the schema. */
+  get name(): string {
+    return this.require('name');
+  }
+
+  /** The name for the code, with `_` for each character that an identifier can't have. */
   get identifier(): string {
-    const name = this.require('name');
-    if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
-      throw this.error(
-        'has a name that is no identifier',
-        'Use letters, digits and underscores, and start with a letter.',
-      );
+    return this.name.replace(/\W/g, '_').replace(/^(?=\d|$|__proto__$)/, '_');
+  }
+
+  /** The children with these tags. sbe-tool ignores others, so they are only a warning. */
+  childrenOf(tags: readonly string[], warn: Warn): Element[] {
+    for (const child of this.children.filter(({ tag }) => !tags.includes(tag))) {
+      warn(child.error('is ignored', `Known here: ${tags.map((tag) => `<${tag}>`).join(', ')}.`));
     }
-    return name;
+    return this.children.filter(({ tag }) => tags.includes(tag));
   }
 
   /** What the schema says about the element, as one line that can stand in a comment. */
   get doc(): string {
     const text = (this.get('description') ?? '').replace(/\s+/g, ' ').replaceAll('*/', '*\\/').trim();
     const sentence = text === '' || /[.!?]$/.test(text) ? text : `${text}.`;
-    const deprecated = this.get('deprecated');
+    const deprecated = this.get('deprecated')?.replace(/\W/g, '');
     return deprecated === undefined ? sentence : `${sentence} @deprecated Since version ${deprecated}.`.trim();
   }
 }
@@ -112,7 +121,10 @@ export function readElements(file: SchemaFile, readInclude: ReadInclude, includi
 
 function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
   try {
-    return parseXml(text, { includeOffsets: true });
+    const declared = Array.from(text.matchAll(/<!ENTITY\s+(\S+)\s+(["'])([^<&]*?)\2\s*>/g));
+    const resolveUndefinedEntity = (entity: string): string | undefined =>
+      declared.find(([, name]) => entity === `&${name};`)?.[3];
+    return parseXml(text, { includeOffsets: true, resolveUndefinedEntity });
   } catch (error) {
     if (error instanceof XmlError) {
       const [reason = ''] = error.message.split('\n');
@@ -120,6 +132,10 @@ function parse({ path, text }: SchemaFile): ReturnType<typeof parseXml> {
     }
     throw error;
   }
+}
+
+function ownText({ children }: XmlElement): string {
+  return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
 /** Turns the nodes of one file into elements. Nodes come in the order of the text, so their lines are counted along the way. */
@@ -144,7 +160,7 @@ class FileReader {
       return this.#include(new Element(tag, node.attributes, [], '', place));
     }
     const children = node.children.filter((child) => child instanceof XmlElement).map((child) => this.read(child));
-    return new Element(tag, node.attributes, children, node.text.trim(), place);
+    return new Element(tag, node.attributes, children, ownText(node), place);
   }
 
   #lineAt(position: number): number {
@@ -156,6 +172,9 @@ class FileReader {
 
   #include(element: Element): Element {
     const href = element.require('href');
+    if (element.get('xpointer') !== undefined) {
+      throw element.error('has an xpointer, which is not supported', 'Put that part into a file of its own.');
+    }
     let included: SchemaFile;
     try {
       included = this.#readInclude(href, this.#file.path);

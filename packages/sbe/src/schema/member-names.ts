@@ -4,21 +4,24 @@ import type { Element } from './element.ts';
 
 /** What the generated classes have themselves. */
 const OWN_MEMBERS = [
+  ...Object.getOwnPropertyNames(Object.prototype),
   'actingBlockLength',
   'actingVersion',
   'add',
   'addAll',
   'buffer',
-  'constructor',
   'count',
   'encodedLength',
+  'fieldPath',
   'hasNext',
+  'isNull',
   'messageStart',
   'next',
   'offset',
   'set',
+  'setNull',
+  'toJSON',
   'toObject',
-  'toString',
   'validate',
   'wrap',
   'wrapAndApplyHeader',
@@ -38,10 +41,10 @@ export class MemberNames {
    */
   add(element: Element, suffixes: readonly string[] = []): string {
     const { identifier } = element;
-    if (this.#fields.has(identifier)) {
+    if (this.#fields.has(element.name)) {
       throw element.error('is there twice', 'Rename one of the two fields.');
     }
-    this.#fields.add(identifier);
+    this.#fields.add(element.name);
     let name = identifier.charAt(0).toLowerCase() + identifier.slice(1);
     while (['', ...suffixes].some((suffix) => this.#taken.has(name + suffix))) {
       name += '_';

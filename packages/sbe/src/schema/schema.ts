@@ -3,9 +3,10 @@
 import { capitalized } from '../emit/names.ts';
 import type { Definition, HeaderNumber, Message, Schema } from '../model.ts';
 import { STANDARD_HEADER } from '../model.ts';
-import { readBlock, readHeader } from './blocks.ts';
-import { type Element, type ReadInclude, readElements, type SchemaFile } from './element.ts';
-import { type Int64Type, Types } from './types.ts';
+import { readBlock } from './blocks.ts';
+import { type Element, type ReadInclude, readElements, type SchemaFile, type Warn } from './element.ts';
+import { headerNumber, requireFit } from './headers.ts';
+import { type Int64Type, TYPE_TAGS, Types } from './types.ts';
 
 /** A schema with everything that gets code. */
 export interface ReadSchema {
@@ -14,42 +15,58 @@ export interface ReadSchema {
   readonly messages: readonly Message[];
 }
 
+const STANDARD_MEMBERS = 4;
 const BYTE_ORDERS = ['littleEndian', 'bigEndian'];
 
 /** Reads a schema and the files that it includes. @throws SchemaError */
-export function readSchema(file: SchemaFile, readInclude: ReadInclude, int64: Int64Type): ReadSchema {
+export function readSchema(
+  file: SchemaFile,
+  readInclude: ReadInclude,
+  int64: Int64Type,
+  warn: Warn = () => undefined,
+): ReadSchema {
   const root = readElements(file, readInclude);
   if (root.tag !== 'messageSchema') {
     throw root.error('is no SBE schema', 'Start the schema with <sbe:messageSchema>.');
   }
-  const unknown = root.children.find(({ tag }) => tag !== 'types' && tag !== 'message');
-  if (unknown !== undefined) {
-    throw unknown.error('is unknown here', 'A schema consists of <types> and <sbe:message>.');
+  const outline = readOutline(root, file, warn);
+  const children = root.childrenOf(['types', 'message', 'messages'], warn);
+  const elements = children.filter(({ tag }) => tag === 'types').flatMap((child) => unwrap(child, TYPE_TAGS, warn));
+  const messageElements = children
+    .filter(({ tag }) => tag !== 'types')
+    .flatMap((child) => unwrap(child, ['message'], warn));
+  const headerTypes = new Types(outline, elements, int64, () => undefined);
+  const headerElement = headerTypes.composite(root.get('headerType') ?? 'messageHeader', root);
+  const schema = { ...outline, header: readMessageHeader(headerElement, headerTypes) };
+  requireFit(root, 'id', schema.id, schema.header.schemaId);
+  requireFit(root, 'version', schema.version, schema.header.version);
+  const types = new Types(schema, elements, int64, warn);
+  // Messages have the first choice of names.
+  for (const element of messageElements) {
+    types.nameOf(element);
   }
-  const outline = readOutline(root, file);
-  const elements = root.children.filter(({ tag }) => tag === 'types').flatMap(typesIn);
-  const headerElement = new Types(outline, elements, int64);
-  const header = readMessageHeader(root, headerElement);
-  const schema = { ...outline, header };
-  const types = new Types(schema, elements, int64);
-  const messages = readMessages(root, schema, types);
-  for (const element of elements) {
-    if (element.tag === 'enum' || element.tag === 'set') {
-      types.named(element.identifier, element);
-    }
+  types.declare();
+  if (headerElement.children.length > STANDARD_MEMBERS) {
+    // The user writes the further members, and needs a class for that.
+    types.resolve(headerElement);
   }
+  const messages = readMessages(messageElements, types);
   return { schema, definitions: [...types.definitions, ...messages], messages };
 }
 
-/** An included file may have <types> of its own inside <types>. */
-function typesIn(element: Element): Element[] {
-  return element.children.flatMap((child) => (child.tag === 'types' ? typesIn(child) : [child]));
+/** The elements with these tags. An included file may repeat the element around them. */
+function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[] {
+  return tags.includes(element.tag)
+    ? [element]
+    : element.childrenOf([...tags, element.tag], warn).flatMap((child) => unwrap(child, tags, warn));
 }
 
-function readOutline(root: Element, { path }: SchemaFile): Schema {
+function readOutline(root: Element, { path }: SchemaFile, warn: Warn): Schema {
   const byteOrder = root.get('byteOrder') ?? 'littleEndian';
   if (!BYTE_ORDERS.includes(byteOrder)) {
-    throw root.error(`has the unknown byteOrder "${byteOrder}"`, `Use ${BYTE_ORDERS.join(' or ')}.`);
+    warn(
+      root.error(`has the unknown byteOrder "${byteOrder}", so it is littleEndian`, `Use ${BYTE_ORDERS.join(' or ')}.`),
+    );
   }
   const name = (root.get('package') ?? '').split(/[^A-Za-z0-9_]+/).at(-1) ?? '';
   return {
@@ -58,36 +75,45 @@ function readOutline(root: Element, { path }: SchemaFile): Schema {
     version: root.integer('version', 0),
     doc: root.doc,
     source: `Schema: ${path.split(/[\\/]/).at(-1)},`,
-    isLittleEndian: byteOrder === 'littleEndian',
+    isLittleEndian: byteOrder !== 'bigEndian',
+    isForUsers: true,
     header: STANDARD_HEADER,
   };
 }
 
-function readMessageHeader(root: Element, types: Types): Schema['header'] {
-  const composite = types.composite(root.get('headerType') ?? 'messageHeader', root);
-  const { length, numbers } = readHeader(composite, types, ['blockLength', 'templateId', 'schemaId', 'version']);
-  const [blockLength, templateId, schemaId, version] = numbers as [
-    HeaderNumber,
-    HeaderNumber,
-    HeaderNumber,
-    HeaderNumber,
-  ];
-  return { length, blockLength, templateId, schemaId, version };
+function readMessageHeader(composite: Element, types: Types): Schema['header'] {
+  const place = (name: string): HeaderNumber => headerNumber(composite, name, types).place;
+  return {
+    length: types.membersOf(composite).length,
+    blockLength: place('blockLength'),
+    templateId: place('templateId'),
+    schemaId: place('schemaId'),
+    version: place('version'),
+  };
 }
 
-function readMessages(root: Element, schema: Schema, types: Types): Message[] {
-  const messages: Message[] = [];
-  for (const element of root.children.filter(({ tag }) => tag === 'message')) {
-    const name = capitalized(element.identifier);
+function readMessages(elements: readonly Element[], types: Types): Message[] {
+  const { schema } = types;
+  return elements.map((element) => {
     const templateId = element.integer('id');
-    const same = messages.find((message) => message.templateId === templateId || message.name === name);
-    if (same !== undefined) {
-      throw element.error(`has the name or id of the message ${same.name}`, 'Give each message its own name and id.');
+    const first = elements.find((other) => other.integer('id') === templateId || other.name === element.name);
+    if (first !== element) {
+      throw element.error(`has the name or id of the message ${first?.name}`, 'Give each message its own name and id.');
     }
+    const named = types.nameOf(element);
     const sinceVersion = element.integer('sinceVersion', 0);
-    const block = readBlock(element, types, sinceVersion);
-    const { doc } = element;
-    messages.push({ kind: 'sbe-message', schema, name, templateId, sinceVersion, doc, withOffsets: false, ...block });
-  }
-  return messages;
+    const block = readBlock(element, types, named.name, sinceVersion);
+    requireFit(element, 'id', templateId, schema.header.templateId);
+    requireFit(element, 'blockLength', block.blockLength, schema.header.blockLength);
+    return {
+      kind: 'sbe-message',
+      schema,
+      ...named,
+      templateId,
+      sinceVersion,
+      doc: element.doc,
+      withOffsets: false,
+      ...block,
+    };
+  });
 }

@@ -1,283 +1,292 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Resolves the types of a schema: what a field of a type is on the wire and in the generated code. */
-import { capitalized } from '../emit/names.ts';
-import {
-  type Composite,
-  type Constant,
-  type Definition,
-  ENCODING_LENGTH,
-  type Encoding,
-  type FieldType,
-  type Schema,
-} from '../model.ts';
-import type { Element } from './element.ts';
+import { is64Bit } from '../emit/numbers.ts';
+import type { Constant, Definition, Encoding, Field, FieldType, Named, Schema } from '../model.ts';
+import type { Element, Warn } from './element.ts';
+import { fieldOf, placeOf, type ResolvedType, suffixesOf } from './fields.ts';
 import { MemberNames } from './member-names.ts';
 import { PRIMITIVE_NAMES, type Primitive, primitiveOf } from './primitives.ts';
-import { constantOf, enumValueOf, flagOf, isBoolean, textEncodingOf } from './values.ts';
-
-/** A type that fields can have. */
-export interface ResolvedType {
-  readonly type: FieldType;
-  /** Bytes. */
-  readonly length: number;
-  readonly doc: string;
-  readonly isOptional: boolean;
-  /** What stands for no value; undefined for types that always have one. */
-  readonly nullValue: string | undefined;
-  /** Value and type as source text, if the type is constant. */
-  readonly constant: Pick<Constant, 'value' | 'type'> | undefined;
-}
+import { TypeNames } from './type-names.ts';
+import {
+  type ConstantValue,
+  constantOf,
+  enumValueOf,
+  flagOf,
+  isBoolean,
+  lastOfEachName,
+  lengthOf,
+  limitsOf,
+  statedLimits,
+  statedNull,
+  textEncodingOf,
+} from './values.ts';
 
 /** How 64-bit integers are presented. */
 export type Int64Type = 'bigint' | 'number';
 
-const NO_FACTS = { isOptional: false, nullValue: undefined, constant: undefined } as const;
-const MAX_ENUM_LENGTH = 4;
+/** In the order in which sbe-tool reads them. Of two types with one name, fields get the one that it reads last. */
+export const TYPE_TAGS = ['type', 'composite', 'enum', 'set'];
 
 /** All types of a schema. Each is resolved when a field first uses it. */
 export class Types {
   /** Enumerations, sets and composites that were resolved. */
   readonly definitions: Exclude<Definition, { kind: 'sbe-message' }>[] = [];
-  readonly #schema: Schema;
+  readonly schema: Schema;
+  readonly names: TypeNames;
+  readonly warn: Warn;
   readonly #int64: Int64Type;
-  readonly #elements = new Map<string, Element>();
-  readonly #resolved = new Map<string, ResolvedType>();
+  readonly #elements: readonly Element[];
+  readonly #byName = new Map<string, Element>();
+  readonly #named = new Map<Element, Named>();
+  readonly #resolved = new Map<Element, ResolvedType>();
   /** Types that are being resolved, to find composites that contain themselves. */
-  readonly #open: string[] = [];
+  readonly #open: Element[] = [];
 
-  constructor(schema: Schema, elements: readonly Element[], int64: Int64Type) {
-    this.#schema = schema;
+  constructor(schema: Schema, elements: readonly Element[], int64: Int64Type, warn: Warn) {
+    this.schema = schema;
+    this.names = new TypeNames(schema.name);
+    this.warn = warn;
     this.#int64 = int64;
-    for (const element of elements) {
-      const name = element.identifier;
-      if (this.#elements.has(name)) {
-        throw element.error('is defined twice', 'Rename one of the two types.');
+    this.#elements = elements;
+    for (const element of TYPE_TAGS.flatMap((wanted) => elements.filter(({ tag }) => tag === wanted))) {
+      if (this.#byName.has(element.name)) {
+        warn(element.error('is defined twice', 'Rename one of the two types.'));
       }
-      this.#elements.set(name, element);
+      this.#byName.set(element.name, element);
     }
   }
 
-  get schemaVersion(): number {
-    return this.#schema.version;
+  /** Names the top-level types before those inside composites, and resolves all enumerations and sets. */
+  declare(): void {
+    for (const element of this.#byName.values()) {
+      if (element.tag === 'composite') {
+        this.nameOf(element);
+      } else if (element.tag !== 'type') {
+        this.resolve(element);
+      }
+    }
+  }
+
+  /** The name of a type or message in the code. `owner` is the composite that defines the type. */
+  nameOf(element: Element, owner = ''): Named {
+    const kind = element.tag === 'enum' || element.tag === 'set' ? 'values' : 'flyweight';
+    const named = this.#named.get(element) ?? this.names.definition(kind, element.identifier, owner);
+    this.#named.set(element, named);
+    return named;
   }
 
   /** The type of this name. `user` is the element that refers to it. */
   named(name: string, user: Element): ResolvedType {
-    const known = this.#resolved.get(name);
-    if (known !== undefined) {
-      return known;
+    const element = this.#byName.get(name);
+    if (element !== undefined) {
+      return this.resolve(element);
     }
-    if (this.#open.includes(name)) {
-      throw user.error(
-        `makes a composite contain itself: ${[...this.#open, name].join(' → ')}`,
-        'Remove the reference.',
-      );
-    }
-    const element = this.#elements.get(name);
     const primitive = primitiveOf(name);
-    if (element === undefined && primitive === undefined) {
+    if (primitive === undefined) {
       const advice = `Define the type "${name}" in <types>, or use one of ${PRIMITIVE_NAMES}.`;
       throw user.error(`has the unknown type "${name}"`, advice);
     }
-    this.#open.push(name);
-    const resolved = element === undefined ? this.#single(primitive as Primitive) : this.#define(element, name);
-    this.#open.pop();
-    this.#resolved.set(name, resolved);
-    return resolved;
+    return this.#single(primitive);
   }
 
-  /** The composite of this name, for headers and data, which have no class in the generated code. */
+  /** The first schema version that has the type of this name. */
+  sinceVersionOf(name: string): number {
+    return this.#byName.get(name)?.integer('sinceVersion', 0) ?? 0;
+  }
+
+  /** The composite of this name, for headers and data. */
   composite(name: string, user: Element): Element {
-    const element = this.#elements.get(name);
+    const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {
       throw user.error(`needs the composite "${name}"`, `Define <composite name="${name}"> in <types>.`);
     }
     return element;
   }
 
-  /** The type of a member of a composite that has no class in the generated code. */
-  member(element: Element): ResolvedType {
-    return element.tag === 'ref'
-      ? this.named(element.require('type'), element)
-      : this.#define(element, element.identifier);
+  /** The element that defines a member of a composite: itself, or the first type that a <ref> can mean. */
+  targetOf(member: Element): Element {
+    return (
+      (member.tag === 'ref' ? this.#elements.find(({ name }) => name === member.require('type')) : undefined) ?? member
+    );
   }
 
-  /** The primitive type that an attribute names, directly or through a <type>. */
-  primitive(element: Element, attribute: string): Primitive {
+  /** The members of a composite with their offsets, and its length in bytes. */
+  membersOf(composite: Element): { members: [Element, ResolvedType, offset: number][]; length: number } {
+    let length = 0;
+    const members = composite
+      .childrenOf([...TYPE_TAGS, 'ref'], this.warn)
+      .map((child): [Element, ResolvedType, number] => {
+        const target = this.targetOf(child);
+        const resolved = this.resolve(target, this.nameOf(composite).name);
+        const offset = placeOf(child.get('offset') === undefined ? target : child, length);
+        length = offset + resolved.length;
+        return [child, resolved, offset];
+      });
+    return { members, length };
+  }
+
+  /** The primitive type that an attribute names. */
+  primitive(element: Element, attribute = 'primitiveType'): Primitive {
     const name = element.require(attribute);
-    const defined = this.#elements.get(name);
-    const primitive = defined?.tag === 'type' ? this.primitive(defined, 'primitiveType') : primitiveOf(name);
+    const primitive = primitiveOf(name);
     if (primitive === undefined) {
       throw element.error(`has the unknown ${attribute} "${name}"`, `Use one of ${PRIMITIVE_NAMES}.`);
     }
     return primitive;
   }
 
-  #define(element: Element, name: string): ResolvedType {
+  /** The value of an enumeration that a `valueRef` names. */
+  valueRef(reference: string, user: Element): ConstantValue {
+    const [enumName = '', valueName = ''] = reference.split('.');
+    const value = this.named(enumName, user).values?.get(valueName);
+    if (value === undefined) {
+      const advice = 'Use the name of an <enum>, a dot, and the name of a value.';
+      throw user.error(`has the unknown valueRef "${reference}"`, advice);
+    }
+    return value;
+  }
+
+  /** The type that an element defines. */
+  resolve(element: Element, owner = ''): ResolvedType {
+    if (this.#open.includes(element)) {
+      const path = [...this.#open, element].map(({ name }) => name).join(' → ');
+      throw element.error(`makes a composite contain itself: ${path}`, 'Remove the reference.');
+    }
+    this.#open.push(element);
+    const resolved = this.#resolved.get(element) ?? {
+      isOptional: element.get('presence') === 'optional',
+      ...this.#define(element, owner),
+    };
+    this.#open.pop();
+    this.#resolved.set(element, resolved);
+    return resolved;
+  }
+
+  #define(element: Element, owner: string): ResolvedType {
     switch (element.tag) {
-      case 'type':
-        return this.#encoded(element);
       case 'enum':
-        return this.#enumeration(element, capitalized(name));
+        return this.#enumeration(element, owner);
       case 'set':
-        return this.#flagSet(element, capitalized(name));
+        return this.#flagSet(element, this.nameOf(element, owner));
       case 'composite':
-        return this.#composite(element, capitalized(name));
+        return this.#composite(element, this.nameOf(element, owner));
+      case 'ref':
+        return this.named(element.require('type'), element);
       default:
-        throw element.error('is no type', 'Use <type>, <enum>, <set> or <composite>.');
+        return this.#encoded(element);
     }
   }
 
   #encoded(element: Element): ResolvedType {
-    const primitive = this.primitive(element, 'primitiveType');
-    const length = element.integer('length', 1);
+    const primitive = this.primitive(element);
+    const single = this.#single(primitive);
     if (element.get('presence') === 'constant') {
-      return { ...this.#single(primitive), length: 0, doc: element.doc, constant: this.#constant(element, primitive) };
+      const reference = element.get('valueRef');
+      const constant =
+        reference === undefined
+          ? constantOf(element, primitive, single.type.kind === 'bigint')
+          : this.valueRef(reference, element);
+      return { ...single, length: 0, doc: element.doc, constant };
     }
-    if (length === 0) {
-      throw element.error('has the length 0', 'Only varData in the type of <data> has no length of its own.');
-    }
-    const range = [element.get('minValue') ?? '', element.get('maxValue') ?? ''];
-    const doc = range.join('') === '' ? element.doc : `${element.doc} Range: ${range.join(' to ').trim()}.`.trim();
-    if (length > 1) {
-      return { ...this.#several(element, primitive, length), doc };
-    }
-    const nullValue = element.get('nullValue') ?? primitive.nullValue;
-    if (Number.isNaN(Number(nullValue)) && nullValue !== 'NaN') {
-      throw element.error(`has the invalid nullValue "${nullValue}"`, 'Use a number.');
-    }
-    return { ...this.#single(primitive), doc, isOptional: element.get('presence') === 'optional', nullValue };
-  }
-
-  #constant(element: Element, { encoding }: Primitive): ResolvedType['constant'] {
-    const reference = element.get('valueRef');
-    if (reference !== undefined) {
-      return { value: this.valueRef(reference, element), type: 'number' };
-    }
-    const kind = encoding === 'char' ? 'text' : this.#isBigint(encoding) ? 'bigint' : 'number';
-    const value = constantOf(element, kind);
-    return { value, type: value };
-  }
-
-  /** The value of an enumeration that a `valueRef` names, as source text. */
-  valueRef(reference: string, user: Element): string {
-    const [enumName = '', valueName = ''] = reference.split('.');
-    const { type } = this.named(enumName, user);
-    const owner = this.definitions.find(({ name }) => type.kind === 'enum' && name === type.name);
-    if (owner?.kind !== 'sbe-enum' || !owner.values.some(({ name }) => name === valueName)) {
-      const advice = 'Use the name of an <enum>, a dot, and the name of a value.';
-      throw user.error(`has the unknown valueRef "${reference}"`, advice);
-    }
-    return `${owner.name}.${valueName}`;
+    const range = { ...statedLimits(element, primitive), nullValue: primitive.nullValue };
+    const hasRange = (element.get('minValue') ?? element.get('maxValue')) !== undefined;
+    const doc = hasRange ? `${element.doc} Range: ${range.min} to ${range.max}.`.trim() : element.doc;
+    const count = element.integer('length', 1);
+    const type = count === 1 ? single.type : this.#several(element, primitive, count);
+    const length = count * single.length;
+    return type.kind === 'text'
+      ? { type, length, doc, range: { ...range, nullValue: '0' } }
+      : { type, length, doc, range, optionalNull: statedNull(element, primitive, this.warn) };
   }
 
   #isBigint(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
-    return this.#int64 === 'bigint' && (encoding === 'i64' || encoding === 'u64');
+    return this.#int64 === 'bigint' && is64Bit(encoding);
   }
 
   #single({ encoding, nullValue }: Primitive): ResolvedType {
-    if (encoding === 'char') {
-      return { ...NO_FACTS, type: { kind: 'char' }, length: 1, doc: '', nullValue };
+    const facts = { length: lengthOf(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
+    if (this.#isBigint(encoding)) {
+      return { ...facts, type: { kind: 'bigint', encoding, withNumber: true } };
     }
-    const type: FieldType = this.#isBigint(encoding)
-      ? { kind: 'bigint', encoding, withNumber: true }
-      : { kind: 'number', encoding, withExact: false };
-    return { ...NO_FACTS, type, length: ENCODING_LENGTH[encoding], doc: '', nullValue };
+    return { ...facts, type: encoding === 'char' ? { kind: 'char' } : { kind: 'number', encoding, withExact: false } };
   }
 
-  #several(element: Element, { encoding }: Primitive, count: number): ResolvedType {
-    const text = textEncodingOf(element) ?? (encoding === 'char' ? 'ascii' : undefined);
-    if (encoding === 'char' || text !== undefined) {
-      return { ...NO_FACTS, type: { kind: 'text', encoding: text ?? 'ascii' }, length: count, doc: '' };
+  #several(element: Element, primitive: Primitive, count: number): FieldType {
+    const { encoding } = primitive;
+    const text = lengthOf(encoding) === 1 ? textEncodingOf(element, primitive, this.warn) : 'bytes';
+    if (text !== 'bytes') {
+      return { kind: 'text', encoding: text };
     }
-    const type: FieldType =
-      encoding === 'u8' ? { kind: 'bytes' } : { kind: 'array', encoding, count, isBigint: this.#isBigint(encoding) };
-    return { ...NO_FACTS, type, length: count * ENCODING_LENGTH[encoding], doc: '' };
+    return encoding === 'u8' || encoding === 'char'
+      ? { kind: 'bytes' }
+      : { kind: 'array', encoding, count, isBigint: this.#isBigint(encoding) };
   }
 
-  #enumeration(element: Element, name: string): ResolvedType {
-    const { encoding, nullValue } = this.primitive(element, 'encodingType');
-    const length = encoding === 'char' ? 1 : ENCODING_LENGTH[encoding];
-    if (length > MAX_ENUM_LENGTH) {
-      throw element.error('has an encodingType of 64 bits', 'Use one of at most 32 bits.');
-    }
+  /** The `encodingType` of an enumeration or set, and the element that says more about it. */
+  #encodingOf(element: Element): [Primitive, Element] {
+    const name = element.require('encodingType');
+    const defined = this.#elements.find((other) => other.tag === 'type' && other.name === name);
+    return defined === undefined || primitiveOf(name) !== undefined
+      ? [this.primitive(element, 'encodingType'), element]
+      : [this.primitive(defined), defined];
+  }
+
+  #enumeration(element: Element, owner: string): ResolvedType {
+    const [primitive, encodingType] = this.#encodingOf(element);
+    const { encoding } = primitive;
     const { doc } = element;
-    const values = element.children.map((child) => enumValueOf(child, encoding));
-    if (encoding !== 'char' && isBoolean(values)) {
-      return { ...NO_FACTS, type: { kind: 'boolean', encoding }, length, doc, nullValue };
+    const nullValue =
+      statedNull(element, primitive, this.warn) ??
+      statedNull(encodingType, primitive, this.warn) ??
+      primitive.nullValue;
+    const isOptional = (element.get('presence') ?? encodingType.get('presence')) === 'optional';
+    const facts = { length: lengthOf(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
+    const rows = lastOfEachName(
+      element.childrenOf(['validValue'], this.warn).map((child) => enumValueOf(child, encoding)),
+    );
+    if (encoding !== 'char' && isBoolean(rows)) {
+      const values = new Map(
+        rows.map(({ name, value }) => [name, { value: `${value === '1'}`, type: 'boolean', json: value === '1' }]),
+      );
+      return { ...facts, type: { kind: 'boolean', encoding }, values };
     }
-    this.#add({ kind: 'sbe-enum', name, doc, encoding, values }, element);
-    return { ...NO_FACTS, type: { kind: 'enum', encoding, name, isOpen: false }, length, doc, nullValue };
+    const named = this.nameOf(element, owner);
+    const values = new Map(
+      rows.map(({ name }) => [name, { value: `${named.name}.${name}`, type: named.name, json: name }]),
+    );
+    this.definitions.push({ kind: 'sbe-enum', ...named, doc, encoding, values: rows });
+    return { ...facts, type: { kind: 'enum', encoding, name: named.name, isOpen: false }, values };
   }
 
-  #flagSet(element: Element, name: string): ResolvedType {
-    const { encoding } = this.primitive(element, 'encodingType');
-    if (encoding !== 'u8' && encoding !== 'u16' && encoding !== 'u32' && encoding !== 'u64') {
-      const problem = `has the encodingType "${element.get('encodingType')}"`;
-      throw element.error(problem, 'Use uint8, uint16, uint32 or uint64.');
-    }
-    const length = ENCODING_LENGTH[encoding];
-    const bits = element.children.map((child) => flagOf(child, length * 8));
-    this.#add({ kind: 'sbe-set', name, doc: element.doc, encoding, bits }, element);
+  #flagSet(element: Element, named: Named): ResolvedType {
+    const length = lengthOf(this.#encodingOf(element)[0].encoding);
+    const encoding = `u${length * 8}` as Encoding;
+    const bits = lastOfEachName(element.childrenOf(['choice'], this.warn).map((child) => flagOf(child, length * 8)));
+    this.definitions.push({ kind: 'sbe-set', ...named, doc: element.doc, encoding, bits });
     const type: FieldType =
       encoding === 'u64'
         ? { kind: 'bigint', encoding, withNumber: false }
         : { kind: 'number', encoding, withExact: false };
-    return { ...NO_FACTS, type, length, doc: `${element.doc} Flags of ${name}.`.trim() };
+    // The operator `|` gives a negative number if bit 31 is set.
+    const range = { min: encoding === 'u32' ? limitsOf('i32').min : '0', max: limitsOf(encoding).max, nullValue: '0' };
+    return { type, length, range, flags: named.name, doc: `${element.doc} Flags of ${named.name}.`.trim() };
   }
 
-  #composite(element: Element, name: string): ResolvedType {
+  #composite(element: Element, named: Named): ResolvedType {
     const names = new MemberNames();
-    const fields: Composite['fields'][number][] = [];
-    const constants: Composite['constants'][number][] = [];
-    let end = 0;
-    for (const child of element.children) {
-      const resolved = child.tag === 'ref' ? this.named(child.require('type'), child) : this.#inner(child, name);
-      const { type, length, isOptional, constant } = resolved;
-      const doc = child.doc === '' ? resolved.doc : child.doc;
-      const property = names.add(child, suffixesOf(type));
-      if (constant !== undefined) {
-        constants.push({ name: property, ...constant, doc });
-        continue;
+    const fields: Field[] = [];
+    const constants: Constant[] = [];
+    const { members, length } = this.membersOf(element);
+    for (const [child, resolved, offset] of members) {
+      const about = { name: names.add(child, suffixesOf(resolved.type)), doc: child.doc || resolved.doc };
+      if (resolved.constant === undefined) {
+        fields.push(fieldOf(resolved, { ...about, offset, sinceVersion: 0 }));
+      } else {
+        constants.push({ ...about, ...resolved.constant });
       }
-      const offset = placeOf(child, end);
-      const absent = isOptional ? 'undefined' : '';
-      const nullValue = isOptional ? resolved.nullValue : undefined;
-      fields.push({ name: property, type, offset, length, doc, sinceVersion: 0, absent, nullValue });
-      end = offset + length;
     }
-    this.#add({ kind: 'sbe-composite', schema: this.#schema, name, doc: element.doc, fields, constants }, element);
-    return { ...NO_FACTS, type: { kind: 'composite', name }, length: end, doc: element.doc };
+    const { doc } = element;
+    this.definitions.push({ kind: 'sbe-composite', schema: this.schema, ...named, doc, length, fields, constants });
+    return { type: { kind: 'composite', name: named.name }, length, doc };
   }
-
-  /** A type that a composite defines inside. It keeps its name unless another type has it. */
-  #inner(element: Element, owner: string): ResolvedType {
-    const name = element.identifier;
-    const isTaken = this.#elements.has(name) || this.definitions.some((other) => other.name === capitalized(name));
-    return this.#define(element, isTaken ? `${owner}${capitalized(name)}` : name);
-  }
-
-  #add(definition: Types['definitions'][number], element: Element): void {
-    if (this.definitions.some((other) => other.name === definition.name)) {
-      throw element.error(`gives a second type the name ${definition.name}`, 'Rename one of the two types.');
-    }
-    this.definitions.push(definition);
-  }
-}
-
-/** Ends of the names of further properties that a field of this type gets. */
-export function suffixesOf(type: FieldType): string[] {
-  if (type.kind === 'array') {
-    return ['At'];
-  }
-  return type.kind === 'bigint' && type.withNumber ? ['Number'] : [];
-}
-
-/** The offset of a field: the one that it states, or `end`, where the field before it ends. */
-export function placeOf(element: Element, end: number): number {
-  const offset = element.integer('offset', end);
-  if (offset < end) {
-    throw element.error(`overlaps the field before it: offset=${offset}`, `Use an offset of at least ${end}.`);
-  }
-  return offset;
 }

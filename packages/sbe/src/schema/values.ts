@@ -1,72 +1,162 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the values that a schema states: of constants, enumerations and sets, and how text is encoded. */
-import { ENCODING_LENGTH, type Encoding, type Enumeration, type FlagSet, type TextEncoding } from '../model.ts';
-import type { Element } from './element.ts';
+/** Reads the values that a schema states: of constants, ranges, enumerations and sets, and how text is encoded. */
+import { is64Bit } from '../emit/numbers.ts';
+import {
+  type Constant,
+  ENCODING_LENGTH,
+  type Encoding,
+  type Enumeration,
+  type FlagSet,
+  type Range,
+  type TextEncoding,
+} from '../model.ts';
+import type { Element, Warn } from './element.ts';
+import type { Primitive } from './primitives.ts';
 
-const TEXT_ENCODINGS: Readonly<Record<string, TextEncoding>> = {
-  ascii: 'ascii',
-  'us-ascii': 'ascii',
-  'iso-8859-1': 'latin1',
-  'utf-8': 'utf8',
-  utf8: 'utf8',
-};
+/** By name in small letters, without punctuation. */
+const TEXT_ENCODINGS = new Map<string, TextEncoding>([
+  ['ascii', 'ascii'],
+  ['usascii', 'ascii'],
+  ['iso88591', 'latin1'],
+  ['latin1', 'latin1'],
+  ['utf8', 'utf8'],
+]);
 
-/** How text is encoded, or undefined for bytes. */
-export function textEncodingOf(element: Element): TextEncoding | undefined {
-  const name = element.get('characterEncoding') ?? '';
-  const encoding = TEXT_ENCODINGS[name.toLowerCase()];
-  if (encoding === undefined && name !== '') {
-    throw element.error(`has the unsupported characterEncoding "${name}"`, 'Use US-ASCII, ISO-8859-1 or UTF-8.');
+/** A constant without its name. */
+export type ConstantValue = Pick<Constant, 'value' | 'type' | 'json'>;
+
+/** How the text of a type is encoded. Other character sets than ours are left to the user, as bytes. */
+export function textEncodingOf(element: Element, { encoding }: Primitive, warn: Warn): TextEncoding | 'bytes' {
+  const name = element.get('characterEncoding') || (encoding === 'char' ? 'ascii' : '');
+  const known = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
+  if (known === undefined && name !== '') {
+    warn(
+      element.error(`has the characterEncoding "${name}", so its fields are bytes`, 'Read them with a TextDecoder.'),
+    );
   }
-  return encoding;
+  return known ?? 'bytes';
 }
 
-/** The value of a constant type, as source text. */
-export function constantOf(element: Element, kind: 'text' | 'number' | 'bigint'): string {
+/** Bytes of one value. */
+export function lengthOf(encoding: Encoding | 'char'): number {
+  return encoding === 'char' ? 1 : ENCODING_LENGTH[encoding];
+}
+
+/** The least and the largest value that fit an encoding. */
+export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'> {
+  if (encoding.startsWith('f')) {
+    return { min: '-Infinity', max: 'Infinity' };
+  }
+  const count = 256n ** BigInt(lengthOf(encoding));
+  const min = encoding.startsWith('i') ? -count / 2n : 0n;
+  return { min: `${min}`, max: `${min + count - 1n}` };
+}
+
+/** A value as decimal text, which may not fit the encoding. A character becomes its code. */
+function parse(element: Element, what: string, text: string, encoding: Encoding | 'char'): string {
+  const trimmed = text.trim() || text;
+  if (encoding === 'char' && trimmed.length === 1) {
+    return `${trimmed.charCodeAt(0)}`;
+  }
+  if (encoding.startsWith('f')) {
+    const number = Number(trimmed.replace(/[fd]$/i, ''));
+    if (trimmed !== '' && (!Number.isNaN(number) || trimmed === 'NaN')) {
+      return `${encoding === 'f32' ? Math.fround(number) : number}`;
+    }
+  } else if (/^[+-]?\d+$/.test(trimmed)) {
+    return `${BigInt(trimmed)}`;
+  }
+  throw element.error(
+    `has the invalid ${what} "${text}"`,
+    encoding === 'char' ? 'Use one character.' : 'Use a number.',
+  );
+}
+
+function fits(value: string, encoding: Encoding | 'char'): boolean {
+  const { min, max } = limitsOf(encoding);
+  return encoding.startsWith('f') || (BigInt(value) >= BigInt(min) && BigInt(value) <= BigInt(max));
+}
+
+/** The `minValue` and `maxValue` of a type, as far as its encoding goes. */
+export function statedLimits(element: Element, { encoding }: Primitive): Pick<Range, 'min' | 'max'> {
+  const limit = (name: 'min' | 'max'): string => {
+    const text = element.get(`${name}Value`);
+    const value = text === undefined ? undefined : parse(element, `${name}Value`, text, encoding);
+    return value !== undefined && fits(value, encoding) ? value : limitsOf(encoding)[name];
+  };
+  return { min: limit('min'), max: limit('max') };
+}
+
+/** The `nullValue` of a type as it is on the wire, or undefined if it states none. */
+export function statedNull(element: Element, { encoding }: Primitive, warn: Warn): string | undefined {
+  const text = element.get('nullValue');
+  if (text === undefined) {
+    return undefined;
+  }
+  if (encoding === 'char' && text === '0') {
+    // CME means the byte 0. sbe-tool reads the digit (its issues 917 and 958).
+    warn(
+      element.error(
+        'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit',
+        'Remove the attribute, so that both use the byte 0.',
+      ),
+    );
+    return text;
+  }
+  const value = parse(element, 'nullValue', text, encoding);
+  const wrap = encoding.startsWith('i') ? BigInt.asIntN : BigInt.asUintN;
+  return fits(value, encoding) ? value : `${wrap(8 * lengthOf(encoding), BigInt(value))}`;
+}
+
+/** The value of a constant type. */
+export function constantOf(element: Element, { encoding }: Primitive, isBigint: boolean): ConstantValue {
   const { text } = element;
   if (text === '') {
     throw element.error('is constant and has no value', 'Write the value between the tags.');
   }
-  if (kind === 'text') {
-    return quoted(text);
+  if (encoding === 'char') {
+    const json = text.includes('\n') ? text.trim() : text;
+    return { value: JSON.stringify(json), type: JSON.stringify(json), json };
   }
-  if (!/^-?\d+(\.\d+)?$/.test(text)) {
-    throw element.error(`has the invalid value "${text}"`, 'Use a number.');
-  }
-  return kind === 'bigint' ? `${text}n` : text;
+  const digits = parse(element, 'value', text, encoding === 'f32' ? 'f64' : encoding);
+  const number = Number(digits);
+  const value = isBigint || (is64Bit(encoding) && !Number.isSafeInteger(number)) ? `${digits}n` : digits;
+  return Number.isFinite(number)
+    ? { value, type: value, json: is64Bit(encoding) ? digits : number }
+    : { value, type: 'number', json: digits };
 }
 
 /** One value of an enumeration. */
 export function enumValueOf(element: Element, encoding: Encoding | 'char'): Enumeration['values'][number] {
-  const { text } = element;
-  const isValid = encoding === 'char' ? text.length === 1 : /^-?\d+$/.test(text) && isInRange(Number(text), encoding);
-  if (element.tag !== 'validValue' || !isValid) {
-    const wanted = encoding === 'char' ? 'one character' : 'a whole number that fits the encodingType';
-    throw element.error(`has the invalid value "${text}"`, `Use <validValue name="…"> with ${wanted}.`);
+  const digits = parse(element, 'value', element.text, encoding);
+  if (!fits(digits, encoding) || (encoding === 'char' && element.text.trim().length > 1)) {
+    throw element.error(`has the invalid value "${element.text}"`, 'Use a value that fits the encodingType.');
   }
-  return { name: element.identifier, value: encoding === 'char' ? quoted(text) : text, doc: element.doc };
+  const value = encoding === 'char' ? JSON.stringify(String.fromCharCode(Number(digits))) : digits;
+  return { name: element.identifier, value: is64Bit(encoding) ? `${value}n` : value, doc: element.doc };
 }
 
-function isInRange(value: number, encoding: Encoding): boolean {
-  const count = 256 ** ENCODING_LENGTH[encoding];
-  return encoding.startsWith('u') ? value >= 0 && value < count : value >= -count / 2 && value < count / 2;
+/** The value that the source text of an enumeration's value stands for. */
+export function parseEnumValue(source: string): number | bigint | string {
+  return source.endsWith('n') ? BigInt(source.slice(0, -1)) : JSON.parse(source);
 }
 
 /** One flag of a set. `bits` is how many there can be. */
 export function flagOf(element: Element, bits: number): FlagSet['bits'][number] {
-  const { text } = element;
-  if (element.tag !== 'choice' || !/^\d+$/.test(text) || Number(text) >= bits) {
+  const text = element.text.trim();
+  if (!/^\+?\d+$/.test(text) || Number(text) >= bits) {
     throw element.error(`has the invalid bit "${text}"`, `Use <choice name="…"> with a number from 0 to ${bits - 1}.`);
   }
   return { name: element.identifier, bit: Number(text), doc: element.doc };
+}
+
+/** Keeps the last row of each name, as sbe-tool does. */
+export function lastOfEachName<T extends { readonly name: string }>(rows: readonly T[]): T[] {
+  return [...new Map(rows.map((row) => [row.name, row])).values()];
 }
 
 /** Whether an enumeration has the values false (0) and true (1), so that it is a boolean. */
 export function isBoolean(values: Enumeration['values']): boolean {
   const meaning = values.map(({ name, value }) => `${value}=${name.toLowerCase()}`).sort();
   return /^0=(f|false),1=(t|true)$/.test(meaning.join());
-}
-
-function quoted(text: string): string {
-  return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 }

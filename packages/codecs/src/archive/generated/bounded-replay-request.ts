@@ -174,7 +174,8 @@ export class BoundedReplayRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.replayChannelOffset + this.replayChannelLength - this.messageStart;
+    const start = this.replayChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -115,7 +115,8 @@ export class ConnectRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.responseChannelOffset + this.responseChannelLength - this.messageStart;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -141,7 +141,8 @@ export class ControlResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.errorMessageOffset + this.errorMessageLength - this.messageStart;
+    const start = this.errorMessageOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

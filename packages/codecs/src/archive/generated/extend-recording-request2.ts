@@ -144,7 +144,8 @@ export class ExtendRecordingRequest2Flyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.channelOffset + this.channelLength - this.messageStart;
+    const start = this.channelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

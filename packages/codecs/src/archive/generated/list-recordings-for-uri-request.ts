@@ -133,7 +133,8 @@ export class ListRecordingsForUriRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.channelOffset + this.channelLength - this.messageStart;
+    const start = this.channelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

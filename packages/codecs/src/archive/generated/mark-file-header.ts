@@ -197,7 +197,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `localControlChannel` start in the buffer. */
   get localControlChannelOffset(): number {
-    return this.controlChannelOffset + this.controlChannelLength + 4;
+    const start = this.controlChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get localControlChannelLength(): number {
@@ -216,7 +217,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `eventsChannel` start in the buffer. */
   get eventsChannelOffset(): number {
-    return this.localControlChannelOffset + this.localControlChannelLength + 4;
+    const start = this.localControlChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get eventsChannelLength(): number {
@@ -235,7 +237,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `aeronDirectory` start in the buffer. */
   get aeronDirectoryOffset(): number {
-    return this.eventsChannelOffset + this.eventsChannelLength + 4;
+    const start = this.eventsChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get aeronDirectoryLength(): number {
@@ -261,7 +264,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.aeronDirectoryOffset + this.aeronDirectoryLength - this.messageStart;
+    const start = this.aeronDirectoryOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

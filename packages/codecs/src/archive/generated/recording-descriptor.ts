@@ -223,7 +223,8 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `originalChannel` start in the buffer. */
   get originalChannelOffset(): number {
-    return this.strippedChannelOffset + this.strippedChannelLength + 4;
+    const start = this.strippedChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get originalChannelLength(): number {
@@ -242,7 +243,8 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `sourceIdentity` start in the buffer. */
   get sourceIdentityOffset(): number {
-    return this.originalChannelOffset + this.originalChannelLength + 4;
+    const start = this.originalChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get sourceIdentityLength(): number {
@@ -268,7 +270,8 @@ export class RecordingDescriptorFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.sourceIdentityOffset + this.sourceIdentityLength - this.messageStart;
+    const start = this.sourceIdentityOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -118,7 +118,8 @@ export class RecordingStartedFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `sourceIdentity` start in the buffer. */
   get sourceIdentityOffset(): number {
-    return this.channelOffset + this.channelLength + 4;
+    const start = this.channelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get sourceIdentityLength(): number {
@@ -140,7 +141,8 @@ export class RecordingStartedFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.sourceIdentityOffset + this.sourceIdentityLength - this.messageStart;
+    const start = this.sourceIdentityOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -124,7 +124,8 @@ export class RecordingSubscriptionDescriptorFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.strippedChannelOffset + this.strippedChannelLength - this.messageStart;
+    const start = this.strippedChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -164,7 +164,8 @@ export class ReplayRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.replayChannelOffset + this.replayChannelLength - this.messageStart;
+    const start = this.replayChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

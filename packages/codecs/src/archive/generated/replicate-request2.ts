@@ -187,7 +187,8 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Where the bytes of `liveDestination` start in the buffer. */
   get liveDestinationOffset(): number {
-    return this.srcControlChannelOffset + this.srcControlChannelLength + 4;
+    const start = this.srcControlChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get liveDestinationLength(): number {
@@ -206,7 +207,8 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Where the bytes of `replicationChannel` start in the buffer. */
   get replicationChannelOffset(): number {
-    return this.liveDestinationOffset + this.liveDestinationLength + 4;
+    const start = this.liveDestinationOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get replicationChannelLength(): number {
@@ -225,7 +227,8 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedCredentials` start in the buffer. */
   get encodedCredentialsOffset(): number {
-    return this.replicationChannelOffset + this.replicationChannelLength + 4;
+    const start = this.replicationChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedCredentialsLength(): number {
@@ -250,7 +253,8 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
 
   /** Where the bytes of `srcResponseChannel` start in the buffer. */
   get srcResponseChannelOffset(): number {
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength + 4;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get srcResponseChannelLength(): number {
@@ -280,24 +284,21 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     encodedCredentialsLength: number,
     srcResponseChannelLength: number,
   ): number {
-    return (
-      96 +
-      srcControlChannelLength +
-      liveDestinationLength +
-      replicationChannelLength +
-      encodedCredentialsLength +
-      srcResponseChannelLength
-    );
+    return 96 + srcControlChannelLength + liveDestinationLength + replicationChannelLength + encodedCredentialsLength
+      + srcResponseChannelLength;
   }
 
   get encodedLength(): number {
     if (this.actingVersion >= 10) {
-      return this.srcResponseChannelOffset + this.srcResponseChannelLength - this.messageStart;
+      const start = this.srcResponseChannelOffset;
+      return start + this.buffer.getInt32(start - 4) - this.messageStart;
     }
     if (this.actingVersion >= 8) {
-      return this.encodedCredentialsOffset + this.encodedCredentialsLength - this.messageStart;
+      const start = this.encodedCredentialsOffset;
+      return start + this.buffer.getInt32(start - 4) - this.messageStart;
     }
-    return this.replicationChannelOffset + this.replicationChannelLength - this.messageStart;
+    const start = this.replicationChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -135,7 +135,8 @@ export class StartRecordingRequest2Flyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.channelOffset + this.channelLength - this.messageStart;
+    const start = this.channelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

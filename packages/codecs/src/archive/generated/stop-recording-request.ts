@@ -115,7 +115,8 @@ export class StopRecordingRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.channelOffset + this.channelLength - this.messageStart;
+    const start = this.channelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -153,7 +153,8 @@ export class TaggedReplicateRequestFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `liveDestination` start in the buffer. */
   get liveDestinationOffset(): number {
-    return this.srcControlChannelOffset + this.srcControlChannelLength + 4;
+    const start = this.srcControlChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get liveDestinationLength(): number {
@@ -175,7 +176,8 @@ export class TaggedReplicateRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.liveDestinationOffset + this.liveDestinationLength - this.messageStart;
+    const start = this.liveDestinationOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -94,7 +94,8 @@ export class AddPassiveMemberFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.memberEndpointsOffset + this.memberEndpointsLength - this.messageStart;
+    const start = this.memberEndpointsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -125,7 +125,8 @@ export class AdminRequestFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.payloadOffset + this.payloadLength - this.messageStart;
+    const start = this.payloadOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -124,7 +124,8 @@ export class AdminResponseFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `payload` start in the buffer. */
   get payloadOffset(): number {
-    return this.messageOffset + this.messageLength + 4;
+    const start = this.messageOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get payloadLength(): number {
@@ -145,7 +146,8 @@ export class AdminResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.payloadOffset + this.payloadLength - this.messageStart;
+    const start = this.payloadOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -128,7 +128,8 @@ export class BackupQueryFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedCredentials` start in the buffer. */
   get encodedCredentialsOffset(): number {
-    return this.responseChannelOffset + this.responseChannelLength + 4;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedCredentialsLength(): number {
@@ -149,7 +150,8 @@ export class BackupQueryFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength - this.messageStart;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

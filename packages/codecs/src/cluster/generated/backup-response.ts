@@ -73,11 +73,12 @@ export class BackupResponseSnapshots {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in BackupResponseSnapshots: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -107,9 +108,17 @@ export class BackupResponseSnapshots {
     return this.offset + this.actingBlockLength;
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<BackupResponseSnapshots> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new BackupResponseSnapshots().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -336,15 +345,18 @@ export class BackupResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 56, value);
   }
 
-  readonly #snapshots = new BackupResponseSnapshots();
-
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
 
-  /** Each access starts again before the first element. */
+  /** Each access gives a new cursor, before the first element. */
   get snapshots(): BackupResponseSnapshots {
-    return this.#snapshots.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
+    return this.snapshotsWith(new BackupResponseSnapshots());
+  }
+
+  /** Moves a cursor that you keep to the start of `snapshots`, which allocates nothing. */
+  snapshotsWith(cursor: BackupResponseSnapshots): BackupResponseSnapshots {
+    return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
   /** Where the bytes of `clusterMembers` start in the buffer. */
@@ -367,7 +379,8 @@ export class BackupResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.clusterMembersOffset + this.clusterMembersLength - this.messageStart;
+    const start = this.clusterMembersOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -113,7 +113,8 @@ export class CatchupPositionFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.catchupEndpointOffset + this.catchupEndpointLength - this.messageStart;
+    const start = this.catchupEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

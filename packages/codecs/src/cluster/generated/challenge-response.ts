@@ -105,7 +105,8 @@ export class ChallengeResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength - this.messageStart;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -105,7 +105,8 @@ export class ChallengeFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedChallengeOffset + this.encodedChallengeLength - this.messageStart;
+    const start = this.encodedChallengeOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

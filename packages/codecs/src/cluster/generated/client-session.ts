@@ -101,7 +101,8 @@ export class ClientSessionFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedPrincipal` start in the buffer. */
   get encodedPrincipalOffset(): number {
-    return this.responseChannelOffset + this.responseChannelLength + 4;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedPrincipalLength(): number {
@@ -122,7 +123,8 @@ export class ClientSessionFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedPrincipalOffset + this.encodedPrincipalLength - this.messageStart;
+    const start = this.encodedPrincipalOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

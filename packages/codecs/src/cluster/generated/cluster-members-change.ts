@@ -101,7 +101,8 @@ export class ClusterMembersChangeFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `passiveMembers` start in the buffer. */
   get passiveMembersOffset(): number {
-    return this.activeMembersOffset + this.activeMembersLength + 4;
+    const start = this.activeMembersOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get passiveMembersLength(): number {
@@ -122,7 +123,8 @@ export class ClusterMembersChangeFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.passiveMembersOffset + this.passiveMembersLength - this.messageStart;
+    const start = this.passiveMembersOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -101,11 +101,12 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in ClusterMembersExtendedResponseActiveMembers: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -135,12 +136,21 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Where the current element ends. */
   get #end(): number {
-    return this.archiveEndpointOffset + this.archiveEndpointLength;
+    const start = this.archiveEndpointOffset;
+    return start + this.buffer.getInt32(start - 4);
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<ClusterMembersExtendedResponseActiveMembers> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new ClusterMembersExtendedResponseActiveMembers().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -204,7 +214,8 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Where the bytes of `consensusEndpoint` start in the buffer. */
   get consensusEndpointOffset(): number {
-    return this.ingressEndpointOffset + this.ingressEndpointLength + 4;
+    const start = this.ingressEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get consensusEndpointLength(): number {
@@ -222,7 +233,8 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Where the bytes of `logEndpoint` start in the buffer. */
   get logEndpointOffset(): number {
-    return this.consensusEndpointOffset + this.consensusEndpointLength + 4;
+    const start = this.consensusEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get logEndpointLength(): number {
@@ -240,7 +252,8 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Where the bytes of `catchupEndpoint` start in the buffer. */
   get catchupEndpointOffset(): number {
-    return this.logEndpointOffset + this.logEndpointLength + 4;
+    const start = this.logEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get catchupEndpointLength(): number {
@@ -258,7 +271,8 @@ export class ClusterMembersExtendedResponseActiveMembers {
 
   /** Where the bytes of `archiveEndpoint` start in the buffer. */
   get archiveEndpointOffset(): number {
-    return this.catchupEndpointOffset + this.catchupEndpointLength + 4;
+    const start = this.catchupEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get archiveEndpointLength(): number {
@@ -388,11 +402,12 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in ClusterMembersExtendedResponsePassiveMembers: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -422,12 +437,21 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Where the current element ends. */
   get #end(): number {
-    return this.archiveEndpointOffset + this.archiveEndpointLength;
+    const start = this.archiveEndpointOffset;
+    return start + this.buffer.getInt32(start - 4);
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<ClusterMembersExtendedResponsePassiveMembers> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new ClusterMembersExtendedResponsePassiveMembers().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -491,7 +515,8 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Where the bytes of `consensusEndpoint` start in the buffer. */
   get consensusEndpointOffset(): number {
-    return this.ingressEndpointOffset + this.ingressEndpointLength + 4;
+    const start = this.ingressEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get consensusEndpointLength(): number {
@@ -509,7 +534,8 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Where the bytes of `logEndpoint` start in the buffer. */
   get logEndpointOffset(): number {
-    return this.consensusEndpointOffset + this.consensusEndpointLength + 4;
+    const start = this.consensusEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get logEndpointLength(): number {
@@ -527,7 +553,8 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Where the bytes of `catchupEndpoint` start in the buffer. */
   get catchupEndpointOffset(): number {
-    return this.logEndpointOffset + this.logEndpointLength + 4;
+    const start = this.logEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get catchupEndpointLength(): number {
@@ -545,7 +572,8 @@ export class ClusterMembersExtendedResponsePassiveMembers {
 
   /** Where the bytes of `archiveEndpoint` start in the buffer. */
   get archiveEndpointOffset(): number {
-    return this.catchupEndpointOffset + this.catchupEndpointLength + 4;
+    const start = this.catchupEndpointOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get archiveEndpointLength(): number {
@@ -705,26 +733,34 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
-  readonly #activeMembers = new ClusterMembersExtendedResponseActiveMembers();
-
   get #activeMembersStart(): number {
     return this.offset + this.actingBlockLength;
   }
 
-  /** Each access starts again before the first element. */
+  /** Each access gives a new cursor, before the first element. */
   get activeMembers(): ClusterMembersExtendedResponseActiveMembers {
-    return this.#activeMembers.wrap(this.buffer, this.#activeMembersStart, this.actingVersion);
+    return this.activeMembersWith(new ClusterMembersExtendedResponseActiveMembers());
   }
 
-  readonly #passiveMembers = new ClusterMembersExtendedResponsePassiveMembers();
+  /** Moves a cursor that you keep to the start of `activeMembers`, which allocates nothing. */
+  activeMembersWith(cursor: ClusterMembersExtendedResponseActiveMembers): ClusterMembersExtendedResponseActiveMembers {
+    return cursor.wrap(this.buffer, this.#activeMembersStart, this.actingVersion);
+  }
 
   get #passiveMembersStart(): number {
     return ClusterMembersExtendedResponseActiveMembers.end(this.buffer, this.#activeMembersStart, this.actingVersion);
   }
 
-  /** Empty since passive members were removed. Each access starts again before the first element. */
+  /** Empty since passive members were removed. Each access gives a new cursor, before the first element. */
   get passiveMembers(): ClusterMembersExtendedResponsePassiveMembers {
-    return this.#passiveMembers.wrap(this.buffer, this.#passiveMembersStart, this.actingVersion);
+    return this.passiveMembersWith(new ClusterMembersExtendedResponsePassiveMembers());
+  }
+
+  /** Moves a cursor that you keep to the start of `passiveMembers`, which allocates nothing. */
+  passiveMembersWith(
+    cursor: ClusterMembersExtendedResponsePassiveMembers,
+  ): ClusterMembersExtendedResponsePassiveMembers {
+    return cursor.wrap(this.buffer, this.#passiveMembersStart, this.actingVersion);
   }
 
   get encodedLength(): number {

@@ -102,7 +102,8 @@ export class ClusterMembersResponseFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `passiveFollowers` start in the buffer. */
   get passiveFollowersOffset(): number {
-    return this.activeMembersOffset + this.activeMembersLength + 4;
+    const start = this.activeMembersOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get passiveFollowersLength(): number {
@@ -124,7 +125,8 @@ export class ClusterMembersResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.passiveFollowersOffset + this.passiveFollowersLength - this.messageStart;
+    const start = this.passiveFollowersOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -149,7 +149,8 @@ export class ClusterSessionFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.responseChannelOffset + this.responseChannelLength - this.messageStart;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -161,7 +161,8 @@ export class JoinLogFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.logChannelOffset + this.logChannelLength - this.messageStart;
+    const start = this.logChannelOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -242,7 +242,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `controlChannel` start in the buffer. */
   get controlChannelOffset(): number {
-    return this.aeronDirectoryOffset + this.aeronDirectoryLength + 4;
+    const start = this.aeronDirectoryOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get controlChannelLength(): number {
@@ -261,7 +262,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `ingressChannel` start in the buffer. */
   get ingressChannelOffset(): number {
-    return this.controlChannelOffset + this.controlChannelLength + 4;
+    const start = this.controlChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get ingressChannelLength(): number {
@@ -280,7 +282,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `serviceName` start in the buffer. */
   get serviceNameOffset(): number {
-    return this.ingressChannelOffset + this.ingressChannelLength + 4;
+    const start = this.ingressChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get serviceNameLength(): number {
@@ -298,7 +301,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `authenticator` start in the buffer. */
   get authenticatorOffset(): number {
-    return this.serviceNameOffset + this.serviceNameLength + 4;
+    const start = this.serviceNameOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get authenticatorLength(): number {
@@ -316,7 +320,8 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `servicesClusterDir` start in the buffer. */
   get servicesClusterDirOffset(): number {
-    return this.authenticatorOffset + this.authenticatorLength + 4;
+    const start = this.authenticatorOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get servicesClusterDirLength(): number {
@@ -347,22 +352,17 @@ export class MarkFileHeaderFlyweight implements SbeFlyweight {
     authenticatorLength: number,
     servicesClusterDirLength: number,
   ): number {
-    return (
-      160 +
-      aeronDirectoryLength +
-      controlChannelLength +
-      ingressChannelLength +
-      serviceNameLength +
-      authenticatorLength +
-      servicesClusterDirLength
-    );
+    return 160 + aeronDirectoryLength + controlChannelLength + ingressChannelLength + serviceNameLength
+      + authenticatorLength + servicesClusterDirLength;
   }
 
   get encodedLength(): number {
     if (this.actingVersion >= 1) {
-      return this.servicesClusterDirOffset + this.servicesClusterDirLength - this.messageStart;
+      const start = this.servicesClusterDirOffset;
+      return start + this.buffer.getInt32(start - 4) - this.messageStart;
     }
-    return this.authenticatorOffset + this.authenticatorLength - this.messageStart;
+    const start = this.authenticatorOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -113,7 +113,8 @@ export class NewLeaderEventFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.ingressEndpointsOffset + this.ingressEndpointsLength - this.messageStart;
+    const start = this.ingressEndpointsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -110,7 +110,8 @@ export class NodeStateClusterMembersFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.clusterMembersOffset + this.clusterMembersLength - this.messageStart;
+    const start = this.clusterMembersOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -103,7 +103,8 @@ export class OperatorResponseFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.textOffset + this.textLength - this.messageStart;
+    const start = this.textOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

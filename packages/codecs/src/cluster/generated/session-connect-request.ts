@@ -115,7 +115,8 @@ export class SessionConnectRequestFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedCredentials` start in the buffer. */
   get encodedCredentialsOffset(): number {
-    return this.responseChannelOffset + this.responseChannelLength + 4;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedCredentialsLength(): number {
@@ -133,7 +134,8 @@ export class SessionConnectRequestFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `clientInfo` start in the buffer. */
   get clientInfoOffset(): number {
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength + 4;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get clientInfoLength(): number {
@@ -166,9 +168,11 @@ export class SessionConnectRequestFlyweight implements SbeFlyweight {
 
   get encodedLength(): number {
     if (this.actingVersion >= 14) {
-      return this.clientInfoOffset + this.clientInfoLength - this.messageStart;
+      const start = this.clientInfoOffset;
+      return start + this.buffer.getInt32(start - 4) - this.messageStart;
     }
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength - this.messageStart;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -159,7 +159,8 @@ export class SessionEventFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.detailOffset + this.detailLength - this.messageStart;
+    const start = this.detailOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

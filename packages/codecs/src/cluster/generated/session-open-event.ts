@@ -139,7 +139,8 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedPrincipal` start in the buffer. */
   get encodedPrincipalOffset(): number {
-    return this.responseChannelOffset + this.responseChannelLength + 4;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedPrincipalLength(): number {
@@ -161,7 +162,8 @@ export class SessionOpenEventFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedPrincipalOffset + this.encodedPrincipalLength - this.messageStart;
+    const start = this.encodedPrincipalOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

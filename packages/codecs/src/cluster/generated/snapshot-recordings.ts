@@ -73,11 +73,12 @@ export class SnapshotRecordingsSnapshots {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in SnapshotRecordingsSnapshots: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -107,9 +108,17 @@ export class SnapshotRecordingsSnapshots {
     return this.offset + this.actingBlockLength;
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<SnapshotRecordingsSnapshots> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new SnapshotRecordingsSnapshots().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -261,15 +270,18 @@ export class SnapshotRecordingsFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  readonly #snapshots = new SnapshotRecordingsSnapshots();
-
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
 
-  /** Each access starts again before the first element. */
+  /** Each access gives a new cursor, before the first element. */
   get snapshots(): SnapshotRecordingsSnapshots {
-    return this.#snapshots.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
+    return this.snapshotsWith(new SnapshotRecordingsSnapshots());
+  }
+
+  /** Moves a cursor that you keep to the start of `snapshots`, which allocates nothing. */
+  snapshotsWith(cursor: SnapshotRecordingsSnapshots): SnapshotRecordingsSnapshots {
+    return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
   /** Where the bytes of `memberEndpoints` start in the buffer. */
@@ -291,7 +303,8 @@ export class SnapshotRecordingsFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.memberEndpointsOffset + this.memberEndpointsLength - this.messageStart;
+    const start = this.memberEndpointsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

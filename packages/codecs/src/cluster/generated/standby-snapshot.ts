@@ -75,11 +75,12 @@ export class StandbySnapshotSnapshots {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in StandbySnapshotSnapshots: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -106,12 +107,21 @@ export class StandbySnapshotSnapshots {
 
   /** Where the current element ends. */
   get #end(): number {
-    return this.archiveEndpointOffset + this.archiveEndpointLength;
+    const start = this.archiveEndpointOffset;
+    return start + this.buffer.getInt32(start - 4);
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<StandbySnapshotSnapshots> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new StandbySnapshotSnapshots().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -309,15 +319,18 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
-  readonly #snapshots = new StandbySnapshotSnapshots();
-
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
 
-  /** Each access starts again before the first element. */
+  /** Each access gives a new cursor, before the first element. */
   get snapshots(): StandbySnapshotSnapshots {
-    return this.#snapshots.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
+    return this.snapshotsWith(new StandbySnapshotSnapshots());
+  }
+
+  /** Moves a cursor that you keep to the start of `snapshots`, which allocates nothing. */
+  snapshotsWith(cursor: StandbySnapshotSnapshots): StandbySnapshotSnapshots {
+    return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
   /** Where the bytes of `responseChannel` start in the buffer. */
@@ -342,7 +355,8 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
 
   /** Where the bytes of `encodedCredentials` start in the buffer. */
   get encodedCredentialsOffset(): number {
-    return this.responseChannelOffset + this.responseChannelLength + 4;
+    const start = this.responseChannelOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
   }
 
   get encodedCredentialsLength(): number {
@@ -358,7 +372,8 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.encodedCredentialsOffset + this.encodedCredentialsLength - this.messageStart;
+    const start = this.encodedCredentialsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

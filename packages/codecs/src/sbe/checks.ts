@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Checks of the values that generated code writes. Each returns what goes on the wire, or throws a RangeError that names
+ * field and value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value" on the
+ * wire, so it is refused as a value.
+ */
+import type { FixedTextEncoding } from './values.ts';
+
+const MAX_SHOWN_LENGTH = 60;
+const MAX_ASCII = 0x7f;
+const MAX_BYTE = 0xff;
+const LONE_SURROGATE = /\p{Surrogate}/u;
+const TEXT_ENCODER = new TextEncoder();
+const VALID_VALUES = new WeakMap<object, ReadonlySet<unknown>>();
+
+function refuse(owner: string, field: string, value: unknown, expected: string): never {
+  const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
+  const shown = text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
+  throw new RangeError(`invalid ${owner}.${field}: value=${shown}, expected ${expected}`);
+}
+
+function refuseNull(owner: string, field: string, value: unknown): never {
+  return refuse(owner, field, value, 'another value, or undefined: this one is the null value of the field');
+}
+
+/** Accepts an integer of up to 32 bits. */
+export function checkInteger(
+  owner: string,
+  field: string,
+  value: number,
+  min: number,
+  max: number,
+  nullValue?: number,
+): number {
+  if (!(Number.isInteger(value) && value >= min && value <= max)) {
+    refuse(owner, field, value, `an integer from ${min} to ${max}`);
+  }
+  return value === nullValue ? refuseNull(owner, field, value) : value;
+}
+
+/** Accepts a bigint, or a number that can't have been rounded. */
+export function checkInt64(
+  owner: string,
+  field: string,
+  value: number | bigint,
+  min: bigint,
+  max: bigint,
+  nullValue?: bigint,
+): number | bigint {
+  if (typeof value !== 'bigint' && !Number.isSafeInteger(value)) {
+    refuse(owner, field, value, 'a bigint, or an integer below 2^53');
+  }
+  if (value < min || value > max) {
+    refuse(owner, field, value, `an integer from ${min} to ${max}`);
+  }
+  return nullValue !== undefined && value >= nullValue && value <= nullValue ? refuseNull(owner, field, value) : value;
+}
+
+/** Accepts a double. NaN passes if the schema states no range, or if it is the null value. */
+export function checkDouble(
+  owner: string,
+  field: string,
+  value: number,
+  min: number,
+  max: number,
+  nullValue?: number,
+): number {
+  const allowsNaN = (min === -Infinity && max === Infinity) || Number.isNaN(nullValue);
+  if (typeof value !== 'number' || value < min || value > max || (Number.isNaN(value) && !allowsNaN)) {
+    refuse(owner, field, value, `a number from ${min} to ${max}`);
+  }
+  return value === nullValue ? refuseNull(owner, field, value) : value;
+}
+
+/** Accepts a number that stays finite and in range when it is rounded to 32 bits. */
+export function checkFloat(
+  owner: string,
+  field: string,
+  value: number,
+  min: number,
+  max: number,
+  nullValue?: number,
+): number {
+  if (typeof value !== 'number' || Number.isFinite(value) !== Number.isFinite(Math.fround(value))) {
+    refuse(owner, field, value, 'a number that fits a float');
+  }
+  const rounded = Math.fround(value);
+  return checkDouble(owner, field, rounded < min || rounded > max ? value : rounded, min, max, nullValue);
+}
+
+/** Accepts one character. @returns its code. */
+export function checkChar(
+  owner: string,
+  field: string,
+  value: string,
+  min: number,
+  max: number,
+  nullValue?: number,
+): number {
+  const code = typeof value === 'string' && value.length === 1 ? value.charCodeAt(0) : -1;
+  if (code < min || code > max) {
+    refuse(owner, field, value, `one character with a code from ${min} to ${max}`);
+  }
+  return code === nullValue ? refuseNull(owner, field, value) : code;
+}
+
+/** Accepts true and false. @returns 1 or 0. */
+export function checkBoolean(owner: string, field: string, value: boolean): number {
+  return typeof value === 'boolean' ? Number(value) : refuse(owner, field, value, 'true or false');
+}
+
+/** Accepts a value of an enumeration. */
+export function checkEnum<T>(owner: string, field: string, value: T, enumeration: object): T {
+  let values = VALID_VALUES.get(enumeration);
+  if (values === undefined) {
+    values = new Set(Object.values(enumeration));
+    VALID_VALUES.set(enumeration, values);
+  }
+  return values.has(value) ? value : refuse(owner, field, value, `one of ${[...values].join(', ')}`);
+}
+
+/** Accepts the fields of a composite. */
+export function checkObject<T>(owner: string, field: string, value: T): T {
+  return typeof value === 'object' && value !== null ? value : refuse(owner, field, value, 'an object');
+}
+
+/** Accepts the elements of an array or a group by their number. */
+export function checkElements<T>(
+  owner: string,
+  field: string,
+  value: readonly T[],
+  min: number,
+  max: number,
+): readonly T[] {
+  if (!(typeof checkObject(owner, field, value).length === 'number' && value.length >= min && value.length <= max)) {
+    refuse(owner, `${field}.length`, value.length, min === max ? `${min}` : `${min} to ${max}`);
+  }
+  return value;
+}
+
+/** Accepts up to `maxLength` bytes. */
+export function checkBytes(owner: string, field: string, value: Uint8Array, maxLength: number): Uint8Array {
+  if (!ArrayBuffer.isView(value) || value.BYTES_PER_ELEMENT !== 1) {
+    refuse(owner, field, value, 'a Uint8Array');
+  }
+  return value.length > maxLength ? refuse(owner, `${field}.length`, value.length, `at most ${maxLength}`) : value;
+}
+
+/**
+ * Accepts text that the encoding can hold in `maxLength` bytes, or the bytes themselves.
+ *
+ * @returns the bytes. Text with one byte for each character is returned as it is, which allocates nothing.
+ */
+export function checkText(
+  owner: string,
+  field: string,
+  value: string | Uint8Array,
+  maxLength: number,
+  encoding: FixedTextEncoding,
+): string | Uint8Array {
+  if (typeof value !== 'string') {
+    return ArrayBuffer.isView(value)
+      ? checkBytes(owner, field, value, maxLength)
+      : refuse(owner, field, value, 'a string');
+  }
+  const isPlain = hasCodesUpTo(value, encoding === 'latin1' ? MAX_BYTE : MAX_ASCII);
+  if (!isPlain && (encoding !== 'utf8' || LONE_SURROGATE.test(value))) {
+    refuse(owner, field, value, `text in ${encoding}`);
+  }
+  const bytes = isPlain ? value : TEXT_ENCODER.encode(value);
+  return bytes.length > maxLength ? refuse(owner, field, value, `at most ${maxLength} bytes`) : bytes;
+}
+
+function hasCodesUpTo(text: string, maxCode: number): boolean {
+  for (let i = 0; i < text.length; i++) {
+    if (text.charCodeAt(i) > maxCode) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/** Refuses to write a field into the message of an older sender, which has other data in that place. */
+export function checkVersion(owner: string, field: string, actingVersion: number, sinceVersion: number): void {
+  if (actingVersion < sinceVersion) {
+    const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
+    throw new RangeError(`the message has no ${owner}.${field}: ${versions}; start one with wrapAndApplyHeader`);
+  }
+}

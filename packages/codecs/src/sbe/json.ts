@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads messages as JSON that loses no digit: 64-bit integers and decimals are strings, and enumerations have names. */
+import type { AtomicBuffer } from '@aeron/core/portable';
+import { toHex } from '../flyweight.ts';
+import type {
+  SbeDataLayout,
+  SbeEncoding,
+  SbeFieldLayout,
+  SbeGroupLayout,
+  SbeJson,
+  SbeJsonValue,
+  SbeLayout,
+  SbeNumberLayout,
+} from './layout.ts';
+import { getFixedText } from './values.ts';
+
+/** The method of DataView, and the length in bytes. */
+const READERS = {
+  char: ['getUint8', 1],
+  i8: ['getInt8', 1],
+  u8: ['getUint8', 1],
+  i16: ['getInt16', 2],
+  u16: ['getUint16', 2],
+  i32: ['getInt32', 4],
+  u32: ['getUint32', 4],
+  i64: ['getBigInt64', 8],
+  u64: ['getBigUint64', 8],
+  f32: ['getFloat32', 4],
+  f64: ['getFloat64', 8],
+} as const;
+/** Beyond this a decimal is written with `e`, so that a sender can't ask for a billion zeros. */
+const MAX_PLAIN_EXPONENT = 128;
+/** Elements without bytes are not bounded by the length of the message. */
+const MAX_EMPTY_ELEMENTS = 0xffff;
+
+/** Reads one message, from its fixed fields to its end. */
+export class SbeJsonReader {
+  /** Offset in the buffer of the first byte that was not read. */
+  position: number;
+  readonly #buffer: AtomicBuffer;
+  readonly #isLittleEndian: boolean;
+  readonly #version: number;
+
+  /** @param version schema version of the sender. */
+  constructor(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean, version = 0) {
+    this.position = offset;
+    this.#buffer = buffer;
+    this.#isLittleEndian = isLittleEndian;
+    this.#version = version;
+  }
+
+  /** Reads a block with its groups and data, and moves behind them. @throws RangeError if bytes are missing. */
+  readBlock(layout: SbeLayout, blockLength: number): SbeJson {
+    const json = this.#fields(layout, this.#take(blockLength));
+    for (const group of layout.groups ?? []) {
+      json[group.name] = this.#has(group) ? this.#group(group) : [];
+    }
+    for (const data of layout.data ?? []) {
+      json[data.name] = this.#has(data) ? this.#data(data) : '';
+    }
+    return json;
+  }
+
+  /** Reads a composite of `length` bytes, and moves behind it. */
+  readComposite(layout: SbeLayout, length: number): SbeJson | string | null {
+    return this.#composite(layout, this.#take(length));
+  }
+
+  /** Reads a number of the header at the current position. */
+  peek({ encoding, offset, constant }: SbeNumberLayout): number {
+    return constant ?? Number(this.#read(encoding, this.position + offset));
+  }
+
+  #take(length: number): number {
+    this.#buffer.boundsCheck(this.position, length);
+    this.position += length;
+    return this.position - length;
+  }
+
+  #has({ sinceVersion = 0 }: { readonly sinceVersion?: number }): boolean {
+    return sinceVersion <= this.#version;
+  }
+
+  #read(encoding: SbeEncoding, at: number): number | bigint {
+    const [method, length] = READERS[encoding];
+    this.#buffer.boundsCheck(at, length);
+    return this.#buffer.view[method](at, this.#isLittleEndian);
+  }
+
+  #group(group: SbeGroupLayout): SbeJson[] {
+    const blockLength = this.peek(group.blockLength);
+    const count = this.peek(group.count);
+    this.#take(group.headerLength);
+    if (count > Math.max(MAX_EMPTY_ELEMENTS, this.#buffer.capacity)) {
+      throw new RangeError(`too many elements in ${group.name}: count=${count}`);
+    }
+    return Array.from({ length: count }, () => this.readBlock(group.elements, blockLength));
+  }
+
+  #data({ lengthEncoding, as }: SbeDataLayout): string {
+    const length = Number(this.#read(lengthEncoding, this.#take(READERS[lengthEncoding][1])));
+    const at = this.#take(length);
+    if (as === 'bytes') {
+      return toHex(this.#buffer.subarray(at, length));
+    }
+    return as === 'utf8' ? this.#buffer.getUtf8(at, length) : this.#buffer.getAscii(at, length);
+  }
+
+  #fields({ fields = [], constants }: SbeLayout, start: number): Record<string, SbeJsonValue> {
+    const entries = fields.map((field) => {
+      const isAbsent = !this.#has(field) || (field.isOptional === true && this.#isNull(field, start));
+      return [field.name, isAbsent ? null : this.#field(field, start)];
+    });
+    return { ...Object.fromEntries(entries), ...constants };
+  }
+
+  #composite(layout: SbeLayout, start: number): SbeJson | string | null {
+    const json = this.#fields(layout, start);
+    if (layout.isDecimal !== true) {
+      return json;
+    }
+    const { mantissa, exponent } = json;
+    if (mantissa === null) {
+      return null;
+    }
+    return exponent === null ? json : decimalText(String(mantissa), Number(exponent));
+  }
+
+  #field(field: SbeFieldLayout, start: number): SbeJsonValue {
+    const { composite, count, as } = field;
+    const at = start + field.offset;
+    if (composite !== undefined) {
+      return this.#composite(composite, at);
+    }
+    const values = this.#values(field, start).map((value) => singleJson(field, value));
+    if (count === undefined || as === 'boolean') {
+      return values[0] ?? null;
+    }
+    if (as === undefined) {
+      return values;
+    }
+    return as === 'bytes' ? toHex(this.#buffer.subarray(at, count)) : getFixedText(this.#buffer, at, count, as);
+  }
+
+  #values({ name, offset, encoding = 'u8', count = 1 }: SbeFieldLayout, start: number): (number | bigint)[] {
+    const [, length] = READERS[encoding];
+    if (start + offset + count * length > this.position) {
+      throw new RangeError(`the block is too short for ${name}: offset=${offset}`);
+    }
+    return Array.from({ length: count }, (_, index) => this.#read(encoding, start + offset + index * length));
+  }
+
+  #isNull(field: SbeFieldLayout, start: number): boolean {
+    const { composite, nullValue } = field;
+    return composite === undefined
+      ? this.#values(field, start).every((value) => value === nullValue || Object.is(value, nullValue))
+      : (composite.fields ?? []).every((member) => this.#isNull(member, start + field.offset));
+  }
+}
+
+function singleJson({ encoding, as, names = {}, flags }: SbeFieldLayout, wire: number | bigint): SbeJsonValue {
+  if (flags !== undefined) {
+    return flagNames(flags, BigInt(wire));
+  }
+  if (as === 'boolean' && (wire === 0 || wire === 1)) {
+    return wire === 1;
+  }
+  const value = encoding === 'char' ? String.fromCharCode(Number(wire)) : wire;
+  const name = Object.keys(names).find((key) => names[key] === value);
+  if (name !== undefined || typeof value !== 'number' || !Number.isFinite(value)) {
+    return name ?? String(value);
+  }
+  return encoding === 'f32' ? shortestFloat(value) : value;
+}
+
+/** A bit that has no name is shown as its number. */
+function flagNames(flags: NonNullable<SbeFieldLayout['flags']>, bits: bigint): SbeJsonValue[] {
+  const names = new Map(Object.entries(flags).map(([name, mask]) => [BigInt(mask), name]));
+  const digits = [...bits.toString(2)].reverse();
+  return digits.flatMap((digit, bit) => (digit === '1' ? [names.get(1n << BigInt(bit)) ?? bit] : []));
+}
+
+/** The number with the fewest digits that is the same float: 0.1 for 0.10000000149011612. */
+function shortestFloat(value: number, digits = 1): number {
+  const short = Number(value.toPrecision(digits));
+  return Math.fround(short) === value ? short : shortestFloat(value, digits + 1);
+}
+
+function decimalText(mantissa: string, exponent: number): string {
+  if (Math.abs(exponent) > MAX_PLAIN_EXPONENT) {
+    return `${mantissa}e${exponent}`;
+  }
+  if (exponent >= 0) {
+    return mantissa === '0' ? mantissa : mantissa + '0'.repeat(exponent);
+  }
+  const digits = mantissa.replace('-', '').padStart(1 - exponent, '0');
+  return `${mantissa.startsWith('-') ? '-' : ''}${digits.slice(0, exponent)}.${digits.slice(exponent)}`;
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The layout of a message as data. Generated code and `aeron-sbe print` both turn bytes into JSON by it. */
+import type { FixedTextEncoding } from './values.ts';
+
+/** A value in JSON. */
+export type SbeJsonValue = null | boolean | number | string | readonly SbeJsonValue[] | SbeJson;
+
+/** The fields of a message, of an element of a group, or of a composite in JSON. */
+export interface SbeJson {
+  readonly [field: string]: SbeJsonValue;
+}
+
+/** How a single value is encoded. */
+export type SbeEncoding = 'char' | 'i8' | 'u8' | 'i16' | 'u16' | 'i32' | 'u32' | 'i64' | 'u64' | 'f32' | 'f64';
+
+/** A number in a header. */
+export interface SbeNumberLayout {
+  /** Bytes from the start of the header. */
+  readonly offset: number;
+  readonly encoding: SbeEncoding;
+  /** The value, if it is not on the wire. */
+  readonly constant?: number;
+}
+
+/** A fixed field. It has either `composite` or `encoding`. */
+export interface SbeFieldLayout {
+  readonly name: string;
+  /** Bytes from the start of the block. */
+  readonly offset: number;
+  readonly encoding?: SbeEncoding;
+  /** Number of elements of an array, or bytes of text. */
+  readonly count?: number;
+  /** How the values are shown, if not as numbers. */
+  readonly as?: FixedTextEncoding | 'bytes' | 'boolean';
+  /** The values of an enumeration. */
+  readonly names?: Readonly<Record<string, number | bigint | string>>;
+  /** The bits of a set. */
+  readonly flags?: Readonly<Record<string, number | bigint>>;
+  readonly composite?: SbeLayout;
+  readonly nullValue?: number | bigint;
+  /** Whether the null value is shown as null. */
+  readonly isOptional?: boolean;
+  readonly sinceVersion?: number;
+}
+
+/** A repeating group. */
+export interface SbeGroupLayout {
+  readonly name: string;
+  /** Bytes. */
+  readonly headerLength: number;
+  readonly blockLength: SbeNumberLayout;
+  readonly count: SbeNumberLayout;
+  readonly elements: SbeLayout;
+  readonly sinceVersion?: number;
+}
+
+/** Variable-length data. */
+export interface SbeDataLayout {
+  readonly name: string;
+  readonly lengthEncoding: SbeEncoding;
+  readonly as: FixedTextEncoding | 'bytes';
+  readonly sinceVersion?: number;
+}
+
+/** A message, an element of a group, or a composite. */
+export interface SbeLayout {
+  readonly fields?: readonly SbeFieldLayout[];
+  readonly constants?: SbeJson;
+  readonly groups?: readonly SbeGroupLayout[];
+  readonly data?: readonly SbeDataLayout[];
+  /** Whether this is a composite of `mantissa` and `exponent`. */
+  readonly isDecimal?: boolean;
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Turns bytes into text. Node's Buffer is the fastest way; browsers do not have it. */
+
+const HAS_BUFFER = typeof Buffer !== 'undefined';
+
+/** One character for each byte. The caller has checked the range. */
+export function decodeLatin1(bytes: Uint8Array, offset: number, length: number): string {
+  if (HAS_BUFFER) {
+    return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString('latin1');
+  }
+  // The "latin1" of TextDecoder is windows-1252.
+  return Array.from(bytes.subarray(offset, offset + length), (byte) => String.fromCharCode(byte)).join('');
+}
+
+/** The caller has checked the range. */
+export function decodeUtf8(bytes: Uint8Array, offset: number, length: number): string {
+  if (HAS_BUFFER) {
+    return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString('utf8');
+  }
+  // Browsers do not decode shared memory, so they get a copy.
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.slice(offset, offset + length));
+}

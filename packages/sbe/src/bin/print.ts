@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-sbe print`: prints captured messages as JSON. */
+import { readFile } from 'node:fs/promises';
+import { addAbortSignal } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { AeronError, boolean, integer, settingsTable } from '@aeron/core/internal';
+import type { Program } from '@aeron/core/program';
+import { decodeMessages } from '../decode.ts';
+import { readSchema } from '../schema/schema.ts';
+import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
+
+const settings = settingsTable({
+  hex: boolean({ default: false, doc: 'The capture is text: two hexadecimal digits for each byte.' }),
+  offset: integer({ default: 0, min: 0, doc: 'Bytes to skip at the start, such as the header of a packet.' }),
+  prefix: integer({ default: 0, min: 0, doc: 'Bytes to skip in front of each message, such as a framing header.' }),
+});
+
+export const printProgram: Program<typeof settings> = {
+  name: 'aeron-sbe print',
+  description: 'Prints SBE messages as JSON, one on each line.',
+  arguments: [
+    { usage: '<schema>', doc: 'schema file (XML)' },
+    { usage: '[capture]', doc: 'file with messages, one behind the other; default: standard input' },
+  ],
+  settings,
+  options: { hex: '--hex', offset: '--offset <bytes>', prefix: '--prefix <bytes>' },
+  examples: ['aeron-sbe print orders.xml capture.bin', 'aeron-sbe print orders.xml --hex --prefix 4 < frames.txt'],
+  explain,
+  run: async (call) => {
+    const [path = '', capture] = call.arguments;
+    const { hex, offset, prefix } = call.resolve();
+    const schema = readSchema(readSchemaFile(path), readIncludedFile, 'bigint');
+    const input = await (capture === undefined
+      ? buffer(addAbortSignal(call.signal, process.stdin))
+      : readFile(capture));
+    for (const message of decodeMessages(schema, hex ? parseHex(input.toString()) : input, offset, prefix)) {
+      console.log(JSON.stringify(message));
+    }
+    return undefined;
+  },
+};
+
+function parseHex(text: string): Uint8Array {
+  const digits = text.replace(/0x|[\s:,]/g, '');
+  const bytes = Buffer.from(digits, 'hex');
+  const rest = digits.slice(2 * bytes.length, 2 * bytes.length + 2);
+  if (rest !== '') {
+    throw new AeronError('INVALID_ARGUMENT', `the capture is not hexadecimal: offset=${bytes.length} text=${rest}`);
+  }
+  return bytes;
+}

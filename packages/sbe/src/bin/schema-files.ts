@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads schema files for the commands of aeron-sbe. */
+import { readFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, normalize } from 'node:path';
+import { explainError } from '@aeron/core/program';
+import { SchemaError, type SchemaFile } from '../schema/element.ts';
+
+const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
+/** Reads a file in the encoding that it declares. */
+export function readSchemaFile(path: string): SchemaFile {
+  const bytes = readFileSync(path);
+  const declared = /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(bytes.toString('latin1'))?.[1];
+  const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? declared;
+  return { path: normalize(path), text: new TextDecoder(encoding).decode(bytes) };
+}
+
+/** Reads a file that the file `from` includes. */
+export function readIncludedFile(href: string, from: string): SchemaFile {
+  return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
+}
+
+/** What the user is told about an error. */
+export function explain(error: unknown): readonly string[] | undefined {
+  if (error instanceof SchemaError) {
+    return [error.message];
+  }
+  const isFileError = error instanceof Error && 'syscall' in error;
+  return isFileError ? [error.message, 'Check the path and its permissions.'] : explainError(error);
+}

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Formats generated code with dprint. It parses the code, so a fault of the emitter is an error here. */
+import { readFileSync } from 'node:fs';
+import { createFromBuffer, type Formatter } from '@dprint/formatter';
+import { getPath } from '@dprint/typescript';
+
+let formatter: Formatter | undefined;
+
+/** Indents, breaks lines and sorts imports. */
+export function format(filePath: string, fileText: string): string {
+  if (formatter === undefined) {
+    formatter = createFromBuffer(readFileSync(getPath()));
+    formatter.setConfig({ lineWidth: 120, indentWidth: 2 }, { quoteStyle: 'preferSingle' });
+  }
+  return formatter.formatText({ filePath, fileText });
+}

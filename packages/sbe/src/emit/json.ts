@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Emits `toJSON`, and the layout by which it reads. */
+import { blockLayout, compositeLayout, type LayoutTypes } from '../layouts.ts';
+import type { Block, Composite } from '../model.ts';
+import { groupName, type Scope } from './parts.ts';
+import { body, documented } from './source-text.ts';
+
+const DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
+/** The source text of objects that stand for a name in the generated code. */
+const REFERENCES = new WeakMap<object, string>();
+
+function reference(source: string): Record<string, never> {
+  const placeholder = {};
+  REFERENCES.set(placeholder, source);
+  return placeholder;
+}
+
+function typesIn(owner: string): LayoutTypes {
+  return {
+    enumeration: reference,
+    flags: reference,
+    composite: (name) => reference(`${name}Flyweight.LAYOUT`),
+    elements: (group) => reference(`${groupName(owner, group)}.LAYOUT`),
+  };
+}
+
+/** The members of a message or group, whose class has this name. */
+export function blockJson(block: Block, { schema, name }: Scope, className: string): string[][] {
+  if (!schema.isForUsers) {
+    return [];
+  }
+  const reader = `const reader = new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian}, this.actingVersion);`;
+  const read = [reader, `return reader.readBlock(${className}.LAYOUT, this.actingBlockLength);`];
+  const all = ['if (this.#passed === 0) {', 'return Array.from(this, (element) => element.toJSON());', '}'];
+  return [
+    layoutMember(blockLayout(block, typesIn(name))),
+    'header' in block
+      ? body('toJSON(): SbeJsonValue', [...all, ...read], 'The current element in JSON; all of them before the first.')
+      : body('toJSON(): SbeJson', read, DOC),
+  ];
+}
+
+/** The members of a composite. */
+export function compositeJson(composite: Composite): string[][] {
+  const { name, schema, length } = composite;
+  const reader = `new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian})`;
+  return [
+    layoutMember(compositeLayout(composite, typesIn(name))),
+    body(
+      'toJSON(): SbeJson | string | null',
+      [`return ${reader}.readComposite(${name}Flyweight.LAYOUT, ${length});`],
+      DOC,
+    ),
+  ];
+}
+
+function layoutMember(layout: object): string[] {
+  return documented('The fields as data.', [`static readonly LAYOUT: SbeLayout = ${literal(layout)};`]);
+}
+
+function literal(value: unknown): string {
+  if (Array.isArray(value)) {
+    return `[\n${value.map(literal).join(',\n')}]`;
+  }
+  if (typeof value === 'object' && value !== null) {
+    const members = Object.entries(value).map(([name, member]) => `${name}: ${literal(member)}`);
+    return REFERENCES.get(value) ?? `{ ${members.join(', ')} }`;
+  }
+  return typeof value === 'string' ? JSON.stringify(value) : `${value}${typeof value === 'bigint' ? 'n' : ''}`;
+}

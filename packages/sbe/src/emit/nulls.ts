@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Emits the null value of whole fields, for arrays and composites that are left out. */
+import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model.ts';
+import { is64Bit, plus, readBigint, readNumber, writeNumber } from './numbers.ts';
+
+/** A field as a row of numbers. `at` is the place of the one with the number `index`. */
+function elementsOf({ type, offset, length, range }: Field): {
+  encoding: Encoding;
+  count: number;
+  at: string;
+  value: string;
+} {
+  const encoding = 'encoding' in type && type.kind !== 'text' && type.encoding !== 'char' ? type.encoding : 'u8';
+  const count = length / ENCODING_LENGTH[encoding];
+  const at = plus('this.offset', offset) + (count === 1 ? '' : ` + index * ${ENCODING_LENGTH[encoding]}`);
+  return { encoding, count, at, value: `${range?.nullValue}${is64Bit(encoding) ? 'n' : ''}` };
+}
+
+/** The statement that writes the null value to a field, or to each of its elements. */
+export function writeNull(field: Field, { isLittleEndian }: Schema): string {
+  if (field.type.kind === 'composite') {
+    return `this.${field.name}${field.sinceVersion > 0 ? '?' : ''}.setNull();`;
+  }
+  const { encoding, count, at, value } = elementsOf(field);
+  const write = writeNumber(encoding, isLittleEndian, at, value);
+  return count === 1 ? write : `for (let index = 0; index < ${count}; index++) {\n${write}\n}`;
+}
+
+/** The condition that a member of a composite holds what {@link writeNull} writes. */
+export function holdsNull(field: Field, { isLittleEndian }: Schema): string {
+  if (field.type.kind === 'composite') {
+    return `this.${field.name}.isNull`;
+  }
+  const { encoding, count, at, value } = elementsOf(field);
+  const read = is64Bit(encoding) ? readBigint(encoding, isLittleEndian, at) : readNumber(encoding, isLittleEndian, at);
+  const test = value === 'NaN' ? `Number.isNaN(${read})` : `${read} === ${value}`;
+  return count === 1 ? test : `Array.from({ length: ${count} }).every((_, index) => ${test})`;
+}
+
+/** Statements for the start of a setter: an optional array without elements is written as null values. */
+export function nullIfEmpty(field: Field, schema: Schema): string[] {
+  return field.absent === '' ? [] : ['if (value.length === 0) {', writeNull(field, schema), 'return;', '}'];
+}

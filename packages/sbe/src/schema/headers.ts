@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the composites in front of messages, groups and data. */
+import { ENCODING_LENGTH, type Encoding, type HeaderNumber } from '../model.ts';
+import type { Element } from './element.ts';
+import type { Types } from './types.ts';
+
+/** Offsets in a buffer end here. */
+const MAX_INT32 = 2 ** 31 - 1;
+
+/** A number of a header, with the values that it may have as a count or length. */
+export function headerNumber(
+  composite: Element,
+  name: string,
+  types: Types,
+): { place: HeaderNumber; min: number; max: number } {
+  const [, resolved, offset = 0] = types.membersOf(composite).members.find(([member]) => member.name === name) ?? [];
+  const { type, range, constant } = resolved ?? {};
+  if ((type?.kind !== 'number' && type?.kind !== 'bigint') || type.encoding.startsWith('f')) {
+    throw composite.error(
+      `has no ${name}`,
+      `Add <type name="${name}" primitiveType="uint16"/>; other integers work, too.`,
+    );
+  }
+  // A negative number is read as one that is too large.
+  const encoding = type.encoding.replace('i', 'u') as Encoding;
+  return {
+    place: { offset, encoding, ...(constant !== undefined && { constant: Number(constant.json) }) },
+    min: Math.max(0, Number(range?.min)),
+    // SBE keeps the largest value for "no value".
+    max: Math.min(Number(range?.max), 256 ** ENCODING_LENGTH[encoding] - 2, MAX_INT32),
+  };
+}
+
+/** @throws SchemaError if the header would carry another value than that of the element. */
+export function requireFit(element: Element, what: string, value: number, { encoding, constant }: HeaderNumber): void {
+  if (constant === undefined && value >= 256 ** ENCODING_LENGTH[encoding]) {
+    throw element.error(`has the ${what} ${value}, which does not fit its header`, 'Use a larger type in the header.');
+  }
+}
