@@ -18,7 +18,6 @@ export function packageBuild(entry: Record<string, string>): Options {
     target: 'node20',
     // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between them.
     splitting: true,
-    shims: true,
     sourcemap: true,
     clean: true,
     dts: process.env['AERON_BUILD_TYPES'] === 'false' ? false : { entry },
@@ -28,7 +27,7 @@ export function packageBuild(entry: Record<string, string>): Options {
         // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in hot
         // code; esbuild lowers them to plain conditions before it.
         options.supported = { ...options.supported, 'optional-chain': false, 'nullish-coalescing': false };
-        // The shim of tsup is in a shared chunk, so it would give the URL of that chunk to the programs in dist/bin.
+        // The shims of tsup would give programs the URL of a shared chunk, and make code for browsers import Node.
         options.define = { ...options.define, 'import.meta.url': 'ownModuleUrl' };
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }

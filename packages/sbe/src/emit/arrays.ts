@@ -3,7 +3,7 @@
 import { ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model.ts';
 import { checkedValue, versionCheck } from './checks.ts';
 import { nullIfEmpty } from './nulls.ts';
-import { is64Bit, readBigint, readNumber, writeNumber } from './numbers.ts';
+import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from './numbers.ts';
 import { body, getter, setter } from './source-text.ts';
 
 type ArrayType = Extract<FieldType, { readonly kind: 'array' }>;
@@ -24,7 +24,8 @@ export function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at
   const nullElement = `${field.range?.nullValue}${isBigint ? 'n' : ''}`;
   const allowsNull = field.absent !== '' && (isBigint || !is64Bit(encoding));
   const wire = allowsNull ? `Object.is(element, ${nullElement}) ? element : ${checked}` : checked;
-  const write = writeNumber(encoding, isLittleEndian, `${at} + index * ${ENCODING_LENGTH[encoding]}`, wire);
+  const to = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
+  const write = is64Bit(encoding) ? writeInt64(isLittleEndian, to, wire) : writeNumber(encoding, isLittleEndian, to, wire);
   const older = sinceVersion === 0 ? '' : `this.actingVersion < ${sinceVersion} ? [] : `;
   return [
     getter(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the null value of whole fields, for arrays and composites that are left out. */
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model.ts';
-import { is64Bit, plus, readBigint, readNumber, writeNumber } from './numbers.ts';
+import { is64Bit, plus, readBigint, readNumber, writeInt64, writeNumber } from './numbers.ts';
 
 /** A field as a row of numbers. `at` is the place of the one with the number `index`. */
 function elementsOf({ type, offset, length, range }: Field): {
@@ -22,7 +22,7 @@ export function writeNull(field: Field, { isLittleEndian }: Schema): string {
     return `this.${field.name}${field.sinceVersion > 0 ? '?' : ''}.setNull();`;
   }
   const { encoding, count, at, value } = elementsOf(field);
-  const write = writeNumber(encoding, isLittleEndian, at, value);
+  const write = is64Bit(encoding) ? writeInt64(isLittleEndian, at, value) : writeNumber(encoding, isLittleEndian, at, value);
   return count === 1 ? write : `for (let index = 0; index < ${count}; index++) {\n${write}\n}`;
 }
 

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks a batch of schemas against sbe-tool, with one run of each compiler and one JVM. */
+import { deepStrictEqual, strictEqual } from 'node:assert';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import * as runtime from '@aeron/codecs/sbe';
+import { buildSync } from 'esbuild';
+import fc from 'fast-check';
+import { readIncludedFile, readSchemaFile } from '../../../packages/sbe/src/bin/schema-files.ts';
+import { decodeMessages } from '../../../packages/sbe/src/decode.ts';
+import { generateSbe } from '../../../packages/sbe/src/generate.ts';
+import { type ReadSchema, readSchema } from '../../../packages/sbe/src/schema/schema.ts';
+import { valuesOf } from '../../../tools/codegen/sbe-values.ts';
+import { compareValues } from './compare.ts';
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const PROJECT = join(ROOT, 'tests/interop/java-sbe');
+const MESSAGES_PER_TEMPLATE = 4;
+const DIRT = 0xa5;
+const scratch = runtime.AtomicBuffer.allocate(1 << 20);
+
+type Message = runtime.SbeFlyweight & { set(values: object): Message; toJSON(): unknown };
+
+interface Ours {
+  readonly model: ReadSchema;
+  readonly create: (templateId: number) => Message;
+  /** The values of the messages that we wrote, in their order. */
+  readonly sent: readonly object[];
+}
+
+/** What became of one schema. */
+export interface Outcome {
+  readonly path: string;
+  readonly messageCount: number;
+  readonly problem?: string;
+}
+
+/** @param folder empty, and inside the repository. */
+export function checkBatch(paths: readonly string[], folder: string): Outcome[] {
+  const prepared = paths.map((path, index) => attempt(() => prepare(path, join(folder, `s${index}`))));
+  const typeErrors = compileStrictly(folder);
+  runJava(paths, folder);
+  return prepared.map((ours, index) => {
+    const refusal = join(folder, `s${index}`, 'refused.txt');
+    const problems = [
+      ...typeErrors.filter((line) => line.startsWith(`s${index}/`)).slice(0, 1),
+      ...(typeof ours === 'string' ? [`ours: ${ours}`] : []),
+      ...(existsSync(refusal) ? [readFileSync(refusal, 'utf8')] : []),
+    ];
+    const result = problems.length > 0 ? problems.join('\n') : attempt(() => compare(ours as Ours, join(folder, `s${index}`)));
+    const path = paths[index] ?? '';
+    return typeof result === 'number' ? { path, messageCount: result } : { path, messageCount: 0, problem: result };
+  });
+}
+
+function attempt<T>(act: () => T): T | string {
+  try {
+    return act();
+  } catch (error) {
+    return String(error);
+  }
+}
+
+/** Generates and loads our code, and writes random messages with it. */
+function prepare(path: string, folder: string): Ours {
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'ours.txt'), '');
+  for (const { name, text } of generateSbe(readSchemaFile(path), {}, readIncludedFile)) {
+    writeFileSync(join(folder, name), text);
+  }
+  const { outputFiles } = buildSync({ entryPoints: [join(folder, 'index.ts')], bundle: true, format: 'cjs', packages: 'external', write: false, tsconfigRaw: {} });
+  const module = { exports: {} as Record<string, new () => Message> };
+  new Function('module', 'require', outputFiles[0]?.text ?? '')(module, () => runtime);
+  const model = readSchema(readSchemaFile(path), readIncludedFile, 'bigint');
+  const create = (id: number): Message => {
+    const name = model.messages.find(({ templateId }) => templateId === id)?.name;
+    return new (module.exports[`${name}Flyweight`] as new () => Message)();
+  };
+  const samples = model.messages.flatMap((message) =>
+    fc.sample(valuesOf(message, model.definitions), { seed: model.schema.id, numRuns: MESSAGES_PER_TEMPLATE }).map((values) => [message.templateId, values] as const));
+  writeFileSync(join(folder, 'ours.txt'), samples.map(([id, values]) => `ours ${id} ${encode(create(id), values)}\n`).join(''));
+  return { model, create, sent: samples.map(([, values]) => values) };
+}
+
+/** Java writes into zeros, and we into a used buffer. */
+function encode(message: Message, values: object): string {
+  scratch.bytes.fill(DIRT);
+  return Buffer.from(scratch.subarray(0, message.wrapAndApplyHeader(scratch, 0).set(values).encodedLength)).toString('hex');
+}
+
+function compare({ model, create, sent }: Ours, folder: string): number {
+  const lines = readFileSync(join(folder, 'java.txt'), 'utf8').split('\n').slice(0, -1);
+  for (const [index, line] of lines.entries()) {
+    const [writer, id, hex = '', json = ''] = line.split(' ');
+    const bytes = Buffer.from(hex, 'hex');
+    const message = create(Number(id)).wrap(new runtime.AtomicBuffer(bytes), 0);
+    deepStrictEqual([message.validate(bytes.length), message.encodedLength], [undefined, bytes.length]);
+    for (const values of [message.toObject(), ...sent.slice(index, index + 1)]) {
+      compareValues(values, JSON.parse(json), `${writer} ${id}`);
+    }
+    if (writer !== 'older') {
+      strictEqual(encode(create(Number(id)), message.toObject()), hex);
+    }
+    deepStrictEqual(Array.from(decodeMessages(model, bytes), ({ fields }) => fields), [message.toJSON()]);
+  }
+  return lines.length;
+}
+
+function compileStrictly(folder: string): string[] {
+  const config = { extends: ['base', 'paths'].map((name) => join(ROOT, `tsconfig.${name}.json`)), include: ['*/*.ts'] };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  const tsc = join(ROOT, 'node_modules/typescript-native/bin/tsc');
+  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '-p', '.'], { cwd: folder, encoding: 'utf8' });
+  if (status !== 0 && !/^s\d+\//.test(stdout)) {
+    throw new Error(`tsc failed: ${stdout}${stderr}`);
+  }
+  return stdout.split('\n');
+}
+
+function runJava(paths: readonly string[], folder: string): void {
+  const target = join(PROJECT, 'target');
+  const list = join(target, 'classpath.txt');
+  const run = (command: string, args: string[]) => execFileSync(command, args, { cwd: PROJECT, stdio: 'pipe' });
+  if (isStale(list, ['pom.xml'])) {
+    run('mvn', ['-q', '-B', 'dependency:build-classpath', '-Dmdep.regenerateFile', `-Dmdep.outputFile=${list}`]);
+  }
+  const classpath = ['-cp', [readFileSync(list, 'utf8').trim(), target, folder].join(delimiter)];
+  const sources = ['Exchange.java', 'Codecs.java'];
+  if (isStale(join(target, 'Exchange.class'), sources)) {
+    run('javac', ['-J-XX:TieredStopAtLevel=1', ...classpath, '-d', target, ...sources]);
+  }
+  const options = ['xinclude.aware=true', 'keyword.append.token=_', 'validation.suppress.output=true'].map((option) => `-Dsbe.${option}`);
+  const machine = ['--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xms768m', '-Dfile.encoding=UTF-8'];
+  run('java', [...machine, ...options, ...classpath, 'Exchange', folder, ...paths]);
+}
+
+function isStale(path: string, sources: readonly string[]): boolean {
+  return !existsSync(path) || sources.some((source) => statSync(join(PROJECT, source)).mtimeMs > statSync(path).mtimeMs);
+}
