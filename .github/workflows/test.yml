@@ -36,5 +36,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache-dependency-path: tests/interop/go/go.sum
       # The step `browser` uses the browser of the runner, or installs Chromium.
       - run: bash .ci/run

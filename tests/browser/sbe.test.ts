@@ -17,7 +17,15 @@ const PAGE = `
   globalThis.result = router.route(received, 1, car.encodedLength);`;
 
 function bundle(contents: string): string {
-  const { outputFiles } = buildSync({ stdin: { contents, resolveDir: __dirname }, bundle: true, minify: true, platform: 'browser', write: false, tsconfigRaw: {}, logLevel: 'error' });
+  const { outputFiles } = buildSync({
+    stdin: { contents, resolveDir: __dirname },
+    bundle: true,
+    minify: true,
+    platform: 'browser',
+    write: false,
+    tsconfigRaw: {},
+    logLevel: 'error',
+  });
   return outputFiles[0]?.text ?? '';
 }
 

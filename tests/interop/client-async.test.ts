@@ -5,7 +5,7 @@ import { freePort } from '../support/ports.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import type { AsyncKind } from './support/interop-client.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -35,6 +35,7 @@ const KINDS: readonly [AsyncKind, string, number][] = [
 describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(SIDES)('on a driver of kind %s, a client of kind %s', (driverKind, clientKind) => {
     const setting = new Setting(version);
+    const kinds = KINDS.filter(([kind]) => kind !== 'counter' || isKnown('async-counter', version, clientKind));
     let client: InteropClient;
     let observer: InteropClient;
 
@@ -53,7 +54,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
         .filter((counter) => counter.typeId === typeId && counter.label.includes(text))
         .map(({ value }) => value);
 
-    it.each(KINDS)('adds and removes a %s without waiting', async (kind, pattern, typeId) => {
+    it.each(kinds)('adds and removes a %s without waiting', async (kind, pattern, typeId) => {
       const port = String(await freePort());
       const channel = pattern.replace('PORT', port);
       const streamId = kind === 'counter' ? COUNTER_TYPE : STREAM_ID;
@@ -64,7 +65,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await eventually(`${kind} gone`, async () => (await valuesOf(typeId, port)).length === 0);
     });
 
-    it.each(KINDS)('removes a %s before the driver has answered', async (kind, pattern, typeId) => {
+    it.each(kinds)('removes a %s before the driver has answered', async (kind, pattern, typeId) => {
       const port = String(await freePort());
       const streamId = kind === 'counter' ? COUNTER_TYPE : STREAM_ID;
       await client.asyncAddAndRemove(kind, pattern.replace('PORT', port), streamId);

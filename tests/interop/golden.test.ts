@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { peerArguments } from './support/reference-jar.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { NEWEST_VERSION } from './support/reference-versions.ts';
 
 const golden = join(__dirname, '..', 'golden');
 
@@ -17,7 +17,7 @@ describe('the golden bytes', () => {
     ['live.golden.json', 'LiveBytes.java'],
     ['archive-directories.golden.json', 'ArchiveDirectories.java'],
   ])('%s matches the output of the reference', async (file, program) => {
-    const [version = ''] = REFERENCE_VERSIONS;
+    const version = NEWEST_VERSION;
     const java = [...peerArguments(version).slice(0, -1), join(golden, 'java', program)];
     const { stdout } = await promisify(execFile)('java', java);
     // Compares values, because the formatter changes the text.

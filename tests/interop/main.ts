@@ -2,21 +2,23 @@
 /**
  * `npm run test:interop`: compiles the programs that use the reference, then runs the interop tests against them. With `--all-versions`, all
  * tests run against each version of the reference. Other arguments go to jest.
+ * AERON_REFERENCE_VERSION chooses another release than the newest.
  */
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { guardedRun } from './support/guarded-run.ts';
 import { compilePeer, missingTools } from './support/reference-jar.ts';
-import { ALL_VERSIONS_VARIABLE, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { ALL_VERSIONS_VARIABLE, NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 
 const ALL_VERSIONS_OPTION = '--all-versions';
 
-const missing = missingTools();
+const missing = missingTools() ?? (spawnSync('go', ['version']).status === 0 ? undefined : 'Go 1.21 or later is needed');
 if (missing !== undefined) {
   console.error(`Interop tests run against the reference implementation. ${missing}.`);
   process.exit(1);
 }
-for (const version of REFERENCE_VERSIONS) {
+for (const version of new Set([NEWEST_VERSION, ...REFERENCE_VERSIONS])) {
   console.log(`Compiling against io.aeron:aeron-all:${version} …`);
   compilePeer(version);
 }

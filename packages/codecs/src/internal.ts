@@ -53,6 +53,7 @@ export * from './logbuffer/term-rebuilder.ts';
 export * from './logbuffer/term-scanner.ts';
 export * from './logbuffer/term-unblocker.ts';
 export * from './logbuffer/window.ts';
+export { markHeaderProblem, wrapMarkHeader } from './mark-header.ts';
 export { NOT_READY_MARK, problemInLabel } from './observe/cluster-codes.ts';
 export * from './protocol/frame-rules.ts';
 export * from './protocol/frame-validity.ts';

@@ -6,7 +6,8 @@ import { decodeMessages } from './decode.ts';
 import { generateSbe } from './generate.ts';
 import { readSchema } from './schema/schema.ts';
 
-const u16 = (...names: string[]): string => names.map((name) => `<type name="${name}" primitiveType="uint16"/>`).join('');
+const u16 = (...names: string[]): string =>
+  names.map((name) => `<type name="${name}" primitiveType="uint16"/>`).join('');
 const FILE = {
   path: 'test.xml',
   text: `<messageSchema package="test" id="1" version="1"><types>
@@ -30,7 +31,14 @@ const FILE = {
     <group name="rows" blockLength="2"><field name="a" type="int8"/></group>
   </message></messageSchema>`,
 };
-const REQUIRED = { id: 2n ** 64n - 2n, word: 'ab', bits: (1 << 31) | 2, ratio: 0.1, mark: { order: ' ' }, rows: [{ a: 1 }, { a: 2 }, { a: 3 }] };
+const REQUIRED = {
+  id: 2n ** 64n - 2n,
+  word: 'ab',
+  bits: (1 << 31) | 2,
+  ratio: 0.1,
+  mark: { order: ' ' },
+  rows: [{ a: 1 }, { a: 2 }, { a: 3 }],
+};
 const FULL = { ...REQUIRED, route: 1, flag: true, cap: { mantissa: 2n ** 63n - 1n }, stop: { mantissa: -5n } };
 
 function load(options: Parameters<typeof generateSbe>[1]) {
@@ -40,7 +48,10 @@ function load(options: Parameters<typeof generateSbe>[1]) {
     if (text === undefined) {
       return runtime;
     }
-    const { code } = transformSync(text, { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } });
+    const { code } = transformSync(text, {
+      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+      module: { type: 'commonjs' },
+    });
     return new Function('exports', 'require', `${code}; return exports;`)({}, run);
   };
   return run('./index.ts');
@@ -49,7 +60,9 @@ function load(options: Parameters<typeof generateSbe>[1]) {
 const generated = load({});
 
 function write(values: object, dirt = 0, { OrderFlyweight } = generated) {
-  return new OrderFlyweight().wrapAndApplyHeader(new runtime.AtomicBuffer(new Uint8Array(84).fill(dirt)), 0).set(values);
+  return new OrderFlyweight()
+    .wrapAndApplyHeader(new runtime.AtomicBuffer(new Uint8Array(84).fill(dirt)), 0)
+    .set(values);
 }
 
 it('writes every byte, with the null values of the encoding types', () => {
@@ -81,7 +94,9 @@ it.each<[object, string]>([
 
 it('refuses to write new fields into an older message', () => {
   const order = write(REQUIRED);
-  expect(() => order.wrapWithoutHeader(order.buffer, order.offset, 37, 0).set(FULL)).toThrow('no Order.stop: version=0');
+  expect(() => order.wrapWithoutHeader(order.buffer, order.offset, 37, 0).set(FULL)).toThrow(
+    'no Order.stop: version=0',
+  );
 });
 
 it('keeps its place in a group while the message is read and printed', () => {
@@ -98,10 +113,25 @@ it('keeps its place in a group while the message is read and printed', () => {
 
 it.each(['bigint', 'number'] as const)('gives exact JSON, also without generated code: int64=%s', (int64) => {
   const order = write(FULL, 0, load({ int64 }));
-  const fields = { ...FULL, route: 'NEAR', lots: null, id: '18446744073709551614', bits: [1, 'top'], mark: { order: 'NONE' }, isLive: true, cap: '92233720368547758.07', stop: '-0.05' };
+  const fields = {
+    ...FULL,
+    route: 'NEAR',
+    lots: null,
+    id: '18446744073709551614',
+    bits: [1, 'top'],
+    mark: { order: 'NONE' },
+    isLive: true,
+    cap: '92233720368547758.07',
+    stop: '-0.05',
+  };
   expect(JSON.parse(JSON.stringify(order))).toEqual(fields);
   const capture = Uint8Array.of(9, ...order.buffer.bytes, 9, ...order.buffer.bytes.slice(0, -1));
-  const messages = decodeMessages(readSchema(FILE, () => FILE, int64), capture, 0, 1);
+  const messages = decodeMessages(
+    readSchema(FILE, () => FILE, int64),
+    capture,
+    0,
+    1,
+  );
   expect(messages.next().value).toEqual({ offset: 1, message: 'Order', version: 1, fields });
   expect(() => messages.next()).toThrow("can't read the message at offset=86");
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** From a recording to the live stream, with clients and archives of both implementations. */
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { freePort } from '../../support/ports.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -65,11 +66,11 @@ describe.each(SIDES)('an archive of kind %s, with a publisher of kind %s and a c
     await publisher.client.closePublication('p');
   });
 
-  it.each([
+  (isKnown('persistent-subscription', REFERENCE_VERSION, clientKind) ? it : it.skip).each([
     ['IPC', 'aeron:ipc?term-length=64k', 'aeron:ipc'],
     ['a free port', 'aeron:ipc?term-length=64k', 'aeron:udp?endpoint=localhost:0'],
     ['a response channel', 'aeron:ipc?term-length=64k', 'aeron:ipc?control-mode=response'],
-  ])(
+  ].filter(([name]) => name !== 'a response channel' || isKnown('ipc-response', REFERENCE_VERSION, archiveKind)))(
     'reads a recording and then the live stream persistently, replayed over %s',
     async (_name, live, replayChannel) => {
       const messages = { minLength: 10, maxLength: 5000, seed: 4 };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Every operation of an archive client, with clients and archives of both implementations. */
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { freePort } from '../../support/ports.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -103,7 +104,8 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     await user.client.publish('p', run);
     const { position } = await user.client.describe('p');
     await eventually('recorded', async () => (await user.archive.getRecordingPosition(recordingId)) === position);
-    await user.archive.replay('now', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { length: ALL_AND_STOP });
+    const length = isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? ALL_AND_STOP : position;
+    await user.archive.replay('now', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { length });
     await user.client.consume('now', run);
     await user.client.awaitImages('now', 0);
     await replayAll(recordingId);
@@ -197,6 +199,9 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.listRecordingsForUri(0, 10, 'alias=second', streamId + 1)).toEqual([]);
     expect(await user.archive.listRecording(second.recordingId)).toEqual([all[1]]);
     expect(await user.archive.listRecording(NO_RECORDING)).toEqual([]);
+    if (!isKnown('update-channel', REFERENCE_VERSION, archiveKind, clientKind)) {
+ return;
+ }
     await user.archive.updateChannel(second.recordingId, 'aeron:ipc?alias=third');
     expect(await user.archive.listRecordingsForUri(0, 10, 'alias=third', streamId)).toHaveLength(1);
   });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive refuses. Both implementations give the same error code, and ours uses the words of the reference. */
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { eventually } from '../support/wait.ts';
 import type { ArchiveOperations } from './support/archive-operations.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -290,7 +291,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     await user.client.closeSubscription('replay');
   });
 
-  it('to replay an empty recording up to its end', async () => {
+  (isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? it : it.skip)('to replay an empty recording up to its end', async () => {
     const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));
     expect(errorCode).toBe('EMPTY_RECORDING');
     expect(text).toMatch(/when replaying and stopping the replay length must be non-zero, recordingId=\d/i);

@@ -203,7 +203,7 @@ export function describeIpc(driverKind: DriverKind): void {
     it.each([
       ['aeron:ipc?term-length=63', outOfBounds],
       ['aeron:ipc?mtu=100', outOfBounds],
-      ['aeron:ipc?init-term-id=1', driverKind === 'reference' && version !== REFERENCE_VERSIONS[0] ? 11 : 1],
+      ['aeron:ipc?init-term-id=1', driverKind === 'reference' && version === REFERENCE_VERSIONS[1] ? 11 : 1],
     ])(
       'refuses %s to both with the same code',
       async (channel, code) => {

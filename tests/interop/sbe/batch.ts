@@ -49,7 +49,8 @@ export function checkBatch(paths: readonly string[], folder: string): Outcome[] 
       ...(typeof ours === 'string' ? [`ours: ${ours}`] : []),
       ...(existsSync(refusal) ? [readFileSync(refusal, 'utf8')] : []),
     ];
-    const result = problems.length > 0 ? problems.join('\n') : attempt(() => compare(ours as Ours, join(folder, `s${index}`)));
+    const result =
+      problems.length > 0 ? problems.join('\n') : attempt(() => compare(ours as Ours, join(folder, `s${index}`)));
     const path = paths[index] ?? '';
     return typeof result === 'number' ? { path, messageCount: result } : { path, messageCount: 0, problem: result };
   });
@@ -70,7 +71,14 @@ function prepare(path: string, folder: string): Ours {
   for (const { name, text } of generateSbe(readSchemaFile(path), {}, readIncludedFile)) {
     writeFileSync(join(folder, name), text);
   }
-  const { outputFiles } = buildSync({ entryPoints: [join(folder, 'index.ts')], bundle: true, format: 'cjs', packages: 'external', write: false, tsconfigRaw: {} });
+  const { outputFiles } = buildSync({
+    entryPoints: [join(folder, 'index.ts')],
+    bundle: true,
+    format: 'cjs',
+    packages: 'external',
+    write: false,
+    tsconfigRaw: {},
+  });
   const module = { exports: {} as Record<string, new () => Message> };
   new Function('module', 'require', outputFiles[0]?.text ?? '')(module, () => runtime);
   const model = readSchema(readSchemaFile(path), readIncludedFile, 'bigint');
@@ -79,15 +87,23 @@ function prepare(path: string, folder: string): Ours {
     return new (module.exports[`${name}Flyweight`] as new () => Message)();
   };
   const samples = model.messages.flatMap((message) =>
-    fc.sample(valuesOf(message, model.definitions), { seed: model.schema.id, numRuns: MESSAGES_PER_TEMPLATE }).map((values) => [message.templateId, values] as const));
-  writeFileSync(join(folder, 'ours.txt'), samples.map(([id, values]) => `ours ${id} ${encode(create(id), values)}\n`).join(''));
+    fc
+      .sample(valuesOf(message, model.definitions), { seed: model.schema.id, numRuns: MESSAGES_PER_TEMPLATE })
+      .map((values) => [message.templateId, values] as const),
+  );
+  writeFileSync(
+    join(folder, 'ours.txt'),
+    samples.map(([id, values]) => `ours ${id} ${encode(create(id), values)}\n`).join(''),
+  );
   return { model, create, sent: samples.map(([, values]) => values) };
 }
 
 /** Java writes into zeros, and we into a used buffer. */
 function encode(message: Message, values: object): string {
   scratch.bytes.fill(DIRT);
-  return Buffer.from(scratch.subarray(0, message.wrapAndApplyHeader(scratch, 0).set(values).encodedLength)).toString('hex');
+  return Buffer.from(scratch.subarray(0, message.wrapAndApplyHeader(scratch, 0).set(values).encodedLength)).toString(
+    'hex',
+  );
 }
 
 function compare({ model, create, sent }: Ours, folder: string): number {
@@ -103,7 +119,10 @@ function compare({ model, create, sent }: Ours, folder: string): number {
     if (writer !== 'older') {
       strictEqual(encode(create(Number(id)), message.toObject()), hex);
     }
-    deepStrictEqual(Array.from(decodeMessages(model, bytes), ({ fields }) => fields), [message.toJSON()]);
+    deepStrictEqual(
+      Array.from(decodeMessages(model, bytes), ({ fields }) => fields),
+      [message.toJSON()],
+    );
   }
   return lines.length;
 }
@@ -131,11 +150,21 @@ function runJava(paths: readonly string[], folder: string): void {
   if (isStale(join(target, 'Exchange.class'), sources)) {
     run('javac', ['-J-XX:TieredStopAtLevel=1', ...classpath, '-d', target, ...sources]);
   }
-  const options = ['xinclude.aware=true', 'keyword.append.token=_', 'validation.suppress.output=true'].map((option) => `-Dsbe.${option}`);
-  const machine = ['--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xms768m', '-Dfile.encoding=UTF-8'];
+  const options = ['xinclude.aware=true', 'keyword.append.token=_', 'validation.suppress.output=true'].map(
+    (option) => `-Dsbe.${option}`,
+  );
+  const machine = [
+    '--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED',
+    '-XX:+UseSerialGC',
+    '-XX:TieredStopAtLevel=1',
+    '-Xms768m',
+    '-Dfile.encoding=UTF-8',
+  ];
   run('java', [...machine, ...options, ...classpath, 'Exchange', folder, ...paths]);
 }
 
 function isStale(path: string, sources: readonly string[]): boolean {
-  return !existsSync(path) || sources.some((source) => statSync(join(PROJECT, source)).mtimeMs > statSync(path).mtimeMs);
+  return (
+    !existsSync(path) || sources.some((source) => statSync(join(PROJECT, source)).mtimeMs > statSync(path).mtimeMs)
+  );
 }

@@ -18,7 +18,11 @@ export interface JavaValue {
 
 /** @throws AssertionError with the path of the first difference. */
 export function compareValues(ours: unknown, java: JavaValue, path: string): void {
-  const check = (isSame: boolean): void => ok(isSame, isSame ? '' : `${path}: ours=${ours instanceof Object ? Object.values(ours) : ours} java=${JSON.stringify(java)}`);
+  const check = (isSame: boolean): void =>
+    ok(
+      isSame,
+      isSame ? '' : `${path}: ours=${ours instanceof Object ? Object.values(ours) : ours} java=${JSON.stringify(java)}`,
+    );
   const { members = [], hex, digits } = java;
   if (java.isAbsent) {
     check(ours === undefined || ours === 0 || ours === 0n || (ours as unknown[]).length === 0);
@@ -26,7 +30,10 @@ export function compareValues(ours: unknown, java: JavaValue, path: string): voi
     check(isNull(java));
   } else if (digits !== undefined) {
     const number = typeof ours === 'string' ? ours.charCodeAt(0) : Number(ours);
-    check(!(java.isNull && java.isOptional) && (typeof ours === 'bigint' ? `${ours}` === digits : Object.is(number, Number(digits))));
+    check(
+      !(java.isNull && java.isOptional) &&
+        (typeof ours === 'bigint' ? `${ours}` === digits : Object.is(number, Number(digits))),
+    );
   } else if (typeof ours === 'string' || ours instanceof Uint8Array) {
     const bytes = typeof ours === 'string' ? Buffer.from(ours, java.isUtf8 ? 'utf8' : 'latin1') : Buffer.from(ours);
     const expected = hex ?? Buffer.from(members.map((member) => Number(member.digits))).toString('hex');

@@ -5,8 +5,14 @@ import { SeededRandom } from '../../../packages/core/src/testing/seeded-random.t
 const UNSIGNED = ['uint8', 'uint16', 'uint32', 'uint64'];
 const PRIMITIVES = [...UNSIGNED, 'char', 'int8', 'int16', 'int32', 'int64', 'float', 'double'];
 const LONG_NAME = 'counterpartySettlementConditions'.repeat(2);
-const TYPE_NAMES = 'Order OrderFields OrderFlyweight OrderRows Index TrialSchema Symbol Array Uint8Array SbeLayout side ORDER Generator'.split(' ');
-const FIELD_NAMES = `rows Price priceNumber start end set get add constructor function toJSON isNull value values checkEnum dataEnd valueOf rowsWith ${LONG_NAME}`.split(' ');
+const TYPE_NAMES =
+  'Order OrderFields OrderFlyweight OrderRows Index TrialSchema Symbol Array Uint8Array SbeLayout side ORDER Generator'.split(
+    ' ',
+  );
+const FIELD_NAMES =
+  `rows Price priceNumber start end set get add constructor function toJSON isNull value values checkEnum dataEnd valueOf rowsWith ${LONG_NAME}`.split(
+    ' ',
+  );
 const DESCRIPTIONS = [undefined, undefined, "it's `odd` \\ &quot;(a, b)", 'long (very, very) '.repeat(9)];
 
 type Attributes = Record<string, string | number | undefined>;
@@ -51,14 +57,27 @@ class SchemaMaker {
     for (let i = 0; i < 6; i++) {
       this.#types.push(this.#type(this.#name(this.#typeNames), 0, { sinceVersion: this.#since(0.1) }));
     }
-    const small = (name: string, more: Attributes = {}): string => tag('type', { name, primitiveType: name === 'blockLength' ? 'uint16' : random.pick(['uint8', 'uint16']), ...more });
+    const small = (name: string, more: Attributes = {}): string =>
+      tag('type', {
+        name,
+        primitiveType: name === 'blockLength' ? 'uint16' : random.pick(['uint8', 'uint16']),
+        ...more,
+      });
     const extra = (): string => this.#maybe(small('extra', { offset: this.#maybe(9) })) ?? '';
     const numbers = random.shuffle(['blockLength', 'templateId', 'schemaId', 'version']).map((name) => small(name));
     const headerType = this.#maybe('frame');
-    const count = small('numInGroup', { minValue: this.#maybe(1), ...this.#maybe({ primitiveType: 'uint32', maxValue: 9 }) });
+    const count = small('numInGroup', {
+      minValue: this.#maybe(1),
+      ...this.#maybe({ primitiveType: 'uint32', maxValue: 9 }),
+    });
     const length = small('length', this.#maybe({ primitiveType: 'uint32', maxValue: 1000 }));
     const characterEncoding = random.pick([undefined, 'UTF-8', 'US-ASCII', 'ISO-8859-1', 'UTF-16']);
-    const varData = tag('type', { name: 'varData', primitiveType: random.pick(['char', 'uint8']), length: 0, characterEncoding });
+    const varData = tag('type', {
+      name: 'varData',
+      primitiveType: random.pick(['char', 'uint8']),
+      length: 0,
+      characterEncoding,
+    });
     const types = [
       tag('composite', { name: headerType ?? 'messageHeader' }, numbers.join('') + extra()),
       tag('composite', { name: 'groupSizeEncoding' }, random.shuffle([small('blockLength'), count]).join('') + extra()),
@@ -68,7 +87,13 @@ class SchemaMaker {
     ];
     const names = random.chance(0.2) ? [TYPE_NAMES[0], 'Reply'] : [TYPE_NAMES[0]];
     const messages = names.map((name, id) => this.#block('message', { name, id, sinceVersion: this.#since(0.1) }, 0));
-    const about = { package: 'trial', id: random.nextInt(250), version: this.#version, byteOrder: this.#maybe('bigEndian'), headerType };
+    const about = {
+      package: 'trial',
+      id: random.nextInt(250),
+      version: this.#version,
+      byteOrder: this.#maybe('bigEndian'),
+      headerType,
+    };
     return tag('messageSchema', about, tag('types', {}, random.shuffle(types).join('')) + messages.join(''));
   }
 
@@ -88,14 +113,25 @@ class SchemaMaker {
     const random = this.#random;
     const about = { name, description: random.pick(DESCRIPTIONS), ...more };
     const primitiveType = random.pick(PRIMITIVES);
-    const simple = (attributes: Attributes, content = ''): Type => ({ name, xml: tag('type', { ...about, primitiveType, ...attributes }, content), maxLength: 8 * Number(attributes['length'] ?? 1) });
+    const simple = (attributes: Attributes, content = ''): Type => ({
+      name,
+      xml: tag('type', { ...about, primitiveType, ...attributes }, content),
+      maxLength: 8 * Number(attributes['length'] ?? 1),
+    });
     switch (random.nextInt(depth < 2 ? 8 : 6)) {
       case 0:
-        return simple({ ...this.#optional(primitiveType), ...(primitiveType !== 'char' && this.#maybe({ minValue: 1, maxValue: 90 })) });
+        return simple({
+          ...this.#optional(primitiveType),
+          ...(primitiveType !== 'char' && this.#maybe({ minValue: 1, maxValue: 90 })),
+        });
       case 1:
         return simple({ length: random.pick([0, 2, 5]), presence: this.#maybe('optional') });
       case 2:
-        return simple({ primitiveType: 'char', length: 6, characterEncoding: this.#maybe(random.pick(['UTF-8', 'ISO-8859-1'])) });
+        return simple({
+          primitiveType: 'char',
+          length: 6,
+          characterEncoding: this.#maybe(random.pick(['UTF-8', 'ISO-8859-1'])),
+        });
       case 3:
         return { ...simple({ presence: 'constant' }, random.pick(['7', '010', '+3'])), isConstant: true };
       case 4:
@@ -120,10 +156,20 @@ class SchemaMaker {
     const optional = this.#optional(primitiveType);
     const helper = this.#maybe(`encoding${++this.#id}`, 0.6);
     this.#helpers += helper === undefined ? '' : tag('type', { name: helper, primitiveType, ...optional });
-    const numbers = (optional?.['nullValue'] !== 0 && this.#maybe({ False: 0, True: 1 })) || { low: 1, True: '007', high: 127 };
+    const numbers = (optional?.['nullValue'] !== 0 && this.#maybe({ False: 0, True: 1 })) || {
+      low: 1,
+      True: '007',
+      high: 127,
+    };
     const values = Object.entries(primitiveType === 'char' ? { blank: ' ', True: "'", slash: '\\' } : numbers);
-    const content = values.map(([key, value]) => tag('validValue', { name: key }, `${value}`)).join('') + (this.#maybe('<remark/>') ?? '');
-    const xml = tag('enum', { ...about, encodingType: helper ?? primitiveType, ...(helper === undefined && optional) }, content);
+    const content =
+      values.map(([key, value]) => tag('validValue', { name: key }, `${value}`)).join('') +
+      (this.#maybe('<remark/>') ?? '');
+    const xml = tag(
+      'enum',
+      { ...about, encodingType: helper ?? primitiveType, ...(helper === undefined && optional) },
+      content,
+    );
     // sbe-tool's Java does not compile with a reference to a name that starts with a small letter.
     return { name, xml, maxLength: 4, ...(/^[A-Z]/.test(name) && { valueRef: `${name}.True` }) };
   }
@@ -144,15 +190,27 @@ class SchemaMaker {
 
   #block(kind: string, about: Attributes, depth: number): string {
     const random = this.#random;
-    const member = (): Attributes => ({ name: this.#name(this.#fieldNames), id: ++this.#id, sinceVersion: this.#since(0.3), description: random.pick(DESCRIPTIONS) });
+    const member = (): Attributes => ({
+      name: this.#name(this.#fieldNames),
+      id: ++this.#id,
+      sinceVersion: this.#since(0.3),
+      description: random.pick(DESCRIPTIONS),
+    });
     let maxLength = 0;
     let content = '';
     for (let i = random.nextInt(depth === 0 ? 10 : 4); i > 0; i--) {
-      const type: Omit<Type, 'xml'> = this.#maybe({ name: random.pick(PRIMITIVES), maxLength: 8 }) ?? random.pick(this.#types);
+      const type: Omit<Type, 'xml'> =
+        this.#maybe({ name: random.pick(PRIMITIVES), maxLength: 8 }) ?? random.pick(this.#types);
       const valueRef = this.#maybe(type.valueRef);
       const stated = type.isConstant ? undefined : random.pick([undefined, undefined, 'optional', 'required']);
       const presence = valueRef === undefined ? stated : 'constant';
-      content += tag('field', { ...member(), type: type.name, presence, valueRef, offset: this.#maybe(maxLength, 0.15) });
+      content += tag('field', {
+        ...member(),
+        type: type.name,
+        presence,
+        valueRef,
+        offset: this.#maybe(maxLength, 0.15),
+      });
       maxLength += type.maxLength;
     }
     for (let i = random.nextInt(3 - depth); i > 0; i--) {

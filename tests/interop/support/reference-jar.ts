@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isKnown } from './reference-versions.ts';
 
 const JAVA_MINIMUM = 17;
 /** The sides of archive and cluster need classes that older versions lack. */
@@ -34,7 +35,7 @@ export function compilePeer(referenceVersion: string): void {
       `-DbuildDirectory=${buildFolder(referenceVersion)}`,
       ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(referenceVersion)
         ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
-        : []),
+        : isKnown('persistent-subscription', referenceVersion, 'reference') ? [] : ['-DexcludedSources=interop/ArchivePersistent*']),
       'compile',
       'dependency:build-classpath',
       `-Dmdep.outputFile=${classpathFile(referenceVersion)}`,

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The released versions of io.aeron:aeron-all that the tests can run against. The newest one comes first. */
-export const REFERENCE_VERSIONS: readonly string[] = ['1.51.0', '1.46.9'];
+/** The released versions of io.aeron:aeron-all that the tests run against, and what each of them can do. */
+
+/** The version that the golden files and the event codes were taken from. */
+export const NEWEST_VERSION = '1.51.0';
+
+/** The version for all other tests. */
+export const REFERENCE_VERSION = process.env['AERON_REFERENCE_VERSION'] ?? NEWEST_VERSION;
+
+/** That version, and an older one for clients and drivers. */
+export const REFERENCE_VERSIONS: readonly string[] = [REFERENCE_VERSION, '1.46.9'];
 
 /** Set by `npm run test:interop -- --all-versions`. */
 export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
@@ -9,13 +17,25 @@ export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
 export const DETAIL_VERSIONS =
   process.env[ALL_VERSIONS_VARIABLE] === 'true' ? REFERENCE_VERSIONS : REFERENCE_VERSIONS.slice(0, 1);
 
-export type NewerOperation = 'revoke' | 'reject' | 'next-session-id' | 'stream-id' | 'pub-wnd' | 'leave-for-good';
+/** The first release with each behaviour. */
+const FIRST_VERSIONS = {
+  'stream-id': '1.47.0',
+  'pub-wnd': '1.47.0',
+  revoke: '1.48.0',
+  /** Over IPC too. */
+  reject: '1.48.0',
+  'next-session-id': '1.49.0',
+  'leave-for-good': '1.49.0',
+  'async-counter': '1.49.0',
+  'replay-and-stop': '1.49.0',
+  'ipc-response': '1.49.0',
+  'update-channel': '1.49.0',
+  'persistent-subscription': '1.51.0',
+} as const;
 
-const LACKING: Readonly<Record<string, readonly NewerOperation[]>> = {
-  '1.46.9': ['revoke', 'reject', 'next-session-id', 'stream-id', 'pub-wnd', 'leave-for-good'],
-};
+export type NewerOperation = keyof typeof FIRST_VERSIONS;
 
 /** Returns false if one of the sides is the reference in a version without the operation. */
 export function isKnown(operation: NewerOperation, version: string, ...sides: readonly string[]): boolean {
-  return !(LACKING[version]?.includes(operation) && sides.includes('reference'));
+  return !sides.includes('reference') || version.localeCompare(FIRST_VERSIONS[operation], 'en', { numeric: true }) >= 0;
 }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running archive. */
-import { type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
+
+import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
+import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/archive-mark-file.ts';
+import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
 
 export interface ArchiveOwner {
@@ -24,8 +27,8 @@ export function readOwner(call: ArchiveToolCall): ArchiveOwner {
     throw new AeronError('FILE_ACCESS', `no archive has run in this directory: there is no ${markFile}`);
   }
   const buffer = new AtomicBuffer(files.read(markFile));
-  const message = new MarkFileHeaderFlyweight().wrap(buffer, 0);
-  const problem = message.validate(buffer.capacity);
+  const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), ARCHIVE_MARK_SCHEMA.id, buffer);
+  const problem = markHeaderProblem(message, ARCHIVE_FILES_VERSION);
   if (problem !== undefined) {
     throw new AeronError('FILE_ACCESS', `mark file can't be read: path=${markFile} ${problem}`);
   }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the mark files of a cluster directory, and keeps tools from replacing the files of a running node. */
-import { type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/cluster';
+
+import { CLUSTER_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/cluster';
+import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 
@@ -28,8 +31,8 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
 /** By default the mark file of the consensus module or backup. @throws AeronError FILE_ACCESS if it is missing or damaged. */
 export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
   const buffer = new AtomicBuffer(call.platform.files.read(path));
-  const message = new MarkFileHeaderFlyweight().wrap(buffer, 0);
-  const problem = message.validate(buffer.capacity);
+  const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
+  const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
   if (problem !== undefined) {
     throw new AeronError('FILE_ACCESS', `the mark file can't be read: path=${path} ${problem}`);
   }

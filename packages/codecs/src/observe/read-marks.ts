@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the mark file of an archive, a consensus module or a service container. It names the driver, and holds the error log. */
 import type { Files } from '@aeron/core/internal';
+import { ARCHIVE_MARK_SCHEMA } from '../archive/generated/archive-mark-schema.ts';
 import { MarkFileHeaderFlyweight as ArchiveMark } from '../archive/generated/mark-file-header.ts';
+import { CLUSTER_MARK_SCHEMA } from '../cluster/generated/cluster-mark-schema.ts';
 import { MarkFileHeaderFlyweight as ClusterMark } from '../cluster/generated/mark-file-header.ts';
 import type { LoggedError } from '../findings/driver-state.ts';
+import { wrapMarkHeader } from '../mark-header.ts';
 import { copyRange, copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX, readErrors } from './read-errors.ts';
 
@@ -22,7 +25,8 @@ export function readMark(files: Files, path: string, nowMs: number): Mark | unde
   return ifReadable(() =>
     withFile(files, path, (file) => {
       const header = path.endsWith('archive-mark.dat') ? new ArchiveMark() : new ClusterMark();
-      header.wrap(copyRange(file, 0, MARK_HEADER_LENGTH), 0);
+      const { id } = header instanceof ArchiveMark ? ARCHIVE_MARK_SCHEMA : CLUSTER_MARK_SCHEMA;
+      wrapMarkHeader(header, id, copyRange(file, 0, MARK_HEADER_LENGTH));
       if (header.validate(MARK_HEADER_LENGTH) !== undefined || header.aeronDirectory === '') {
         return undefined;
       }

@@ -25,7 +25,9 @@ export function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at
   const allowsNull = field.absent !== '' && (isBigint || !is64Bit(encoding));
   const wire = allowsNull ? `Object.is(element, ${nullElement}) ? element : ${checked}` : checked;
   const to = `${at} + index * ${ENCODING_LENGTH[encoding]}`;
-  const write = is64Bit(encoding) ? writeInt64(isLittleEndian, to, wire) : writeNumber(encoding, isLittleEndian, to, wire);
+  const write = is64Bit(encoding)
+    ? writeInt64(isLittleEndian, to, wire)
+    : writeNumber(encoding, isLittleEndian, to, wire);
   const older = sinceVersion === 0 ? '' : `this.actingVersion < ${sinceVersion} ? [] : `;
   return [
     getter(

@@ -22,7 +22,9 @@ export function writeNull(field: Field, { isLittleEndian }: Schema): string {
     return `this.${field.name}${field.sinceVersion > 0 ? '?' : ''}.setNull();`;
   }
   const { encoding, count, at, value } = elementsOf(field);
-  const write = is64Bit(encoding) ? writeInt64(isLittleEndian, at, value) : writeNumber(encoding, isLittleEndian, at, value);
+  const write = is64Bit(encoding)
+    ? writeInt64(isLittleEndian, at, value)
+    : writeNumber(encoding, isLittleEndian, at, value);
   return count === 1 ? write : `for (let index = 0; index < ${count}; index++) {\n${write}\n}`;
 }
 

@@ -3,6 +3,7 @@
  * A process with archives and archive clients of the reference: interop.ArchivePeers. The tests of a file share one, since it takes
  * long to start.
  */
+import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -11,7 +12,7 @@ import { peerArguments } from '../../support/reference-jar.ts';
 import { collect, ReferencePeer } from '../../support/reference-peer.ts';
 
 /** The only version of the reference whose archive is tested. */
-export const ARCHIVE_VERSION = '1.51.0';
+export const ARCHIVE_VERSION = REFERENCE_VERSION;
 
 export class ReferenceHost {
   readonly #process: ChildProcess;

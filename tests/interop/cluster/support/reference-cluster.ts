@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A cluster of the reference's nodes in one Java process, on directories and ports of its own. */
+import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
 import { rmSync } from 'node:fs';
 import { freePort } from '../../../support/ports.ts';
 import { freshDirectory } from '../../support/driver-directories.ts';
 import { ReferencePeer } from '../../support/reference-peer.ts';
 
-export const CLUSTER_VERSION = '1.51.0';
+export const CLUSTER_VERSION = REFERENCE_VERSION;
 const ENDPOINTS_PER_MEMBER = 5;
 const DEFAULT_SETTINGS = {
   'aeron.cluster.session.timeout': '10s',

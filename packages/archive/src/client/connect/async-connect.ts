@@ -8,18 +8,15 @@
  * ```
  */
 import { type Aeron, NULL_VALUE, type Subscription } from '@aeron/client';
-import { composeVersion } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import { ArchiveSession } from '../control/archive-session.ts';
+import { neededVersion } from '../control/older-archives.ts';
 import { CONNECT_STEPS, type ConnectStep } from './connect-steps.ts';
 import { ControlStreams } from './control-streams.ts';
 import { Handshake } from './handshake.ts';
-
-/** Older archives do not know the request for their id. */
-const FIRST_VERSION_WITH_ARCHIVE_ID = composeVersion(1, 11, 0);
 
 /** Opens a control session in steps that never block. Call `poll` until it returns the session. */
 export class AsyncConnect {
@@ -94,7 +91,8 @@ export class AsyncConnect {
   /** The first request makes the archive regard the session as active. */
   #openSession({ proxy, archiveVersion }: Handshake, subscription: Subscription): void {
     this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
-    if (archiveVersion >= FIRST_VERSION_WITH_ARCHIVE_ID) {
+    this.#session.archiveVersion = archiveVersion;
+    if (archiveVersion >= neededVersion('ArchiveIdRequest', {})) {
       this.#archiveId = this.#session.request('ArchiveIdRequest', {});
     } else {
       proxy.offer('KeepAliveRequest', { correlationId: NULL_VALUE });

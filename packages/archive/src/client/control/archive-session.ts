@@ -27,6 +27,7 @@ import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './a
 import { ArchiveRequest, type ArchiveRequestOptions, type RequestFollower } from './archive-request.ts';
 import { ControlStream } from './control-stream.ts';
 import { type DescriptorOf, mostDescriptors } from './listing-requests.ts';
+import { neededVersion, settleForOlderArchive } from './older-archives.ts';
 import { PendingRequests } from './pending-requests.ts';
 
 /** Receives what the archive sends without being asked. */
@@ -49,6 +50,8 @@ export class ArchiveSession {
   listener: ArchiveSessionListener = {};
   /** Id of the archive; -1 if it is too old to tell. `AsyncConnect` sets it. */
   archiveId = -1n;
+  /** Semantic version of the archive's protocol. `AsyncConnect` sets it. */
+  archiveVersion = 0;
   readonly #stream: ControlStream;
   readonly #pending: PendingRequests;
   /** Correlation ids of followed replications, by replication id: their signals and late errors carry that id. */
@@ -125,6 +128,8 @@ export class ArchiveSession {
     }
     if (this.#state !== 'CONNECTED') {
       request.fail(this.#disconnected(request));
+    } else if (this.archiveVersion < neededVersion(name, fields)) {
+      settleForOlderArchive(this, request, fields, options.timeoutNs);
     } else if (remainingCount === 0) {
       request.succeed(0n); // an archive never answers such a listing
     } else {

@@ -134,7 +134,8 @@ export class RecordingDamageFlyweight implements SbeFlyweight {
   }
 
   get encodedLength(): number {
-    return this.reasonOffset + this.reasonLength - this.messageStart;
+    const start = this.reasonOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {

@@ -67,11 +67,12 @@ export class DiskReportSnapshots {
 
   /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
   add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
     while (this.hasNext) {
       this.#advance();
     }
-    if (this.count === 65534) {
-      throw new RangeError(`too many elements: count=${this.count}`);
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in DiskReportSnapshots: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -100,9 +101,17 @@ export class DiskReportSnapshots {
     return this.offset + this.actingBlockLength;
   }
 
-  *[Symbol.iterator](): Generator<this> {
-    while (this.hasNext) {
-      yield this.next();
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<DiskReportSnapshots> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new DiskReportSnapshots().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
     }
   }
 
@@ -351,15 +360,18 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 56, value);
   }
 
-  readonly #snapshots = new DiskReportSnapshots();
-
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
 
-  /** Each access starts again before the first element. */
+  /** Each access gives a new cursor, before the first element. */
   get snapshots(): DiskReportSnapshots {
-    return this.#snapshots.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
+    return this.snapshotsWith(new DiskReportSnapshots());
+  }
+
+  /** Moves a cursor that you keep to the start of `snapshots`, which allocates nothing. */
+  snapshotsWith(cursor: DiskReportSnapshots): DiskReportSnapshots {
+    return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
   get encodedLength(): number {

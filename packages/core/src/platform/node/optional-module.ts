@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 
-const here = typeof __filename === 'string' ? __filename : import.meta.url;
+const here = import.meta.url ?? __filename;
 
 /** The exports of a module, or why it can't be loaded. */
 export type OptionalModule =

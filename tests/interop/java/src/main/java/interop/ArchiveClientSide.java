@@ -24,6 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The reference's archive clients, named by the test. They use the Aeron client of {@link ClientSide}. */
 final class ArchiveClientSide implements AutoCloseable
 {
+    /** An error code for which older versions have no constant. */
+    private static final int EMPTY_RECORDING = 15;
     private interface Operation
     {
         Object run(AeronArchive archive, String[] arguments) throws Exception;
@@ -154,7 +156,7 @@ final class ArchiveClientSide implements AutoCloseable
     private static String text(final ArchiveException ex)
     {
         // The version has no name for this one.
-        final String name = ex.errorCode() == ArchiveException.EMPTY_RECORDING ?
+        final String name = ex.errorCode() == EMPTY_RECORDING ?
             "EMPTY_RECORDING" : ArchiveException.errorCodeAsString(ex.errorCode());
         return "errorCode=" + name + " " + ex.getMessage();
     }
@@ -351,7 +353,8 @@ final class ArchiveClientSide implements AutoCloseable
             (archive, a) -> archive.migrateSegments(Long.parseLong(a[0]), Long.parseLong(a[1])));
         put(commands, "update-channel", (archive, a) ->
         {
-            archive.updateChannel(Long.parseLong(a[0]), a[1]);
+            Newer.call(AeronArchive.class, archive, "updateChannel",
+                new Class<?>[]{ long.class, String.class }, Long.parseLong(a[0]), a[1]);
             return "";
         });
     }

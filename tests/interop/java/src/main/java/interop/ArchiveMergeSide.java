@@ -2,16 +2,12 @@
 package interop;
 
 import io.aeron.FragmentAssembler;
-import io.aeron.archive.client.AeronArchive;
-import io.aeron.archive.client.PersistentSubscription;
-import io.aeron.archive.client.PersistentSubscriptionListener;
 import io.aeron.archive.client.ReplayMerge;
 import io.aeron.logbuffer.FragmentHandler;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** The reference's ways from a recording to the live stream: ReplayMerge and PersistentSubscription. */
@@ -19,13 +15,12 @@ final class ArchiveMergeSide implements AutoCloseable
 {
     private static final long DEADLINE_NS = 60_000_000_000L;
     /** So that no message behind a run is taken, and another run can follow. */
-    private static final int FRAGMENT_LIMIT = 1;
+    static final int FRAGMENT_LIMIT = 1;
 
     private final ClientSide client;
     private final ArchiveClientSide archives;
     private final Map<String, ReplayMerge> merges = new HashMap<>();
-    private final Map<String, PersistentSubscription> persistents = new HashMap<>();
-    private final List<String> events = new CopyOnWriteArrayList<>();
+    private final Optional<Extension> persistent = Newer.create("interop.ArchivePersistentSide", Extension.class);
 
     ArchiveMergeSide(final ClientSide client, final ArchiveClientSide archives)
     {
@@ -46,25 +41,7 @@ final class ArchiveMergeSide implements AutoCloseable
             merges.remove(a[0]).close();
             return "";
         });
-        commands.put("persistent-open", this::openPersistent);
-        commands.put("persistent-consume", (a) ->
-        {
-            final PersistentSubscription subscription = persistents.get(a[0]);
-            return consume(a, (handler) -> subscription.poll(handler, FRAGMENT_LIMIT), () ->
-            {
-                if (subscription.hasFailed())
-                {
-                    throw new IllegalStateException(subscription.failureReason());
-                }
-                return subscription.isLive();
-            });
-        });
-        commands.put("persistent-events", (a) -> String.join("\t", events));
-        commands.put("persistent-close", (a) ->
-        {
-            persistents.remove(a[0]).close();
-            return "";
-        });
+        persistent.ifPresent((side) -> side.register(commands));
     }
 
     /**
@@ -84,47 +61,14 @@ final class ArchiveMergeSide implements AutoCloseable
         return "";
     }
 
-    /**
-     * name, driver directory, request channel, response channel, recording id, start position, live channel, live stream id,
-     * replay channel, replay stream id.
-     */
-    private String openPersistent(final String[] a)
+    interface Extension
     {
-        events.clear();
-        persistents.put(a[0], PersistentSubscription.create(new PersistentSubscription.Context()
-            .aeronDirectoryName(a[1])
-            .aeronArchiveContext(new AeronArchive.Context()
-                .controlRequestChannel(a[2])
-                .controlResponseChannel(a[3]))
-            .recordingId(Long.parseLong(a[4]))
-            .startPosition(Long.parseLong(a[5]))
-            .liveChannel(a[6])
-            .liveStreamId(Integer.parseInt(a[7]))
-            .replayChannel(a[8])
-            .replayStreamId(Integer.parseInt(a[9]))
-            .listener(new Listener())));
-        return "";
+        void register(Map<String, Peer.Command> commands);
+
+        void close();
     }
 
-    private final class Listener implements PersistentSubscriptionListener
-    {
-        public void onLiveJoined()
-        {
-            events.add("joined");
-        }
-
-        public void onLiveLeft()
-        {
-            events.add("left");
-        }
-
-        public void onError(final Exception ex)
-        {
-            events.add("error " + ex.getMessage());
-        }
-    }
-
-    private interface Condition
+    interface Condition
     {
         boolean holds();
     }
@@ -133,7 +77,7 @@ final class ArchiveMergeSide implements AutoCloseable
      * name, first index, count, min length, max length, seed, whether it must be live at the end: reassembles and checks each
      * message.
      */
-    private static String consume(
+    static String consume(
         final String[] a, final ToIntFunction<FragmentHandler> poll, final Condition isLive)
     {
         final int end = Integer.parseInt(a[1]) + Integer.parseInt(a[2]);
@@ -170,6 +114,6 @@ final class ArchiveMergeSide implements AutoCloseable
     public void close()
     {
         merges.values().forEach(ReplayMerge::close);
-        persistents.values().forEach(PersistentSubscription::close);
+        persistent.ifPresent(Extension::close);
     }
 }

@@ -10,6 +10,7 @@ import org.agrona.DirectBuffer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -99,7 +100,24 @@ final class Newer
         call(Aeron.Context.class, context, "publicationErrorFrameHandler", new Class<?>[]{ handlerType }, handler);
     }
 
-    private static Object call(
+    /** An instance of a class that is compiled only for some versions. */
+    static <T> Optional<T> create(final String className, final Class<T> type)
+    {
+        try
+        {
+            return Optional.of(type.cast(Class.forName(className).getDeclaredConstructor().newInstance()));
+        }
+        catch (final ClassNotFoundException ex)
+        {
+            return Optional.empty();
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    static Object call(
         final Class<?> type, final Object target, final String name, final Class<?>[] types, final Object... arguments)
     {
         try

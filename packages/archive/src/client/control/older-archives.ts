@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Requests that older archives ignore or misread. The client settles these itself. */
+import { NULL_VALUE } from '@aeron/client';
+import { composeVersion, formatVersion } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import { REPLAY_ALL_AND_STOP } from '../replay/replay-params.ts';
+import type { ArchiveRequestName } from './archive-proxy.ts';
+import type { ArchiveRequest } from './archive-request.ts';
+import type { ArchiveSession } from './archive-session.ts';
+
+/** The first protocol version with a request. The reference has 1.11 from release 1.44 on, and 1.12 from 1.49 on. */
+const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
+  ArchiveIdRequest: composeVersion(1, 11, 0),
+  MaxRecordedPositionRequest: composeVersion(1, 11, 0),
+  ReplayTokenRequest: composeVersion(1, 11, 0),
+  UpdateChannelRequest: composeVersion(1, 12, 0),
+};
+
+const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
+
+/** The first protocol version whose archives understand a request. */
+export function neededVersion(name: ArchiveRequestName, fields: object): number {
+  const stopsAtEnd = 'length' in fields && fields.length === REPLAY_ALL_AND_STOP;
+  return stopsAtEnd ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (FIRST_VERSIONS[name] ?? 0);
+}
+
+/** Answers a request by older ones, or fails it with both versions. */
+export function settleForOlderArchive(
+  session: ArchiveSession,
+  request: ArchiveRequest<unknown>,
+  fields: object,
+  timeoutNs: number | undefined,
+): void {
+  if (request.name === 'ArchiveIdRequest') {
+    request.succeed(BigInt(NULL_VALUE));
+  } else if (request.name === 'MaxRecordedPositionRequest') {
+    // An active recording has the one position, and a stopped one the other. It can change between two requests.
+    const ask = (isActive: boolean): void => {
+      const onDone = ({ error, relevantIdExact }: ArchiveRequest<unknown>): void => {
+        if (error !== undefined) {
+          request.fail(error);
+        } else if (relevantIdExact >= 0n) {
+          request.succeed(relevantIdExact);
+        } else {
+          ask(!isActive);
+        }
+      };
+      session.request(
+        isActive ? 'RecordingPositionRequest' : 'StopPositionRequest',
+        fields as { recordingId: number },
+        { onDone, timeoutNs },
+      );
+    };
+    ask(true);
+  } else {
+    const versions = `protocolVersion=${formatVersion(session.archiveVersion)} needed=${formatVersion(neededVersion(request.name, fields))}`;
+    request.fail(
+      new AeronError('ARCHIVE', `${request.operation}: the archive is too old for this request: ${versions}`),
+    );
+  }
+}
