@@ -6,6 +6,8 @@ import { type ArchiveUser, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import {
   CHANNEL,
+  extendStream,
+  FRAME_LENGTH,
   type RecordedStream,
   recordStream,
   SEGMENT_LENGTH,
@@ -69,6 +71,45 @@ it.each([...WAYS].reverse())('an archive of kind $to goes on after the $end of o
   const { recordingId } = await recordStream({ client, archive }, STREAM_ID, UNFINISHED_RUN);
   expect(recordingId).toBe(unfinished.recordingId + 1);
   await replay(recordingId, UNFINISHED_RUN);
+});
+
+it('protected recordings are read, truncated, extended and purged by the reference, and then by us', async () => {
+  const first = await setting.archive('node', { settings: { 'aeron.archive.protect.recordings': 'true' } });
+  const { archiveDirectory } = first;
+  let user = await setting.user('reference', localAddress(first));
+  const part = (start: number, count: number) => ({ ...RUN, first: start, count });
+  const replay = async (recordingId: number, count: number): Promise<void> => {
+    await user.archive.replay('replay', recordingId, 'aeron:ipc', REPLAY_STREAM_ID);
+    await user.client.consume('replay', part(0, count));
+    await user.client.closeSubscription('replay');
+  };
+  const [cut, extended, purged, shortened] = [0, 1, 2, 3];
+  for (let count = 0; count <= shortened; count++) {
+    await recordStream(user, STREAM_ID, SEGMENT_OF_MESSAGES);
+  }
+  await first.close();
+
+  const second = await takeOver('reference', archiveDirectory);
+  user = await setting.user('reference', localAddress(second));
+  await replay(cut, SEGMENT_OF_MESSAGES.count);
+  await user.archive.truncateRecording(extended, 10 * FRAME_LENGTH);
+  await user.archive.truncateRecording(cut, 10 * FRAME_LENGTH);
+  await user.archive.purgeRecording(purged);
+  await user.archive.purgeSegments(shortened, SEGMENT_LENGTH);
+  await eventually(
+    'deleted',
+    async () => (await user.archive.signals()).filter((text) => text.startsWith('DELETE')).length === 4,
+  );
+  await extendStream(user, extended, part(10, 200));
+  await second.close();
+
+  user = await setting.user('reference', localAddress(await takeOver('node', archiveDirectory)));
+  expect(await user.archive.listRecording(purged)).toEqual([]);
+  expect(await user.archive.getStartPosition(shortened)).toBe(SEGMENT_LENGTH);
+  await extendStream(user, cut, part(10, 10));
+  await extendStream(user, extended, part(210, 10));
+  await replay(cut, 20);
+  await replay(extended, 220);
 });
 
 async function record({ from, end }: Way): Promise<Recorded> {

@@ -37,7 +37,7 @@ export function restoreCatalog(
 }
 
 /** The record, with the durable position that the recorder has noted since. */
-export function confirmedRecord({ record, confirmation }: SealContent): SealRecord | undefined {
+function confirmedRecord({ record, confirmation }: SealContent): SealRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
     ? { ...record, durablePosition: Math.max(record.durablePosition, confirmation.position) }

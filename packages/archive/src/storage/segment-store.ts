@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The segment files of an archive directory. All other code reaches them through this class. */
+/** The segment files of an archive directory. */
 import type { FileMode, Files, OpenFile } from '@aeron/core/internal';
 import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
 import { removeRemains } from './segment-tail.ts';

@@ -12,7 +12,7 @@
  */
 import { AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { listSegments, segmentFileName } from './segment-files.ts';
+import { SegmentStore } from './segment-store.ts';
 
 const ENTRY_LENGTH = 16;
 const POSITION_OFFSET = 8;
@@ -91,11 +91,10 @@ function positionInIndex({ files, archiveDirectory, recording }: TimeSearch, epo
 /** A segment was complete when it was last written. */
 function positionBySegments({ files, archiveDirectory, recording }: TimeSearch, epochMs: number): number {
   const { recordingId, segmentFileLength } = recording;
-  const basePositions = listSegments(files.list(archiveDirectory)).get(recordingId) ?? [];
+  const store = new SegmentStore(files, archiveDirectory);
+  const basePositions = store.list().get(recordingId) ?? [];
   const latestMs = epochMs - FILE_TIME_ERROR_MS;
-  const complete = basePositions.findLast(
-    (base) => files.modifiedMs(`${archiveDirectory}/${segmentFileName(recordingId, base)}`) <= latestMs,
-  );
+  const complete = basePositions.findLast((base) => store.modifiedMs(recordingId, base) <= latestMs);
   return complete === undefined ? 0 : complete + segmentFileLength;
 }
 

@@ -5,10 +5,9 @@ import type { OpenFile } from '@aeron/core/internal';
 import { type Checksum, type ChecksumName, createChecksum } from '../checksum/checksum.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { listSegments, segmentFileName } from '../storage/segment-files.ts';
 import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 export interface AddChecksumsOptions {
   readonly checksum: ChecksumName;
@@ -24,7 +23,7 @@ export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions
     const { recordings } = readCatalog(call);
     const { recordingId } = options;
     const chosen = recordingId === undefined ? recordings : [findRecording(recordings, recordingId)];
-    const segments = listSegments(call.ports.files.list(call.directory));
+    const segments = segmentsOf(call).list();
     for (const recording of chosen) {
       const lastBase = segments.get(recording.recordingId)?.at(-1);
       if (lastBase !== undefined) {
@@ -57,7 +56,7 @@ function protectFrames(call: ArchiveToolCall, recording: RecordingDescriptor, fr
       const basePosition = frame.position - frame.fileOffset;
       if (basePosition !== filePosition) {
         file?.close();
-        file = files.open(`${call.directory}/${segmentFileName(recording.recordingId, basePosition)}`, 'read-write');
+        file = segmentsOf(call).open(recording.recordingId, basePosition, 'read-write');
         filePosition = basePosition;
       }
       // An incomplete frame gets no checksum, so that its damage is still found.

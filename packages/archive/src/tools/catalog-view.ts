@@ -14,8 +14,7 @@ import {
 } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
-import { SegmentStore } from '../storage/segment-store.ts';
-import { type ArchiveToolCall, unknownRecording } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
 
 /** What the catalog says about an entry, apart from the recording. */
 export interface EntryFacts {
@@ -74,7 +73,7 @@ export function changeCatalog<T>(
   const config = { archiveDirectoryName: call.directory, catalogCapacity, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files: call.ports.files, checksum });
   try {
-    restoreCatalog(catalog, new SegmentStore(call.ports.files, call.directory), call.print);
+    restoreCatalog(catalog, segmentsOf(call), call.print);
     return change(catalog);
   } finally {
     catalog.close();

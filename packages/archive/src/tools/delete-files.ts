@@ -3,11 +3,11 @@
 import { RecordingState } from '@aeron/codecs/archive';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
-import { listSegments, segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
+import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. */
 export async function compact(call: ArchiveToolCall): Promise<void> {
@@ -44,7 +44,7 @@ export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?
     return;
   }
   await whileStopped(call, () => {
-    const segments = listSegments(call.ports.files.list(call.directory));
+    const segments = segmentsOf(call).list();
     // The catalog is read after the user's answer, because an archive may have changed it meanwhile.
     // Damaged entries are skipped, because they do not say which files are needed.
     const chosen = readCatalog(call).recordings.filter(

@@ -4,12 +4,11 @@ import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/code
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { findIntactEnd } from '../storage/intact-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { listSegments } from '../storage/segment-files.ts';
 import { isArchiveRunning, readOwner } from './archive-owner.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
 import { localTime } from './local-time.ts';
 import { sbeText } from './sbe-text.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 const DESCRIPTOR = {
   name: 'RecordingDescriptor',
@@ -93,7 +92,7 @@ function printAbandoned(call: ArchiveToolCall, recordings: readonly RecordingDes
 
 /** Where the frames of an active recording end in its last segment file. */
 function computeStopPosition({ ports, directory }: ArchiveToolCall, recording: RecordingDescriptor): number {
-  const bases = listSegments(ports.files.list(directory)).get(recording.recordingId) ?? [];
+  const bases = segmentsOf({ ports, directory }).list().get(recording.recordingId) ?? [];
   const from = Math.max(recording.startPosition, bases.at(-1) ?? 0);
   const frame = new FrameCursor(ports.files, directory, recording, from);
   try {

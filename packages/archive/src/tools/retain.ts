@@ -9,11 +9,10 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../storage/retention-plan.ts';
-import { listSegments, segmentFileName } from '../storage/segment-files.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
 import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 export interface RetainOptions extends RetentionLimits {
   /** Only print what would be deleted. */
@@ -48,13 +47,14 @@ function plan(
   descriptors: readonly RecordingDescriptor[],
   limits: RetentionLimits,
 ): readonly RetentionCut[] {
-  const segments = listSegments(ports.files.list(directory));
+  const store = segmentsOf({ ports, directory });
+  const segments = store.list();
   const recordings = descriptors
     .filter((each) => each.state === RecordingState.VALID && descriptorProblem(each) === undefined)
     .map((descriptor) => {
       const { recordingId } = descriptor;
       return retainedRecording(descriptor, segments.get(recordingId), (basePosition) =>
-        ports.files.modifiedMs(`${directory}/${segmentFileName(recordingId, basePosition)}`),
+        store.modifiedMs(recordingId, basePosition),
       );
     });
   return planRetention(recordings, limits, ports.clock.epochMs());
@@ -71,7 +71,7 @@ function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
       );
     }
   });
-  const segments = listSegments(files.list(call.directory));
+  const segments = segmentsOf(call).list();
   for (const { recordingId, newStartPosition, basePositions } of cuts) {
     const isWhole = newStartPosition === undefined;
     const timeIndex = `${call.directory}/${timeIndexFileName(recordingId)}`;
@@ -80,7 +80,7 @@ function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
     }
     // With a whole recording, its detached segments go as well.
     for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
-      files.deleteFile(`${call.directory}/${segmentFileName(recordingId, basePosition)}`);
+      segmentsOf(call).remove(recordingId, basePosition);
     }
   }
 }

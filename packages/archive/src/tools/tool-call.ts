@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The context of a call of archive-tool. Applications that use the tool as a library provide it without a terminal. */
 import type { Platform } from '@aeron/core/internal';
+import { SegmentStore } from '../storage/segment-store.ts';
 
 export interface ArchiveToolCall {
   readonly ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
@@ -19,4 +20,8 @@ export interface ArchiveToolCall {
 /** Why a recording can't be worked on, in the words of the reference. */
 export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
+}
+
+export function segmentsOf({ ports, directory }: Pick<ArchiveToolCall, 'ports' | 'directory'>): SegmentStore {
+  return new SegmentStore(ports.files, directory);
 }

@@ -12,12 +12,14 @@ import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/
 import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { findIntactEnd } from '../storage/intact-end.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { listSegments, segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
+import { readSealFile } from '../storage/seal-file.ts';
+import { segmentBasePosition } from '../storage/segment-files.ts';
 import { removeRemains } from '../storage/segment-tail.ts';
+import { verifyFrames } from '../storage/verify-frames.ts';
 import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 export interface VerifyOptions {
   /** Left out: all recordings. */
@@ -55,7 +57,7 @@ class Verifier {
     this.#call = call;
     this.#isComplete = isComplete;
     this.#checksum = checksum && createChecksum(checksum);
-    this.#segments = listSegments(call.ports.files.list(call.directory));
+    this.#segments = segmentsOf(call).list();
     this.#corruptDescriptions = new Set(this.#checksum === undefined ? [] : findCorrupt(call, this.#checksum));
   }
 
@@ -87,7 +89,7 @@ class Verifier {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
-    const problem = descriptorProblem(recording);
+    const problem = descriptorProblem(recording) ?? this.#sealProblemOf(recording);
     if (problem !== undefined) {
       return `${prefix} ${problem}`;
     }
@@ -103,6 +105,25 @@ class Verifier {
       return `${prefix} Invariant violation: ${positions} exceed max segment file position=${end - 1}`;
     }
     return this.#frameProblemOf(recording, this.#isComplete ? startPosition : Math.max(startPosition, lastBase));
+  }
+
+  /** All that a protected recording has confirmed must be intact. */
+  #sealProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
+    const store = segmentsOf(this.#call);
+    if (readSealFile(store.files, store.directory, recordingId).record === undefined) {
+      return undefined;
+    }
+    const seal = changeCatalog(this.#call, (catalog) => catalog.seals.get(recordingId));
+    const range =
+      seal &&
+      verifyFrames(
+        store,
+        seal.descriptor,
+        seal.spans,
+        seal.descriptor.startPosition,
+        Math.max(seal.durablePosition, seal.descriptor.stopPosition),
+      );
+    return range?.problem && `${range.problem} position=${range.position}`;
   }
 
   #frameProblemOf(recording: RecordingDescriptor, from: number): string | undefined {
@@ -123,9 +144,9 @@ class Verifier {
     }
     const isMissing = problem === undefined && frame.problem === undefined && frame.position < stopPosition;
     problem ??= frame.problem ?? (isMissing ? (missingData ?? `no frame at position=${frame.position}`) : undefined);
-    const file = segmentFileName(recordingId, segmentBasePosition(recording, frame.position));
+    const file = segmentsOf(this.#call).pathOf(recordingId, segmentBasePosition(recording, frame.position));
     frame.close();
-    return problem && `(recordingId=${recordingId}, file=${this.#call.directory}/${file}) ERR: ${problem}`;
+    return problem && `(recordingId=${recordingId}, file=${file}) ERR: ${problem}`;
   }
 
   /** Where the frames end in the last segment. Asks before a frame is cut off that may be incomplete. */
@@ -142,7 +163,7 @@ class Verifier {
     if (damage === undefined) {
       return position;
     }
-    const path = `${this.#call.directory}/${segmentFileName(recordingId, lastBase)}`;
+    const path = segmentsOf(this.#call).pathOf(recordingId, lastBase);
     if (!(await this.#call.confirm(`${damage}: position=${position} file=${path}. Cut it off?`))) {
       return stopPosition === NULL_POSITION ? endPosition : stopPosition;
     }

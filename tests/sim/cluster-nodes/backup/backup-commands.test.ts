@@ -106,8 +106,7 @@ it(
       const { files } = stage.cluster.world.platform(VAULT);
       const properties = {
         ...PROPERTIES,
-        'aeron.archive.record.checksum': 'CRC-32C',
-        'aeron.archive.replay.checksum': 'CRC-32C',
+
         'aeron.cluster.consensus.channel': `aeron:udp?endpoint=${VAULT}:8001`,
         'aeron.archive.control.response.channel': `aeron:udp?endpoint=${VAULT}:8002`,
       };
@@ -129,7 +128,7 @@ it(
       const bytes = Buffer.from(files.read(segment));
       bytes.write('y', bytes.indexOf('2 xxxx'));
       files.write(segment, bytes);
-      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^255 .*checksum/is);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^255 .*damaged frame/is);
     }),
   LIMIT_MS,
 );

@@ -5,7 +5,8 @@ import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
+import { segmentBasePosition } from '../../storage/segment-files.ts';
+import { SegmentStore } from '../../storage/segment-store.ts';
 
 /** As long as the shortest term. */
 const CHUNK_LENGTH = 64 * 1024;
@@ -27,7 +28,7 @@ export function findDetached(files: Files, directory: string, recording: Recordi
   let segmentCount = 0;
   let basePosition = segmentBasePosition(recording, startPosition) - segmentFileLength;
   while (basePosition >= 0 && startPosition === basePosition + segmentFileLength) {
-    const path = `${directory}/${segmentFileName(recordingId, basePosition)}`;
+    const path = new SegmentStore(files, directory).pathOf(recordingId, basePosition);
     if (files.kind(path) !== 'file') {
       break;
     }

@@ -11,7 +11,6 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../../storage/retention-plan.ts';
-import { listSegments, segmentFileName } from '../../storage/segment-files.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import type { DeletionClient } from './deletions.ts';
 
@@ -34,16 +33,15 @@ export interface RetentionOutcome extends RetentionCut {
 export type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
 
 export function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
-  const { catalog, platform, config } = archive.services;
-  const { files, clock } = platform;
+  const { catalog, platform, store } = archive.services;
+  const { clock } = platform;
   // Both at the same moment: a recording that has grown since its segments were listed would lose the new ones, too.
-  const segments = listSegments(files.list(config.archiveDirectoryName));
+  const segments = store.list();
   const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
   const recordings = new Map<number, RetainedRecording>();
   for (const descriptor of descriptors) {
     const { recordingId, startPosition } = descriptor;
-    const modifiedMs = (basePosition: number): number =>
-      files.modifiedMs(`${config.archiveDirectoryName}/${segmentFileName(recordingId, basePosition)}`);
+    const modifiedMs = (basePosition: number): number => store.modifiedMs(recordingId, basePosition);
     if (catalog.find(recordingId)?.startPosition === startPosition) {
       recordings.set(recordingId, retainedRecording(descriptor, segments.get(recordingId), modifiedMs));
     }
