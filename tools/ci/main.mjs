@@ -39,6 +39,7 @@ const NIGHTLY_STEPS = [
   step('simulation', 'npm run sim -- --first random --minutes 30 --workers 2', 40),
   step('sbe', 'npx tsx tests/interop/sbe/main.ts --schemas 500 --first random', 15),
   step('interop-1.47', 'env AERON_REFERENCE_VERSION=1.47.4 npm run test:interop', 50),
+  step('archive-differential', 'env AERON_DIFFERENTIAL_SEEDS=1-500 npm run test:interop -- -i differential', 60),
   step('chaos', 'npm run chaos -- --minutes 30', 40),
   step('search', 'npx tsx tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0', 20),
   step('elections', 'npm run sim -- --scenario elections --minutes 5', 10),

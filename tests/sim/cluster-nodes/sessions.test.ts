@@ -153,3 +153,20 @@ it('a client that has missed the end of its session is told again when it sends'
     await cluster.until(() => client.pollEgress() > 0, 1000);
     expect(client.closeReason?.message).toContain('the session has ended before');
   }));
+
+it('admin requests are answered although their client had no room', () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const { aeron } = await cluster.awaitLeader();
+    const egressChannel = 'aeron:udp?endpoint=node0:0|term-length=64k';
+    const answered = new Set<unknown>();
+    const client = await AeronCluster.connect(
+      { onMessage: () => undefined, onAdminResponse: ({ correlationId }) => void answered.add(correlationId) },
+      { aeron, ingressEndpoints: '0=node0:9002', egressChannel },
+    );
+    const REQUESTS = 800;
+    for (let id = 0; id < REQUESTS; id++) {
+      await cluster.until(() => client.sendAdminRequestToTakeASnapshot(id));
+    }
+    await cluster.advance(100);
+    await cluster.until(() => client.pollEgress() === 0 && answered.size === REQUESTS, 4000);
+  }));

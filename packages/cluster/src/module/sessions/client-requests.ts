@@ -139,7 +139,7 @@ export class ClientRequests {
       return;
     }
     const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal);
-    client.stream.send('AdminResponse', {
+    this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
       requestType,
@@ -159,6 +159,6 @@ export class ClientRequests {
     }
     return this.#trySnapshot()
       ? ['OK', '']
-      : ['ERROR', 'Failed to switch ClusterControl to the ToggleState SNAPSHOT state'];
+      : ['ERROR', 'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state'];
   }
 }

@@ -5,6 +5,7 @@
  * @source aeron-cluster/SessionManager
  */
 
+import type { AdminResponseFields } from '@aeron/codecs/cluster';
 import { CloseReason, EventCode } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
@@ -19,6 +20,9 @@ import { SessionCounter } from './session-counter.ts';
 const NO_PRINCIPAL = new Uint8Array(0);
 /** How long a client that was closed is told so. */
 const FAREWELL_MS = 5_000;
+
+/** Bounds the memory for clients that ask and never read. */
+const MAX_UNSENT_RESPONSES = 1024;
 
 /** What a client must be told next. It is tried until it succeeds. */
 type News = 'OPENED' | 'NEW_LEADER' | undefined;
@@ -47,6 +51,7 @@ export class OpenClients {
   /** The clients that have news. */
   readonly #untold = new Map<number, OpenClient>();
   #farewells: Farewell[] = [];
+  readonly #unsentResponses: AdminResponseFields[] = [];
   #firstTermId: number | undefined;
 
   constructor(context: SessionContext) {
@@ -121,6 +126,14 @@ export class OpenClients {
     return this.#clients.get(clusterSessionId);
   }
 
+  /** Sends the response now, or when the client has room for it. */
+  sendAdminResponse(response: AdminResponseFields): void {
+    const isSent = this.#clients.get(response.clusterSessionId)?.stream.send('AdminResponse', response);
+    if (isSent === false && this.#unsentResponses.length < MAX_UNSENT_RESPONSES) {
+      this.#unsentResponses.push(response);
+    }
+  }
+
   /** Sends news, and closes sessions. Only while the leader may append to the log. @returns how much was done. */
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
@@ -129,6 +142,9 @@ export class OpenClients {
       counter.link(stream.publicationId);
     }
     this.sendNews();
+    for (const response of this.#unsentResponses.splice(0)) {
+      this.sendAdminResponse(response);
+    }
     let workCount = 0;
     for (const session of this.#context.state.sessions.closing(nowMs)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
