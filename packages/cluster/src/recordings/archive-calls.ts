@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The short requests that the cluster makes to an archive, as tasks. The caller polls the session. */
+
 import { type ArchiveSession, type RecordingDescriptor, RecordingPos } from '@aeron/archive';
 import { settled } from '@aeron/archive/internal';
 import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
-import type { Task } from '@aeron/core/internal';
+import { type Task, until, watchProgress } from '@aeron/core/internal';
+
+const SYNC_QUERY_INTERVAL_NS = 2_000_000;
+const SYNC_TIMEOUT_NS = 60_000_000_000;
 
 /** @returns undefined if the archive does not have the recording. */
 export function* describeRecording(
@@ -29,6 +33,39 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
   } finally {
     archive.abandon(request);
   }
+}
+
+/**
+ * Ends when a recording is on the disk up to a position, at any sync level. An archive of the reference syncs only by its own setting.
+ *
+ * @throws ArchiveError if a sync has failed; AeronError TIMEOUT if the disk stalls.
+ */
+export function* makeDurable(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
+  const { clock } = archive.config.platform;
+  const checkProgress = watchProgress(
+    clock,
+    SYNC_TIMEOUT_NS,
+    `the sync has stalled: recordingId=${recordingId} target=${position}`,
+  );
+  for (;;) {
+    const nextNs = clock.nanoTime() + SYNC_QUERY_INTERVAL_NS;
+    const durable = yield* durablePosition(archive, recordingId);
+    if (durable === undefined || durable >= position) {
+      return;
+    }
+    checkProgress(durable);
+    yield* until('AWAIT_DURABLE', () => clock.nanoTime() >= nextNs || undefined);
+  }
+}
+
+/** Makes a whole recording durable. Nothing may be added to it any more. */
+export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: number): Task<void> {
+  yield* makeDurable(archive, recordingId, yield* snapshotLength(archive, recordingId));
+}
+
+/** The recording of a snapshot stops only some time after its last message. */
+export function* snapshotLength(archive: ArchiveSession, recordingId: number): Task<number> {
+  return findRecordingCounter(archive, recordingId)?.get() ?? (yield* stoppedPosition(archive, recordingId));
 }
 
 /** The counter of an active recording. */

@@ -7,7 +7,7 @@
 
 import type { ArchiveSession } from '@aeron/archive';
 import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
-import { purgeRecording, stoppedPosition } from './archive-calls.ts';
+import { makeDurable, purgeRecording, stoppedPosition } from './archive-calls.ts';
 import { type Copy, type CopySource, replicate } from './replicate.ts';
 
 const NONE = -1;
@@ -42,6 +42,7 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, srcRecordin
       throw new AeronError('AERON', `the copy is incomplete: ${facts}`);
     }
     copy.position = yield* awaitStop(archive, source, copy.dstRecordingId);
+    yield* makeDurable(archive, copy.dstRecordingId, copy.position);
     return copy.dstRecordingId;
   } catch (error) {
     if (copy.dstRecordingId !== NONE) {

@@ -6,7 +6,7 @@ import { assert, type Task } from '@aeron/core/internal';
 import { completeSets } from '../../consensus/plan-recovery.ts';
 import { coveredPosition, planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
-import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
+import { describeRecording, makeDurable, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 
@@ -58,6 +58,8 @@ export function* purge(
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
+    // A standby or the reference may have written the kept sets, without a sync of this log.
+    yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
     yield* deleteSnapshots(context, old);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);

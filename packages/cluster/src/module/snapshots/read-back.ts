@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { ArchiveSession } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
 import type { FragmentHandler } from '@aeron/client';
 import { CLUSTER_SCHEMA, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, until } from '@aeron/core/internal';
-import { findRecordingCounter, stoppedPosition } from '../../recordings/archive-calls.ts';
+import { snapshotLength } from '../../recordings/archive-calls.ts';
 
 const FRAGMENT_LIMIT = 4096;
 const MARKER_LENGTH = SnapshotMarkerFlyweight.computeLength();
@@ -20,8 +21,7 @@ export function* readBack(
   recordingId: number,
   logPosition: number,
 ): Task<void> {
-  // The recording stops only some time after its last message.
-  const length = findRecordingCounter(archive, recordingId)?.get() ?? (yield* stoppedPosition(archive, recordingId));
+  const length = yield* snapshotLength(archive, recordingId);
   const replay = yield* openReplay(archive, {
     recordingId,
     replayChannel,

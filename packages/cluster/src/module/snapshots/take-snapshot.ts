@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { AeronError, assert, type Task, until } from '@aeron/core/internal';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
-import { purgeRecording } from '../../recordings/archive-calls.ts';
+import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { DivergenceGuard } from '../services/divergence-guard.ts';
@@ -47,7 +48,10 @@ export function* takeSnapshotSet(
   }
   for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
     yield* readBack(archive, config, recordingId, logPosition);
+    yield* makeSnapshotDurable(archive, recordingId);
   }
+  // Otherwise a power cut could leave the snapshot of a log that no longer exists.
+  yield* makeDurable(archive, context.recording.recordingId, logPosition);
   if (!(yield* divergence.approves(logPosition, isLast, onBackground))) {
     for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
       yield* purgeRecording(archive, recordingId);

@@ -56,6 +56,7 @@ export function* startMember(
   const links = new MemberLinks(services);
   const hasAwaitedMembers = yield* prepareDisk(services, archive, links, consensusSubscription);
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
+  invalidateLostSnapshots(services, recording.position);
   yield* polling(archive, fetchStandbySnapshots(services, archive));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
@@ -108,6 +109,22 @@ export function* startMember(
     return { archive, recording, recovered, serviceWatch, serviceProgress, links };
   } finally {
     counter.close();
+  }
+}
+
+/** The log may go on with other entries than those that such a snapshot holds. */
+function invalidateLostSnapshots({ notice, recordingLog }: ModuleServices, stopPosition: number): void {
+  const lost = recordingLog.entries.filter(
+    ({ type, isValid, logPosition }) => type === 'SNAPSHOT' && isValid && logPosition > stopPosition,
+  );
+  for (const entry of lost) {
+    recordingLog.invalidate(entry);
+    notice(
+      `a snapshot is beyond the end of the log, and is not used: logPosition=${entry.logPosition} stopPosition=${stopPosition}`,
+    );
+  }
+  if (lost.length > 0) {
+    recordingLog.sync();
   }
 }
 
