@@ -52,7 +52,7 @@ export class ListsWorkload implements Workload {
     return [
       join(CLUSTER_PROGRAMS, 'aeron-cluster.js'),
       'node',
-      join(import.meta.dirname, 'lists-service.mjs'),
+      join(import.meta.dirname, 'programs', 'lists-service.mjs'),
       `--health=0.0.0.0:${HEALTH_PORT}`,
       `-Daeron.cluster.members=${members.join('|')}`,
       `-Daeron.cluster.member.id=${id}`,

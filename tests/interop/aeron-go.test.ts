@@ -36,9 +36,16 @@ async function start(): Promise<void> {
     'cluster.member.id': 0,
     'cluster.authorisation.service.supplier': 'ALLOW_ALL',
   }).flatMap(([name, value]) => ['-D', `aeron.${name}=${value}`]);
-  node = new Child(join(ROOT, 'packages/cluster/dist/bin/aeron-cluster.js'), ['node', '--parts', 'driver,archive,module', ...defines]);
+  node = new Child(join(ROOT, 'packages/cluster/dist/bin/aeron-cluster.js'), [
+    'node',
+    '--parts',
+    'driver,archive,module',
+    ...defines,
+  ]);
   await waitFor('the node', () => node?.stdout.includes('node is running'));
-  service = spawn(join(PROGRAMS, 'cluster'), { env: { AERON_DIR: aeronDirectoryName, CLUSTER_DIR: join(directory, 'cluster') } });
+  service = spawn(join(PROGRAMS, 'cluster'), {
+    env: { AERON_DIR: aeronDirectoryName, CLUSTER_DIR: join(directory, 'cluster') },
+  });
   serviceEnd = once(service, 'close');
   output = '';
   for (const stream of [service.stdout, service.stderr]) {
@@ -61,16 +68,26 @@ function waitFor(what: string, isDone: () => boolean | undefined): Promise<unkno
 
 /** Sends one message before a snapshot, and one behind it. */
 async function sendAroundSnapshot(): Promise<void> {
-  await using client = await ClusterClient.connect({ aeronDirectoryName, ingressEndpoints: `0=${endpoints[0]}`, messageTimeoutNs: '60s' });
+  await using client = await ClusterClient.connect({
+    aeronDirectoryName,
+    ingressEndpoints: `0=${endpoints[0]}`,
+    messageTimeoutNs: '60s',
+  });
   await client.request('before', (message) => message.text() === 'before');
   await client.requestSnapshot();
   const view = DriverView.open(aeronDirectoryName);
-  await waitFor('a snapshot', () => view.counters().some(({ typeId, value }) => typeId === SNAPSHOT_COUNTER_TYPE && value > 0)).finally(() => view.close());
+  await waitFor('a snapshot', () =>
+    view.counters().some(({ typeId, value }) => typeId === SNAPSHOT_COUNTER_TYPE && value > 0),
+  ).finally(() => view.close());
   await client.request('behind', (message) => message.text() === 'behind');
 }
 
 beforeAll(async () => {
-  await run('go', ['build', '-buildvcs=false', '-o', `${PROGRAMS}/`, '.', 'github.com/lirm/aeron-go/examples/cluster'], { cwd: join(__dirname, 'go') });
+  await run(
+    'go',
+    ['build', '-buildvcs=false', '-o', `${PROGRAMS}/`, '.', 'github.com/lirm/aeron-go/examples/cluster'],
+    { cwd: join(__dirname, 'go') },
+  );
   while (endpoints.length < 5) {
     endpoints.push(`localhost:${await freePort()}`);
   }
@@ -88,11 +105,15 @@ it('records and replays', async () => {
   expect(stdout.match(/^replayed .*/gm)).toEqual(['replayed one', 'replayed two']);
 });
 
-it('runs a clustered service, which recovers from its snapshot and the log behind it', async () => {
-  await sendAroundSnapshot();
-  await kill();
-  await start();
-  expect(output).toMatch(/OnStart with image .* messageCount=1\n/);
-  await sendAroundSnapshot();
-  expect(output).toMatch(/OnTakeSnapshot .* messageCount=3\n/);
-}, LIMIT_MS);
+it(
+  'runs a clustered service, which recovers from its snapshot and the log behind it',
+  async () => {
+    await sendAroundSnapshot();
+    await kill();
+    await start();
+    expect(output).toMatch(/OnStart with image .* messageCount=1\n/);
+    await sendAroundSnapshot();
+    expect(output).toMatch(/OnTakeSnapshot .* messageCount=3\n/);
+  },
+  LIMIT_MS,
+);

@@ -13,7 +13,8 @@ import { ALL_VERSIONS_VARIABLE, NEWEST_VERSION, REFERENCE_VERSIONS } from './sup
 
 const ALL_VERSIONS_OPTION = '--all-versions';
 
-const missing = missingTools() ?? (spawnSync('go', ['version']).status === 0 ? undefined : 'Go 1.21 or later is needed');
+const missing =
+  missingTools() ?? (spawnSync('go', ['version']).status === 0 ? undefined : 'Go 1.21 or later is needed');
 if (missing !== undefined) {
   console.error(`Interop tests run against the reference implementation. ${missing}.`);
   process.exit(1);

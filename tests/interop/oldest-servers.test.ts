@@ -21,7 +21,11 @@ let ended: Promise<unknown> | undefined;
 
 beforeAll(async () => {
   if (!existsSync(JAR)) {
-    execFileSync('mvn', ['-q', '-B', 'dependency:copy', `-Dartifact=io.aeron:aeron-all:${VERSION}`, '-DoutputDirectory=target'], { cwd: PROJECT });
+    execFileSync(
+      'mvn',
+      ['-q', '-B', 'dependency:copy', `-Dartifact=io.aeron:aeron-all:${VERSION}`, '-DoutputDirectory=target'],
+      { cwd: PROJECT },
+    );
   }
   const endpoints: string[] = [];
   while (endpoints.length < 5) {
@@ -41,10 +45,15 @@ beforeAll(async () => {
     'cluster.replication.channel': 'aeron:udp?endpoint=localhost:0',
   }).map(([name, value]) => `-Daeron.${name}=${value}`);
   const machine = ['--add-opens=java.base/sun.nio.ch=ALL-UNNAMED', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-  server = spawn('java', [...machine, ...defines, '-cp', JAR, 'io.aeron.cluster.ClusteredMediaDriver'], { stdio: 'inherit' });
+  server = spawn('java', [...machine, ...defines, '-cp', JAR, 'io.aeron.cluster.ClusteredMediaDriver'], {
+    stdio: 'inherit',
+  });
   ended = once(server, 'exit');
   const mark = join(directory, 'cluster', 'cluster-mark.dat');
-  await until(() => existsSync(mark) && readFileSync(mark).subarray(0, 4).some(Boolean), 'the version in the mark file');
+  await until(
+    () => existsSync(mark) && readFileSync(mark).subarray(0, 4).some(Boolean),
+    'the version in the mark file',
+  );
 }, 180_000);
 
 afterAll(async () => {
@@ -57,7 +66,10 @@ afterAll(async () => {
 
 it.each(['archive', 'cluster'])('%s-tool reads a mark file without a message header', async (part) => {
   const tool = join(__dirname, `../../packages/${part}/dist/bin/${part}-tool.js`);
-  expect(await new Child(tool, [join(directory, part), 'pid']).ended).toMatchObject({ code: 0, stdout: `${server?.pid}\n` });
+  expect(await new Child(tool, [join(directory, part), 'pid']).ended).toMatchObject({
+    code: 0,
+    stdout: `${server?.pid}\n`,
+  });
 });
 
 it('records and replays, and names both versions for a request that the archive lacks', async () => {

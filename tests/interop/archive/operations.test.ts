@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Every operation of an archive client, with clients and archives of both implementations. */
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+
 import { freePort } from '../../support/ports.ts';
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import {
@@ -200,8 +201,8 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.listRecording(second.recordingId)).toEqual([all[1]]);
     expect(await user.archive.listRecording(NO_RECORDING)).toEqual([]);
     if (!isKnown('update-channel', REFERENCE_VERSION, archiveKind, clientKind)) {
- return;
- }
+      return;
+    }
     await user.archive.updateChannel(second.recordingId, 'aeron:ipc?alias=third');
     expect(await user.archive.listRecordingsForUri(0, 10, 'alias=third', streamId)).toHaveLength(1);
   });

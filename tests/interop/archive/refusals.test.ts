@@ -291,11 +291,14 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     await user.client.closeSubscription('replay');
   });
 
-  (isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? it : it.skip)('to replay an empty recording up to its end', async () => {
-    const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));
-    expect(errorCode).toBe('EMPTY_RECORDING');
-    expect(text).toMatch(/when replaying and stopping the replay length must be non-zero, recordingId=\d/i);
-  });
+  (isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? it : it.skip)(
+    'to replay an empty recording up to its end',
+    async () => {
+      const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));
+      expect(errorCode).toBe('EMPTY_RECORDING');
+      expect(text).toMatch(/when replaying and stopping the replay length must be non-zero, recordingId=\d/i);
+    },
+  );
 
   it('to truncate a recording in the middle of a frame', async () => {
     const { recordingId, position } = recorded.stopped;

@@ -35,7 +35,9 @@ export function compilePeer(referenceVersion: string): void {
       `-DbuildDirectory=${buildFolder(referenceVersion)}`,
       ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(referenceVersion)
         ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
-        : isKnown('persistent-subscription', referenceVersion, 'reference') ? [] : ['-DexcludedSources=interop/ArchivePersistent*']),
+        : isKnown('persistent-subscription', referenceVersion, 'reference')
+          ? []
+          : ['-DexcludedSources=interop/ArchivePersistent*']),
       'compile',
       'dependency:build-classpath',
       `-Dmdep.outputFile=${classpathFile(referenceVersion)}`,

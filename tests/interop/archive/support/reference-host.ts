@@ -3,13 +3,14 @@
  * A process with archives and archive clients of the reference: interop.ArchivePeers. The tests of a file share one, since it takes
  * long to start.
  */
-import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { peerArguments } from '../../support/reference-jar.ts';
 import { collect, ReferencePeer } from '../../support/reference-peer.ts';
+import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
 
 /** The only version of the reference whose archive is tested. */
 export const ARCHIVE_VERSION = REFERENCE_VERSION;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A cluster of the reference's nodes in one Java process, on directories and ports of its own. */
-import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
+
 import { rmSync } from 'node:fs';
 import { freePort } from '../../../support/ports.ts';
 import { freshDirectory } from '../../support/driver-directories.ts';
 import { ReferencePeer } from '../../support/reference-peer.ts';
+import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
 
 export const CLUSTER_VERSION = REFERENCE_VERSION;
 const ENDPOINTS_PER_MEMBER = 5;
