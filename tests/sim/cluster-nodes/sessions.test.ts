@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import type { Authenticator } from '@aeron/client';
 import { AeronCluster, AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
+import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AtomicBuffer } from '@aeron/core';
 import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -44,15 +46,49 @@ it('a rejected promise of the authenticator, and a promise of the authorisation 
   const module = () => ({
     authenticator: {
       ...secured().authenticator,
-      onConnectRequest: async (_id: number, credentials: Uint8Array) => JSON.parse(text(credentials)),
+      onConnectRequest: async (_id: number, credentials: Uint8Array) =>
+        text(credentials) === 'odd' ? Promise.reject(Object.create(null)) : JSON.parse(text(credentials)),
     },
     authorisationService: { isAuthorised: (async () => false) as never },
   });
   return simulate({ service, nodes: 1, module }, async (cluster) => {
+    await expect(cluster.connect(as('odd'))).rejects.toMatchObject({ code: 'AUTHENTICATION_REJECTED' });
+    expect(hasReported(await cluster.awaitLeader(), 'thrown value is not an Error')).toBe(true);
     await expect(cluster.connect(as('garbage'))).rejects.toMatchObject({ code: 'AUTHENTICATION_REJECTED' });
     await expect((await cluster.connect(as('{}'))).requestSnapshot()).rejects.toThrow('UNAUTHORISED_ACCESS');
   });
 });
+
+it('a stranger who guesses the id of a session can neither answer its challenge, use it nor close it', () =>
+  simulate({ service, nodes: 1, module: secured }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const admin = await cluster.connect(as('admin'));
+    const stranger = await admin.aeron.addExclusivePublication('aeron:udp?endpoint=node0:9002|term-length=64k', 101);
+    const forge = async (name: keyof typeof CLUSTER_SCHEMA.messages, fields: object = {}) => {
+      const buffer = AtomicBuffer.allocate(64);
+      const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
+      message.set({ leadershipTermId: 0, clusterSessionId: 1, correlationId: 1, ...fields } as never);
+      await stranger.offerAsync(buffer.subarray(0, buffer.capacity));
+      await cluster.advance(50);
+    };
+    await forge('SessionMessageHeader', { timestamp: 0n });
+    await forge('AdminRequest', { requestType: AdminRequestType.SNAPSHOT, payload: new Uint8Array(0) });
+    await cluster.advance(300);
+    await forge('SessionCloseRequest');
+    expect({
+      messages: node.service.count,
+      snapshots: node.counter('SNAPSHOT_COUNT')?.get(),
+      isOpen: node.service.cluster?.session(1) !== undefined,
+    }).toEqual({ messages: 0, snapshots: 0, isOpen: true });
+    expect(hasReported(node, 'another publication')).toBe(true);
+
+    const connecting = new AsyncConnect(admin.aeron, admin.config);
+    while (connecting.poll() === undefined) {
+      await cluster.advance(100);
+      await forge('ChallengeResponse', { clusterSessionId: 2, encodedCredentials: Buffer.from('guess') });
+    }
+    expect(connecting.poll()?.clusterSessionId).toBe(2);
+  }));
 
 it('challenge, session event and admin response have all 64 bits of the correlation id', () =>
   simulate({ service, nodes: 1, module: secured }, async (cluster) => {

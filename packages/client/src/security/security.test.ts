@@ -46,6 +46,30 @@ describe('SimpleAuthenticator', () => {
     expect(decisions).toEqual([decision]);
   });
 
+  it('does not pass the acceptance of an abandoned session to the next one with its id', () => {
+    const simple = authenticator();
+    const decisions: string[] = [];
+    simple.onConnectRequest(1, bytes('ann:secret'));
+    simple.onConnectRequest(1, bytes('guess'));
+    simple.onConnectedSession(session(1, decisions));
+    expect(decisions).toEqual(['reject']);
+  });
+
+  it('does not accept zeros after the application has wiped its Buffer', () => {
+    const encodedCredentials = Buffer.from('secret');
+    const simple = new SimpleAuthenticator([{ encodedPrincipal: bytes('ann'), encodedCredentials }]);
+    const decisions: string[] = [];
+    encodedCredentials.fill(0);
+    simple.onConnectRequest(1, new Uint8Array(encodedCredentials.length));
+    simple.onConnectedSession(session(1, decisions));
+    expect(decisions).toEqual(['reject']);
+  });
+
+  it('takes no string as credentials, whose letters would equal zeros', () => {
+    const principal = { encodedPrincipal: bytes('ann'), encodedCredentials: 'secret' as never };
+    expect(() => new SimpleAuthenticator([principal])).toThrow('encodedCredentials must be a Uint8Array');
+  });
+
   it('accepts again when the answer could not be sent, and only the session that showed credentials', () => {
     const simple = authenticator();
     const decisions: string[] = [];

@@ -21,16 +21,19 @@ export class SimpleAuthenticator implements Authenticator {
   /** Principals of the sessions that are to be accepted. */
   readonly #accepted = new Map<number, Uint8Array>();
 
+  /** @throws TypeError if a principal or its credentials are no `Uint8Array`. */
   constructor(principals: readonly SimplePrincipal[]) {
     this.#principals = principals.map(({ encodedPrincipal, encodedCredentials }) => ({
-      encodedPrincipal: encodedPrincipal.slice(),
-      encodedCredentials: encodedCredentials.slice(),
+      encodedPrincipal: copyOf('encodedPrincipal', encodedPrincipal),
+      encodedCredentials: copyOf('encodedCredentials', encodedCredentials),
     }));
   }
 
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array): void {
     const known = this.#principals.filter((principal) => isSame(principal.encodedCredentials, encodedCredentials));
-    if (known[0] !== undefined) {
+    if (known[0] === undefined) {
+      this.#accepted.delete(sessionId); // a restarted server uses the ids of abandoned sessions again
+    } else {
       this.#accepted.set(sessionId, known[0].encodedPrincipal);
     }
   }
@@ -50,6 +53,15 @@ export class SimpleAuthenticator implements Authenticator {
   onChallengedSession(session: SessionProxy): void {
     session.reject();
   }
+}
+
+/** Not `slice`: that of a Buffer shares its memory. */
+function copyOf(name: string, bytes: Uint8Array): Uint8Array {
+  const type = Object.prototype.toString.call(bytes);
+  if (type !== '[object Uint8Array]') {
+    throw new TypeError(`${name} must be a Uint8Array: given=${type}`);
+  }
+  return Uint8Array.from(bytes);
 }
 
 /** Takes the same time wherever the bytes differ, so that credentials can't be guessed byte by byte. */

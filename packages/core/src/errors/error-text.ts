@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The text of an error for an error log: name, message and stack, also of its causes. */
+import { describeThrown } from './to-error.ts';
 
 /** Chains of causes can be long or circular. */
 const MAX_ERRORS = 16;
@@ -11,7 +12,7 @@ export function errorText(error: Error): string {
 
 function textOf(thrown: unknown, seen: Set<unknown>): string {
   if (!(thrown instanceof Error)) {
-    return `${String(thrown)}\n`;
+    return `${describeThrown(thrown)}\n`;
   }
   if (seen.has(thrown) || seen.size === MAX_ERRORS) {
     return `${thrown.name}: see above, or omitted\n`;

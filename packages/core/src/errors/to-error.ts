@@ -5,5 +5,14 @@ import { AeronError } from './aeron-error.ts';
 export function toError(thrown: unknown): Error {
   return thrown instanceof Error
     ? thrown
-    : new AeronError('AERON', `thrown value is not an Error: ${String(thrown)}`, { cause: thrown });
+    : new AeronError('AERON', `thrown value is not an Error: ${describeThrown(thrown)}`, { cause: thrown });
+}
+
+/** `String` throws for an object without a usable `toString`, and error handling must not fail. */
+export function describeThrown(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    return typeof thrown;
+  }
 }

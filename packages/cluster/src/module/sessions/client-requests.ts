@@ -5,7 +5,7 @@
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
-import { ControlledAction, type Header, type Image } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR, ControlledAction, type Header, type Image } from '@aeron/client';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -45,21 +45,21 @@ export class ClientRequests {
         const { sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
         connecting.onConnectRequest({ ...request, ingressSessionId, sourceIdentity }, encodedCredentials, nowMs());
       },
-      SessionCloseRequest: ({ leadershipTermId, clusterSessionId }) => {
-        if (this.#isOpen(leadershipTermId, clusterSessionId)) {
+      SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
+        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           context.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
         }
       },
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
-        if (this.#isOpen(leadershipTermId, clusterSessionId)) {
+        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           context.state.sessions.onActivity(clusterSessionId, nowMs());
           open.onHeard(clusterSessionId, header.sessionId);
         }
       },
-      ChallengeResponse: (message) => {
-        connecting.onChallengeResponse(message, message.toObject().encodedCredentials);
+      ChallengeResponse: (message, header) => {
+        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, header.sessionId);
       },
-      AdminRequest: (message) => this.#onAdminRequest(message),
+      AdminRequest: (message, header) => this.#onAdminRequest(message, header),
     });
   }
 
@@ -91,7 +91,7 @@ export class ClientRequests {
   #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     const { clusterClock, platform, publisher, state, view } = this.#context;
     const { leadershipTermId, clusterSessionId } = this.#header.wrap(buffer, offset);
-    if (!this.#isOpen(leadershipTermId, clusterSessionId)) {
+    if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return ControlledAction.CONTINUE;
     }
     if (!view.isAppending) {
@@ -120,7 +120,7 @@ export class ClientRequests {
     onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 
-  #isOpen(leadershipTermId: number, clusterSessionId: number): boolean {
+  #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
     const { platform, state, view } = this.#context;
     if (view.role !== 'LEADER') {
       return false;
@@ -129,13 +129,28 @@ export class ClientRequests {
     if (!isOpen) {
       this.#open.onHeardOfFormer(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
     }
-    return isOpen && leadershipTermId === view.leadershipTermId;
+    return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
 
-  #onAdminRequest(message: AdminRequestFlyweight): void {
+  /** Session ids are easy to guess. So with an authenticator, a session is bound to one publication for each term. */
+  #isFromOwner(clusterSessionId: number, header: Header): boolean {
+    const { authenticator, onError } = this.#context;
+    if (authenticator === ALLOW_ALL_AUTHENTICATOR) {
+      return true;
+    }
+    const ownerId = this.#open.get(clusterSessionId)?.ingressSessionId;
+    if (ownerId === undefined || ownerId === header.sessionId) {
+      return true;
+    }
+    const text = `ingress ignored, because its session belongs to another publication: clusterSessionId=${clusterSessionId}`;
+    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    return false;
+  }
+
+  #onAdminRequest(message: AdminRequestFlyweight, header: Header): void {
     const { leadershipTermId, clusterSessionId, correlationId, requestType } = message;
     const client = this.#open.get(clusterSessionId);
-    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId)) {
+    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
     const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal);

@@ -63,9 +63,12 @@ export class ConnectingClients {
   onChallengeResponse(
     response: { readonly clusterSessionId: number; readonly correlationId: number | bigint },
     encodedCredentials: Uint8Array,
+    ingressSessionId: number,
   ): void {
     const client = this.#clients.find(({ sessionId }) => sessionId === response.clusterSessionId);
-    client?.onChallengeResponse(response.correlationId, encodedCredentials);
+    if (client?.request.ingressSessionId === ingressSessionId) {
+      client.onChallengeResponse(response.correlationId, encodedCredentials);
+    }
   }
 
   /** @returns how many clients got their answer. */

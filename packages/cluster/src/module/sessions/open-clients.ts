@@ -122,7 +122,7 @@ export class OpenClients {
     }
   }
 
-  get(clusterSessionId: number): Pick<OpenClient, 'stream' | 'principal'> | undefined {
+  get(clusterSessionId: number): Pick<OpenClient, 'stream' | 'principal' | 'ingressSessionId'> | undefined {
     return this.#clients.get(clusterSessionId);
   }
 
