@@ -392,7 +392,7 @@ const SHARED_MEMORY: Readonly<Record<string, Struct>> = {
 };
 
 /** In bytes that the C struct leaves unused. */
-const OWN_FIELDS = ['CNC_PID_NAMESPACE_OFFSET'];
+const OWN_FIELDS = ['CNC_PID_NAMESPACE_OFFSET', 'LOG_METADATA_WAKE_TOPICS_OFFSET'];
 
 const STRUCTS = { ...FRAMES, ...COMMANDS, ...EVENTS, ...SHARED_MEMORY };
 
