@@ -18,6 +18,12 @@ const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
 
 const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
+/**
+ * An active recording has a recording position, and a stopped one a stop position. It can be extended and stop between
+ * two requests, so each is asked for twice. A recording with neither gives -1, as it does in newer archives.
+ */
+const LAST_POSITION_STEP = 3;
+
 /** The first protocol version whose archives understand a request. */
 export function neededVersion(name: ArchiveRequestName, fields: object): number {
   const stopsAtEnd = 'length' in fields && fields.length === REPLAY_ALL_AND_STOP;
@@ -34,24 +40,23 @@ export function settleForOlderArchive(
   if (request.name === 'ArchiveIdRequest') {
     request.succeed(BigInt(NULL_VALUE));
   } else if (request.name === 'MaxRecordedPositionRequest') {
-    // An active recording has the one position, and a stopped one the other. It can change between two requests.
-    const ask = (isActive: boolean): void => {
+    const ask = (step: number): void => {
       const onDone = ({ error, relevantIdExact }: ArchiveRequest<unknown>): void => {
         if (error !== undefined) {
           request.fail(error);
-        } else if (relevantIdExact >= 0n) {
+        } else if (relevantIdExact >= 0n || step === LAST_POSITION_STEP) {
           request.succeed(relevantIdExact);
         } else {
-          ask(!isActive);
+          ask(step + 1);
         }
       };
       session.request(
-        isActive ? 'RecordingPositionRequest' : 'StopPositionRequest',
+        step % 2 === 0 ? 'RecordingPositionRequest' : 'StopPositionRequest',
         fields as { recordingId: number },
         { onDone, timeoutNs },
       );
     };
-    ask(true);
+    ask(0);
   } else {
     const versions = `protocolVersion=${formatVersion(session.archiveVersion)} needed=${formatVersion(neededVersion(request.name, fields))}`;
     request.fail(
