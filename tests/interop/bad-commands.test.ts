@@ -7,7 +7,7 @@ import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { type Field, RawClient } from './support/raw-client.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { NEWEST_VERSION } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
@@ -349,7 +349,8 @@ function lengthOf(fields: readonly Field[]): number {
     .reduce((sum, length) => sum + length, 0);
 }
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+// Our refusals follow the newest driver, and no client of the reference takes part.
+describe.each([NEWEST_VERSION])('against io.aeron:aeron-all:%s', (version) => {
   describe.each<DriverKind>(['reference', 'aeronmd'])('a driver of kind %s', (kind) => {
     const setting = new Setting(version);
     let client: RawClient;

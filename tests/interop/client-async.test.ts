@@ -74,7 +74,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
 
     it.each([
       ['publication', 'aeron:udp?endpoint=127.0.0.1'],
-      ['exclusive', 'aeron:ipc?session-id=word'],
+      ['exclusive', 'aeron:udp?endpoint=127.0.0.1'],
       ['subscription', 'aeron:udp?endpoint=127.0.0.1'],
     ] as const)('gets an error for a refused %s', async (kind, channel) => {
       expect(await refusalOf(client.asyncAdd(kind, 'bad', channel, STREAM_ID))).toMatchObject({ code: 1 });

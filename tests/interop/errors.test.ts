@@ -4,7 +4,7 @@
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, NEWEST_VERSION, REFERENCE_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -233,7 +233,8 @@ const CLASHES: readonly Clash[] = [
   },
 ];
 
-const DRIVERS: readonly DriverKind[] = ['reference', 'aeronmd'];
+/** Our refusals follow the newest driver. Older ones have other codes, so only their clients are tested. */
+const DRIVERS: readonly DriverKind[] = REFERENCE_VERSION === NEWEST_VERSION ? ['reference', 'aeronmd'] : ['aeronmd'];
 const KINDS = ['node', 'reference'] as const;
 
 async function codeOf(action: Promise<unknown>): Promise<number | undefined> {
@@ -320,8 +321,9 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       }
     });
 
+    const itWithReject = isKnown('reject', version, 'reference') ? it : it.skip;
     // Our client does not send this. bad-commands.test.ts does.
-    it('refuses the rejection of an image with a reason of 1024 bytes', async () => {
+    itWithReject('refuses the rejection of an image with a reason of 1024 bytes', async () => {
       const client = clients[KINDS.indexOf('reference')] as InteropClient;
       await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
       await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
@@ -334,7 +336,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await client.closeSubscription('s');
     });
 
-    it('refuses a static counter with type and id of an existing counter', async () => {
+    const itWithAsyncCounter = isKnown('async-counter', version, 'reference') ? it : it.skip;
+    itWithAsyncCounter('refuses a static counter with type and id of an existing counter', async () => {
       for (const client of clients) {
         const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);
         expect(

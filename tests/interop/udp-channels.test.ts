@@ -4,7 +4,7 @@
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -169,7 +169,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await subscriber.closeSubscription('s');
     });
 
-    it('informs the publisher that a receiver rejects its image', async () => {
+    const itWithReject = isKnown('reject', version, subscriberDriver) ? it : it.skip;
+    itWithReject('informs the publisher that a receiver rejects its image', async () => {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`;
       await subscriber.addSubscription('s', channel, streamId);
       await publisher.addPublication('p', channel, streamId);

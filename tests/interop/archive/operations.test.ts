@@ -245,6 +245,13 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     const [image] = await user.client.images('replay');
     expect(image?.sessionId).toBe(Number(BigInt.asIntN(32, replaySessionId)));
     await user.archive.stopReplay(replaySessionId);
+    if (!isKnown('revoke', REFERENCE_VERSION, archiveKind)) {
+      // Such an archive only closes the replay, so the image stays until it is read.
+      await eventually('the end of the image', async () => {
+        await user.client.poll('replay', SEGMENT_OF_MESSAGES.count);
+        return (await user.client.images('replay')).length === 0;
+      });
+    }
     await user.client.awaitImages('replay', 0);
     await user.archive.stopReplay(replaySessionId);
     await user.client.closeSubscription('replay');

@@ -39,6 +39,8 @@ interface Row {
   readonly code: string;
   /** Of the reference's text. */
   readonly words: string;
+  /** Of a release without the code INVALID_POSITION, if they differ. */
+  readonly olderWords?: string;
 }
 
 const replay =
@@ -107,6 +109,7 @@ const ROWS: readonly Row[] = [
     ask: replay('stopped', { position: 10 * SEGMENT_LENGTH }),
     code: 'INVALID_POSITION',
     words: `requested replay start position=${10 * SEGMENT_LENGTH} must be less than the limit position=`,
+    olderWords: 'must be less than highest recorded position=',
   },
   {
     what: 'to replay from behind what is recorded so far',
@@ -119,6 +122,7 @@ const ROWS: readonly Row[] = [
     ask: replay('stopped', { position: SEGMENT_LENGTH + 64 }),
     code: 'INVALID_POSITION',
     words: 'does not point to a valid frame',
+    olderWords: 'position not aligned to a data header',
   },
   {
     what: 'to replay less than a frame at once',
@@ -261,8 +265,9 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     expect(await refusalBy(operation)).toEqual<Refusal>({ errorCode, text: expect.stringContaining(words) });
   };
 
-  it.each(ROWS)('$what', async ({ ask, code, words }) => {
-    await expectRefusal(ask(user.archive, recorded), code, words);
+  it.each(ROWS)('$what', async ({ ask, code, words, olderWords = words }) => {
+    const isOlder = code === 'INVALID_POSITION' && !isKnown('invalid-position', REFERENCE_VERSION, archiveKind);
+    await expectRefusal(ask(user.archive, recorded), isOlder ? 'GENERIC' : code, isOlder ? olderWords : words);
   });
 
   it('to continue a recording with a stream that does not fit, when it begins', async () => {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isKnown } from './reference-versions.ts';
+import { isKnown, NEWEST_VERSION } from './reference-versions.ts';
 
 const JAVA_MINIMUM = 17;
 /** The sides of archive and cluster need classes that older versions lack. */
@@ -65,6 +65,8 @@ export function peerArguments(referenceVersion: string, mainClass: PeerClass = '
     'java.base/java.util.zip=ALL-UNNAMED',
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
+    // Older drivers refuse response channels without it.
+    ...(referenceVersion === NEWEST_VERSION ? [] : ['-Daeron.enable.experimental.features=true']),
     '-cp',
     `${classes}:${dependencies}`,
     `interop.${mainClass}`,

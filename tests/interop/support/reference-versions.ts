@@ -30,6 +30,7 @@ const FIRST_VERSIONS = {
   'replay-and-stop': '1.49.0',
   'ipc-response': '1.49.0',
   'update-channel': '1.49.0',
+  'invalid-position': '1.51.0',
   'persistent-subscription': '1.51.0',
 } as const;
 

@@ -6,6 +6,7 @@
 import { rmSync } from 'node:fs';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
+import { NEWEST_VERSION, REFERENCE_VERSION } from '../../support/reference-versions.ts';
 import { type ArchiveKind, startArchive } from '../support/archives.ts';
 import { ObservedArchive } from './observed-archive.ts';
 import { RandomSteps } from './random-steps.ts';
@@ -76,7 +77,10 @@ async function compare(seed: number, ours: ObservedArchive, reference: ObservedA
   }
 }
 
-describe('our archive and that of the reference behave alike', () => {
+// Our archive follows the newest release. Older ones have other codes and texts.
+const describeWithNewest = REFERENCE_VERSION === NEWEST_VERSION ? describe : describe.skip;
+
+describeWithNewest('our archive and that of the reference behave alike', () => {
   afterAll(stop);
 
   it.each(Array.from({ length: last - first + 1 }, (_, index) => first + index))(

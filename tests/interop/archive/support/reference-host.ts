@@ -12,7 +12,7 @@ import { peerArguments } from '../../support/reference-jar.ts';
 import { collect, ReferencePeer } from '../../support/reference-peer.ts';
 import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
 
-/** The only version of the reference whose archive is tested. */
+/** The version of the reference whose archive is tested. */
 export const ARCHIVE_VERSION = REFERENCE_VERSION;
 
 export class ReferenceHost {

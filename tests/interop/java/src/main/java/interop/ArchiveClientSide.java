@@ -26,6 +26,7 @@ final class ArchiveClientSide implements AutoCloseable
 {
     /** An error code for which older versions have no constant. */
     private static final int EMPTY_RECORDING = 15;
+    private static final int INVALID_POSITION = 16;
     private interface Operation
     {
         Object run(AeronArchive archive, String[] arguments) throws Exception;
@@ -155,9 +156,9 @@ final class ArchiveClientSide implements AutoCloseable
 
     private static String text(final ArchiveException ex)
     {
-        // The version has no name for this one.
-        final String name = ex.errorCode() == EMPTY_RECORDING ?
-            "EMPTY_RECORDING" : ArchiveException.errorCodeAsString(ex.errorCode());
+        // Not every version has names for these.
+        final String name = ex.errorCode() == EMPTY_RECORDING ? "EMPTY_RECORDING" :
+            ex.errorCode() == INVALID_POSITION ? "INVALID_POSITION" : ArchiveException.errorCodeAsString(ex.errorCode());
         return "errorCode=" + name + " " + ex.getMessage();
     }
 

@@ -10,6 +10,8 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.security.AuthorisationService;
+import io.aeron.security.AuthorisationServiceSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -58,6 +60,14 @@ final class ClusterNodes implements AutoCloseable
         return nodes.get(name).driver.consensusModule().context();
     }
 
+    public static final class AllowAll implements AuthorisationServiceSupplier
+    {
+        public AuthorisationService get()
+        {
+            return AuthorisationService.ALLOW_ALL;
+        }
+    }
+
     /** name, driver directory, node directory, member id, members, number of echo services, then settings as property=value. */
     private String launch(final String[] a)
     {
@@ -66,6 +76,9 @@ final class ClusterNodes implements AutoCloseable
             final int separator = a[i].indexOf('=');
             System.setProperty(a[i].substring(0, separator), a[i].substring(separator + 1));
         }
+        // Older releases take only the name of a class.
+        System.getProperties().replace(
+            "aeron.cluster.authorisation.service.supplier", "ALLOW_ALL", AllowAll.class.getName());
         final String[] endpoints = a[4].split("\\|")[Integer.parseInt(a[3])].split(",");
         final File clusterDir = new File(a[2], "cluster");
         final Node node = new Node();
