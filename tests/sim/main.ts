@@ -21,6 +21,7 @@ const USAGE = `usage: npm run sim -- [--scenario NAME] [--minutes N | --seeds N]
        npm run sim -- --fuzz-minutes N | --fuzz N [--first S]
 
   --scenario NAME    ${Object.keys(SCENARIOS).join(', ')} or all (default)
+  --except NAME      leave out this scenario
   --minutes N        run new seeds for this time, divided among the scenarios (default: ${DEFAULT_MINUTES})
   --seeds N          run this number of seeds for each scenario
   --first S          first seed, or 'random' (default: 1)
@@ -67,6 +68,7 @@ function parse(args: string[]): Options | undefined {
       args,
       options: {
         scenario: { type: 'string', default: 'all' },
+        except: { type: 'string' },
         minutes: { type: 'string' },
         seeds: { type: 'string' },
         first: { type: 'string' },
@@ -77,8 +79,12 @@ function parse(args: string[]): Options | undefined {
         fuzz: { type: 'string' },
       },
     });
-    const scenarios = values.scenario === 'all' ? Object.keys(SCENARIOS) : [values.scenario];
-    if (!scenarios.every((name) => Object.hasOwn(SCENARIOS, name))) {
+    const chosen = values.scenario === 'all' ? Object.keys(SCENARIOS) : [values.scenario];
+    const scenarios = chosen.filter((name) => name !== values.except);
+    if (
+      scenarios.length === 0 ||
+      ![chosen, values.except ?? []].flat().every((name) => Object.hasOwn(SCENARIOS, name))
+    ) {
       return undefined;
     }
     const first = values.first === 'random' ? Date.now() : wholeNumber(values.seed ?? values.first ?? '1');

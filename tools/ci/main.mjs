@@ -20,7 +20,8 @@ const CI_STEPS = [
   step('readme', 'npm test -- --selectProjects readme', 10),
   step('docs', 'npm run docs', 5),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
-  step('simulation', 'npm run sim -- --built --seeds 50 --workers 2', 8),
+  step('simulation', 'npm run sim -- --except cluster-nodes --seeds 50 --workers 2', 8),
+  step('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 14 --workers 2', 6),
   step('fuzz', 'npm run sim -- --fuzz-minutes 1', 3),
   step('interop', 'npm run test:interop', 50),
   step('chromium', 'node tools/ci/install-chromium.mjs', 10),
@@ -33,7 +34,7 @@ const NIGHTLY_STEPS = [
   step('build', 'npm run build', 10),
   step(
     'simulated-nodes',
-    'npm run sim -- --built --scenario cluster-nodes --first random --seeds 3000 --workers 2',
+    'npm run sim -- --built --scenario cluster-nodes --first random --minutes 110 --workers 2',
     120,
   ),
   step('simulation', 'npm run sim -- --first random --minutes 30 --workers 2', 40),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Random runs must notice faults that the cluster once had. Each test undoes a fix, and searches a range of seeds. */
 import { FOLLOWER_CATCHUP } from '@aeron/cluster/consensus/election/follower-states';
+import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { choosePlan, type Plan, SYNC_LEVEL } from './plan.ts';
 import { SwarmRun } from './swarm-run.ts';
 
@@ -10,6 +11,7 @@ const CHEAP: Partial<Plan> = { nodes: 3, serviceCount: 1, clientCount: 1, stepMs
 jest.setTimeout(300_000); // the results do not depend on real time, but a busy machine needs long
 
 let wrongDefaults = {};
+let skipsLogSync = false;
 
 jest.mock('@aeron/cluster/launcher/node-defaults', () => {
   const actual = jest.requireActual('@aeron/cluster/launcher/node-defaults');
@@ -19,21 +21,34 @@ jest.mock('@aeron/cluster/launcher/node-defaults', () => {
   };
 });
 
-afterEach(() => {
-  wrongDefaults = {};
-  jest.restoreAllMocks();
+jest.mock('@aeron/cluster/recordings/archive-calls', () => {
+  const actual = jest.requireActual('@aeron/cluster/recordings/archive-calls');
+  return { ...actual, makeDurable: (...args: unknown[]) => (skipsLogSync ? [] : actual.makeDurable(...args)) };
 });
 
-async function expectFinding(choices: Partial<Plan>, finding: RegExp): Promise<void> {
+function endSabotage(): void {
+  wrongDefaults = {};
+  skipsLogSync = false;
+  jest.restoreAllMocks();
+}
+
+afterEach(endSabotage);
+
+function run(seed: number, choices: Partial<Plan>): Promise<unknown> {
+  return new SwarmRun(seed, { ...choosePlan(seed), ...CHEAP, ...choices }).run();
+}
+
+/** @returns the first seed with that finding. */
+async function expectFinding(choices: Partial<Plan>, finding: RegExp): Promise<number> {
   let failures = '';
-  for (let seed = 1; seed <= MAX_SEED && !finding.test(failures); seed++) {
-    const run = new SwarmRun(seed, { ...choosePlan(seed), ...CHEAP, ...choices }).run();
-    failures += await run.then(
-      () => '',
-      (error) => `${error.message}\n`,
-    );
+  let seed = 0;
+  while (seed < MAX_SEED && !finding.test(failures)) {
+    await run(++seed, choices).catch((error) => {
+      failures += `${error.message}\n`;
+    });
   }
   expect(failures).toMatch(finding);
+  return seed;
 }
 
 it('notices answers that are given before the log is on disk', () => {
@@ -47,4 +62,40 @@ it('notices answers that are given before the log is on disk', () => {
 it('notices a follower that catches up only when the load pauses', () => {
   jest.spyOn(FOLLOWER_CATCHUP as { localStatus(): void }, 'localStatus').mockReturnValue();
   return expectFinding({ faults: ['kill'], delayMs: 25, roundCount: 1 }, /to be ready: .*FOLLOWER_CATCHUP/);
+});
+
+describe('at sync level 0', () => {
+  // A single member is the cheapest cluster, and no repair hides what it has lost.
+  const blackout: Partial<Plan> = {
+    nodes: 1,
+    faults: ['blackout'],
+    snapshotRate: 1,
+    roundCount: 1,
+    delayMs: 1,
+    uptimeMs: 1500, // a member syncs its log within a second of its election
+  };
+
+  it('notices the snapshot of a lost log', async () => {
+    const choices = { ...blackout, messagesPerStep: 1, messageLengths: [16], properties: { [SYNC_LEVEL]: '0' } };
+    skipsLogSync = true;
+    jest.spyOn(RecordingLog.prototype, 'invalidate').mockReturnValue();
+    const seed = await expectFinding(choices, /members have diverged/);
+    endSabotage();
+    await run(seed, choices);
+  });
+
+  it('notices retention that deletes the last durable state', async () => {
+    const properties = {
+      [SYNC_LEVEL]: '0',
+      'aeron.cluster.retention.snapshots': '1',
+      'aeron.cluster.retention.interval': '200ms',
+      'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
+      'aeron.archive.segment.file.length': '64k',
+    };
+    const choices = { ...blackout, messagesPerStep: 4, messageLengths: [7000], properties };
+    skipsLogSync = true;
+    const seed = await expectFinding(choices, /has no intact set of snapshots/);
+    endSabotage();
+    await run(seed, choices);
+  });
 });
