@@ -13,6 +13,7 @@ import * as clusterDigest from '../../packages/codecs/src/cluster/digest.layout.
 import * as clusterFiles from '../../packages/codecs/src/cluster/files.layout.ts';
 import * as clusterLog from '../../packages/codecs/src/cluster/log.layout.ts';
 import * as clusterOwn from '../../packages/codecs/src/cluster/own.layout.ts';
+import * as clusterQuery from '../../packages/codecs/src/cluster/query.layout.ts';
 import * as clusterRetired from '../../packages/codecs/src/cluster/retired.layout.ts';
 import * as clusterService from '../../packages/codecs/src/cluster/service.layout.ts';
 import * as clusterSession from '../../packages/codecs/src/cluster/session.layout.ts';
@@ -40,6 +41,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'log.layout.ts', exports: clusterLog },
   { folder: 'cluster', table: 'own.layout.ts', exports: clusterOwn },
   { folder: 'cluster', table: 'digest.layout.ts', exports: clusterDigest },
+  { folder: 'cluster', table: 'query.layout.ts', exports: clusterQuery },
   { folder: 'cluster', table: 'retired.layout.ts', exports: clusterRetired },
   { folder: 'cluster', table: 'service.layout.ts', exports: clusterService },
   { folder: 'cluster', table: 'session.layout.ts', exports: clusterSession },

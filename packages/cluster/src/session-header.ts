@@ -8,6 +8,12 @@ import { copyOf } from './service/copy-of.ts';
 /** Bytes that precede each application message. After `tryClaim`, write the message behind them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
 
+/**
+ * The time stamp by which a client marks a session message as a query. Every leader replaces the time stamp of ingress, so
+ * one that does not know the mark appends an ordinary message.
+ */
+export const QUERY_MARK = -0x51_55_45_52_59;
+
 /** A header in memory of its own. */
 export function newSessionHeader(): SessionMessageHeaderFlyweight {
   return new SessionMessageHeaderFlyweight()

@@ -30,7 +30,7 @@ import {
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
-import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { newSessionHeader, offerBehind, QUERY_MARK, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
@@ -170,6 +170,19 @@ export class AeronCluster {
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     return this.#offer((publication) => offerBehind(this.#header, publication, message, offset, length));
+  }
+
+  /**
+   * As `offer`, for a message that only reads. The leader gives it to `onQuery` of the service, and the log does not grow. Where
+   * that is not possible, as in a cluster of the reference, it is an ordinary message. It is linearizable either way.
+   */
+  offerQuery(message: MessageBytes | MessageParts): number;
+  /** Offers `length` bytes of `message` as a query, from `offset` on. */
+  offerQuery(message: MessageRange, offset: number, length: number): number;
+  offerQuery(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    const { leadershipTermId, clusterSessionId } = this;
+    queryHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
+    return this.#offer((publication) => offerBehind(queryHeader, publication, message, offset, length));
   }
 
   /**
@@ -342,6 +355,7 @@ export class AeronCluster {
 
 /** For messages of fixed length, which are written and sent in one go. */
 const buffer = AtomicBuffer.allocate(128);
+const queryHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** Options of the Aeron client that a cluster client connects for itself. */

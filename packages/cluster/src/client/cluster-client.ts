@@ -118,7 +118,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       clock: config.platform.clock,
       keyOf,
       onError: config.errorHandler,
-      offer: (message) => this.#link.offer(message),
+      offer: (message, isQuery) => this.#link.offer(message, isQuery),
       obstacle: () => this.#obstacle(),
     });
     const client = this;
@@ -196,10 +196,19 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @returns as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after `close`.
    */
   offer(message: MessageBytes | MessageParts): number {
+    return this.#offer(message, false);
+  }
+
+  /** As `offer`, for a message that only reads: see `query`. */
+  offerQuery(message: MessageBytes | MessageParts): number {
+    return this.#offer(message, true);
+  }
+
+  #offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     if (this.#isClosed) {
       return CLOSED;
     }
-    const result = this.#link.offer(message);
+    const result = this.#link.offer(message, isQuery);
     if (result > 0) {
       this.#polling.wake();
     }
@@ -241,11 +250,35 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     match: RequestKey | ((message: ClusterMessage) => boolean),
     options: ClusterRequestOptions = {},
   ): Promise<ClusterMessage> {
+    return this.#request(message, match, options, false);
+  }
+
+  /**
+   * As a repeatable `request`, for a message that only reads. It sees all that was answered before, and all that this session has
+   * sent before. The leader gives it to `onQuery` of the service, and the log does not grow. Where that is not possible, as in
+   * a cluster of the reference, it is an ordinary message. Its answer can come after those of later requests.
+   *
+   * @throws as `request`.
+   */
+  query(
+    message: MessageBytes | MessageParts,
+    match: RequestKey | ((message: ClusterMessage) => boolean),
+    options: ClusterWaitOptions = {},
+  ): Promise<ClusterMessage> {
+    return this.#request(message, match, options, true);
+  }
+
+  #request(
+    message: MessageBytes | MessageParts,
+    match: RequestKey | ((message: ClusterMessage) => boolean),
+    options: ClusterRequestOptions,
+    isQuery: boolean,
+  ): Promise<ClusterMessage> {
     if (this.#isClosed) {
       return Promise.reject(closedError());
     }
-    const { signal, isRepeatable = false, timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS } = options;
-    const answer = this.#requests.add(message, match, { signal, timeoutMs, isRepeatable });
+    const { signal, isRepeatable = isQuery, timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS } = options;
+    const answer = this.#requests.add(message, match, { signal, timeoutMs, isRepeatable, isQuery });
     if (!this.#isPollDue && this.#requests.size > 0) {
       this.#isPollDue = true;
       this.#polling.wake();

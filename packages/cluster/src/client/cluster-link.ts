@@ -61,8 +61,9 @@ export class ClusterLink {
   }
 
   /** @returns as `Publication.offer`. A message is a sign of life, too. */
-  offer(message: MessageBytes | MessageParts): number {
-    const result = this.session?.offer(message) ?? NOT_CONNECTED;
+  offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
+    const { session } = this;
+    const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;
     this.#hasSent ||= result > 0;
     return result;
   }

@@ -45,6 +45,7 @@ import { DivergenceGuard } from './services/divergence-guard.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
 import { ClientSide } from './sessions/client-side.ts';
+import { Queries } from './sessions/queries.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { StartedMember } from './start/start-member.ts';
 import { StatusDisplay } from './status-display.ts';
@@ -78,6 +79,7 @@ export class ActiveMember {
   readonly #links: MemberLinks;
   readonly #inbox: MemberInbox;
   readonly #clients: ClientSide;
+  readonly #queries: Queries;
   readonly #backups: BackupRequests;
   readonly #divergence: DivergenceGuard;
   readonly #snapshotSchedule: SnapshotSchedule;
@@ -143,18 +145,20 @@ export class ActiveMember {
     this.#toggle = new ControlToggle(counters.controlToggle);
     const { authenticator, authorisationService } = parts;
     const sessionContext = { ...services, view: this.view, state, publisher, authenticator, authorisationService };
-    this.#clients = new ClientSide(sessionContext, () => this.#toggle.tryRequest('SNAPSHOT'));
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
+    const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
+    this.#queries = new Queries(sessionContext, { links: this.#links, serviceLink, hasReferencePeer });
+    this.#clients = new ClientSide(sessionContext, this.#queries, trySnapshot);
     this.#snapshotSchedule = new SnapshotSchedule(services, this.view, trySnapshot);
     this.#divergence = new DivergenceGuard(services, {
       view: this.view,
       digests: parts.digests,
       links: this.#links,
-      hasReferencePeer: () => this.#inbox.hasReferencePeer,
+      hasReferencePeer,
       trySnapshot,
       releaseAnswers: (serviceId, logPosition) => {
-        if (state.timers.expiries.knowsPositions) {
-          serviceLink.send('ReleaseAnswers', { serviceId, logPosition });
+        if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
+          serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // queries can fill the stream
         }
       },
       stepDown: () => this.maintenance.stepDown(-1, { resolve: () => undefined, reject: services.onError }),
@@ -162,6 +166,8 @@ export class ActiveMember {
     this.#backups = new BackupRequests(sessionContext);
     this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, onMessage, {
       ...this.#backups.handlers,
+      ReadHeartbeat: (message) => this.#queries.onHeartbeat(message),
+      ReadHeartbeatAck: (message) => this.#queries.onHeartbeatAck(message),
       ServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'ServiceDigest' }),
       NoServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'NoServiceDigest' }),
     });
@@ -192,6 +198,7 @@ export class ActiveMember {
       this.#actions.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#clients.isIdle &&
+      this.#queries.isIdle &&
       !(isAppending && this.#parts.state.timers.size > 0)
     );
   }
@@ -220,7 +227,7 @@ export class ActiveMember {
     this.#divergence.sendNews(nowNs);
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     publishCommitPosition(this.#context, this.view, this.#commitTopic);
-    return workCount;
+    return workCount + this.#queries.poll(nowNs);
   }
 
   /** What need not be done in each duty cycle: every few milliseconds. */

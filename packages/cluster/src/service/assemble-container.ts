@@ -145,7 +145,7 @@ async function assemble(
     state,
     sessions,
     link,
-    requests: new ModuleRequests(subscription, link, state),
+    requests: new ModuleRequests(subscription, link, { service, callbacks, sessions, state }),
     entries,
     reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
     readiness: new Readiness(counters.problems, plan.notice),

@@ -76,6 +76,16 @@ export interface ClusteredService {
     length: number,
     header: Header,
   ): void;
+  /**
+   * A query of a client, on the leader alone. It may only read the state and answer. The state then holds every message that
+   * was answered before the query was sent, and all earlier messages of this session.
+   *
+   * A query comes through the log to `onSessionMessage` instead if the cluster has a consensus module of the reference, if a service
+   * has no `onQuery`, or if it is too long for the control channel. So both callbacks must be able to answer it.
+   *
+   * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
+   */
+  onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
   /** A timer has expired. @param correlationId of `scheduleTimer`; a bigint beyond 2^53. */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** A leader begins its term. */

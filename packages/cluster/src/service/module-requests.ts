@@ -7,10 +7,10 @@
 import { ControlledAction, ControlledFragmentAssembler, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { LogState } from './cluster.ts';
 import type { ModuleLink } from './module-link.ts';
+import { answerQuery, type QueryParts } from './service-queries.ts';
 
-const FRAGMENT_LIMIT = 10;
+const FRAGMENT_LIMIT = 50;
 
 /** Asks a service to read the log from a channel. */
 export type JoinRequest = ReturnType<JoinLogFlyweight['toObject']>;
@@ -25,9 +25,14 @@ export class ModuleRequests {
   readonly #assembler: ControlledFragmentAssembler;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(subscription: Subscription, link: ModuleLink, state: LogState) {
+  constructor(subscription: Subscription, link: ModuleLink, parts: QueryParts) {
+    const { state } = parts;
     this.#subscription = subscription;
+    let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
+      SessionQuery: (query) => {
+        action = answerQuery(parts, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+      },
       JoinLog: (request) => {
         if (this.join !== undefined) {
           // The consensus module counts one acknowledgement for each request.
@@ -47,12 +52,13 @@ export class ModuleRequests {
       },
     });
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
+      action = ControlledAction.CONTINUE;
       try {
         router.route(buffer, offset, length, undefined);
       } catch (error) {
         this.#failure = { error };
       }
-      return ControlledAction.CONTINUE;
+      return action;
     });
   }
 

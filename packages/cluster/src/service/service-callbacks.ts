@@ -16,6 +16,7 @@ const HANDLES_ENTRY = {
   onSessionMessage: true,
   onTimerEvent: true,
   onNewLeadershipTerm: true,
+  onQuery: false,
   onTakeSnapshot: false,
   onRoleChange: false,
   onTerminate: false,

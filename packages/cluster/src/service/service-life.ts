@@ -16,6 +16,7 @@ import { type ArchiveClientConfig, type ArchiveSession, RecordingPos } from '@ae
 import { openReplay } from '@aeron/archive/internal';
 import { type Aeron, ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
+import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
 import {
@@ -150,6 +151,9 @@ export class ServiceLife {
       failure = toError(error);
     }
     link.postPosition(logPosition);
+    if (this.#parts.service.onQuery !== undefined) {
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId });
+    }
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isClear || undefined);

@@ -15,12 +15,12 @@ interface RequestPort {
   readonly clock: Clock;
   readonly keyOf: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
   readonly onError: ErrorHandler;
-  offer(message: MessageBytes | MessageParts): number;
+  offer(message: MessageBytes | MessageParts, isQuery: boolean): number;
   /** What keeps answers from arriving, as the end of an error text. Empty if nothing is known. */
   obstacle(): string;
 }
 
-type RequestLimits = Pick<PendingRequest, 'signal' | 'timeoutMs' | 'isRepeatable'>;
+type RequestLimits = Pick<PendingRequest, 'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery'>;
 
 export class PendingRequests {
   /** No request expires before this time. */
@@ -44,7 +44,7 @@ export class PendingRequests {
   add(
     message: PendingRequest['message'],
     match: PendingRequest['match'],
-    { signal, timeoutMs, isRepeatable }: RequestLimits,
+    { signal, timeoutMs, isRepeatable, isQuery }: RequestLimits,
   ): Promise<ClusterMessage> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -57,6 +57,7 @@ export class PendingRequests {
         message,
         match,
         isRepeatable,
+        isQuery,
         timeoutMs,
         deadlineNs,
         signal,
@@ -144,7 +145,7 @@ export class PendingRequests {
     let count = 0;
     for (let request = this.#unsent.first; request !== undefined; request = this.#unsent.first) {
       try {
-        if (this.#port.offer(request.message) < 0) {
+        if (this.#port.offer(request.message, request.isQuery) < 0) {
           break;
         }
         (typeof request.match === 'function' ? this.#sentWithPredicate : this.#sentWithKey).push(request);

@@ -11,6 +11,7 @@ export interface PendingRequest {
   readonly message: MessageBytes | MessageParts;
   readonly match: RequestKey | ((message: ClusterMessage) => boolean);
   readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
   readonly timeoutMs: number;
   readonly deadlineNs: number;
   readonly signal: AbortSignal | undefined;

@@ -34,6 +34,8 @@ export interface NewTermEntry {
 export class LogPublisher {
   /** Undefined while the member does not lead. */
   publication: ExclusivePublication | undefined;
+  /** End of the last entry that was appended. */
+  endPosition = 0;
   readonly #claim = new BufferClaim();
   readonly #writer = new MessageWriter();
   readonly #header = new SessionMessageHeaderFlyweight();
@@ -58,7 +60,7 @@ export class LogPublisher {
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
       result = publication.offer(this.#headerBuffer, 0, SESSION_HEADER_LENGTH, payload, offset, length);
     }
-    return positionOf(result);
+    return this.#onResult(result);
   }
 
   appendSessionOpen(fields: ClusterMessageFields<'SessionOpenEvent'>): number | undefined {
@@ -115,7 +117,7 @@ export class LogPublisher {
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
       result = this.publication?.tryClaim(length, this.#claim) ?? 0;
     }
-    return positionOf(result);
+    return this.#onResult(result);
   }
 
   #offer(length: number, bytes: AtomicBuffer | Uint8Array = this.#writer.buffer): number | undefined {
@@ -123,16 +125,20 @@ export class LogPublisher {
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
       result = this.publication?.offer(bytes, 0, length) ?? 0;
     }
-    return positionOf(result);
+    return this.#onResult(result);
   }
-}
 
-/** A closed publication takes nothing, either: the log watch notices it, and the leadership ends. */
-function positionOf(result: number): number | undefined {
-  if (result === MAX_POSITION_EXCEEDED) {
-    throwUnusable();
+  /** A closed publication takes nothing, either: the log watch notices it, and the leadership ends. */
+  #onResult(result: number): number | undefined {
+    if (result === MAX_POSITION_EXCEEDED) {
+      throwUnusable();
+    }
+    if (result <= 0) {
+      return undefined;
+    }
+    this.endPosition = result;
+    return result;
   }
-  return result > 0 ? result : undefined;
 }
 
 /** @cold */

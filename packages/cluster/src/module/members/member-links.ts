@@ -3,6 +3,7 @@
 
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
+import type { ReadHeartbeatFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
@@ -13,6 +14,8 @@ import type { ModuleServices } from '../module-services.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
+
+type ReadMessage = ReadHeartbeatFields & { readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck' };
 
 export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
@@ -34,7 +37,7 @@ export class MemberLinks {
   }
 
   /** Sends without waiting. What can't be sent is dropped. */
-  send(memberId: number, message: MemberMessage | DigestMessage): void {
+  send(memberId: number, message: MemberMessage | DigestMessage | ReadMessage): void {
     this.#writer.send(this.#links.get(memberId)?.publication, message.type, message as never);
   }
 

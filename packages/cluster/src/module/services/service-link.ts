@@ -12,7 +12,7 @@ import {
   type ExclusivePublication,
   type Subscription,
 } from '@aeron/client';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -50,6 +50,7 @@ export class ServiceLink {
   #assembler: ControlledFragmentAssembler | undefined;
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
+  readonly #queryServiceIds = new Set<number>();
 
   private constructor(publication: ExclusivePublication, subscription: Subscription) {
     this.#publication = publication;
@@ -73,7 +74,7 @@ export class ServiceLink {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
       CLUSTER_SCHEMA,
       {
-        ...asControlled(handlers),
+        ...asControlled({ ...handlers, AcceptQueries: ({ serviceId }) => void this.#queryServiceIds.add(serviceId) }),
         SessionMessageHeader: (header, { end }) => {
           // The lower half of the session id: services write their id as an int64.
           const serviceId = header.clusterSessionId;
@@ -91,6 +92,21 @@ export class ServiceLink {
       (buffer, offset, length) =>
         router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
     );
+  }
+
+  /** Of a message to the services. */
+  get maxMessageLength(): number {
+    return this.#publication.maxMessageLength;
+  }
+
+  /** Whether all services have `onQuery`. The module can't tell for which of them a query is meant. */
+  acceptsQueries(serviceCount: number): boolean {
+    return serviceCount > 0 && this.#queryServiceIds.size === serviceCount;
+  }
+
+  /** Posted messages go first. @returns false if the services do not take the query now. */
+  sendQuery(query: SessionQueryFields): boolean {
+    return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
 
   /** Sends what waits, and reads requests. @returns how many fragments were read. */

@@ -16,28 +16,37 @@ import {
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
-import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
+import type { Queries } from './queries.ts';
 import type { SessionContext } from './session-context.ts';
 
 const TEMPLATE_ID_OFFSET = 2;
 const { templateId: SESSION_MESSAGE } = CLUSTER_SCHEMA.messages.SessionMessageHeader;
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
 
+interface RequestTargets {
+  readonly connecting: ConnectingClients;
+  readonly open: OpenClients;
+  readonly queries: Queries;
+}
+
 export class ClientRequests {
   readonly #context: SessionContext;
   readonly #open: OpenClients;
+  readonly #queries: Queries;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #trySnapshot: () => boolean;
 
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
-  constructor(context: SessionContext, connecting: ConnectingClients, open: OpenClients, trySnapshot: () => boolean) {
+  constructor(context: SessionContext, { connecting, open, queries }: RequestTargets, trySnapshot: () => boolean) {
     const nowMs = (): number => context.platform.clock.nanoTime() / NS_PER_MS;
     this.#context = context;
     this.#open = open;
+    this.#queries = queries;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
@@ -87,10 +96,10 @@ export class ClientRequests {
     this.#open.onIngressLost(ingressSessionId);
   }
 
-  /** @returns ABORT if the log has no room: then the message is delivered again. */
+  /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
   #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     const { clusterClock, platform, publisher, state, view } = this.#context;
-    const { leadershipTermId, clusterSessionId } = this.#header.wrap(buffer, offset);
+    const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
     if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return ControlledAction.CONTINUE;
     }
@@ -103,7 +112,12 @@ export class ClientRequests {
     }
     const ids = { leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
-    if (publisher.appendMessage(ids, buffer, payloadOffset, length - SESSION_HEADER_LENGTH) === undefined) {
+    const payloadLength = length - SESSION_HEADER_LENGTH;
+    const isTaken =
+      timestamp === QUERY_MARK && this.#queries.accepts(payloadLength)
+        ? this.#queries.add(clusterSessionId, buffer, payloadOffset, payloadLength)
+        : publisher.appendMessage(ids, buffer, payloadOffset, payloadLength) !== undefined;
+    if (!isTaken) {
       return ControlledAction.ABORT;
     }
     state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);

@@ -5,6 +5,7 @@ import { ClientRequests } from './client-requests.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
+import type { Queries } from './queries.ts';
 import type { SessionContext } from './session-context.ts';
 
 export class ClientSide {
@@ -13,10 +14,13 @@ export class ClientSide {
   readonly #ingress: Ingress;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(context: SessionContext, trySnapshot: () => boolean) {
+  constructor(context: SessionContext, queries: Queries, trySnapshot: () => boolean) {
     this.#open = new OpenClients(context);
     this.#connecting = new ConnectingClients(context, (client) => this.#open.add(client));
-    this.#ingress = new Ingress(context, new ClientRequests(context, this.#connecting, this.#open, trySnapshot));
+    this.#ingress = new Ingress(
+      context,
+      new ClientRequests(context, { connecting: this.#connecting, open: this.#open, queries }, trySnapshot),
+    );
   }
 
   /** Whether no client is connecting, or waits for a session event. */
