@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sessions between the real client and real members. */
 import { once } from 'node:events';
-import type { Authenticator } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR, type Authenticator, NULL_CREDENTIALS, type Publication } from '@aeron/client';
 import { AeronCluster, AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
-import { simulate } from '@aeron/cluster/testing';
+import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
@@ -30,6 +30,20 @@ function secured() {
     text(principal) === 'admin';
   return { authenticator, authorisationService: { isAuthorised } };
 }
+
+const ingressOf = (nodeId: number): string => `aeron:udp?endpoint=node${nodeId}:${9002 + 100 * nodeId}|term-length=64k`;
+
+/** Sends messages in the name of the first session. */
+const forger =
+  (cluster: Pick<SimulatedCluster, 'advance' | 'leader'>, publication: Publication) =>
+  async (name: keyof typeof CLUSTER_SCHEMA.messages, fields: object = {}) => {
+    const buffer = AtomicBuffer.allocate(64);
+    const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
+    const leadershipTermId = cluster.leader?.leadershipTermId;
+    message.set({ leadershipTermId, clusterSessionId: 1, correlationId: 1, ...fields } as never);
+    await publication.offerAsync(buffer.subarray(0, buffer.capacity));
+    await cluster.advance(50);
+  };
 
 it('clients are authenticated, and the next leader knows what each may do', () =>
   simulate({ service, module: secured }, async (cluster) => {
@@ -63,14 +77,7 @@ it('a stranger who guesses the id of a session can neither answer its challenge,
   simulate({ service, nodes: 1, module: secured }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const admin = await cluster.connect(as('admin'));
-    const stranger = await admin.aeron.addExclusivePublication('aeron:udp?endpoint=node0:9002|term-length=64k', 101);
-    const forge = async (name: keyof typeof CLUSTER_SCHEMA.messages, fields: object = {}) => {
-      const buffer = AtomicBuffer.allocate(64);
-      const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
-      message.set({ leadershipTermId: 0, clusterSessionId: 1, correlationId: 1, ...fields } as never);
-      await stranger.offerAsync(buffer.subarray(0, buffer.capacity));
-      await cluster.advance(50);
-    };
+    const forge = forger(cluster, await admin.aeron.addExclusivePublication(ingressOf(0), 101));
     await forge('SessionMessageHeader', { timestamp: 0n });
     await forge('AdminRequest', { requestType: AdminRequestType.SNAPSHOT, payload: new Uint8Array(0) });
     await cluster.advance(300);
@@ -90,16 +97,77 @@ it('a stranger who guesses the id of a session can neither answer its challenge,
     expect(connecting.poll()?.clusterSessionId).toBe(2);
   }));
 
-it('challenge, session event and admin response have all 64 bits of the correlation id', () =>
-  simulate({ service, nodes: 1, module: secured }, async (cluster) => {
-    const client = await cluster.connect(as('admin'));
-    let nextId = 2n ** 63n - 1n;
-    client.aeron.nextCorrelationId = () => nextId-- as never;
-    await client.requestSnapshot();
-    const connecting = new AsyncConnect(client.aeron, client.config);
+it('a stranger who is the first to name a session to a new leader does not get it', () =>
+  simulate({ service, module: secured }, async (cluster) => {
+    const { aeron, config } = await cluster.connect(as('guest'));
+    const connecting = new AsyncConnect(aeron, { ...config, ...as('admin') } as typeof config);
     await cluster.until(() => connecting.poll() !== undefined);
-    expect(connecting.poll()?.correlationId).toBe(nextId + 1n);
+    // It follows the leader only when it is polled.
+    const admin = new AeronCluster(aeron, config, { onMessage: () => undefined }, connecting.poll() as OpenedSession);
+    await cluster.leader?.stop();
+    const leader = await cluster.awaitLeader();
+    const forge = forger(cluster, await aeron.addExclusivePublication(ingressOf(leader.id), 101));
+    const { clusterSessionId } = admin;
+    await forge('ChallengeResponse', { clusterSessionId, encodedCredentials: new Uint8Array(0) });
+    await forge('SessionMessageHeader', { clusterSessionId, timestamp: 0n });
+    expect(leader.service.count).toBe(0);
+
+    await cluster.until(() => admin.pollEgress() >= 0 && admin.leaderMemberId === leader.id && admin.offer('mine') > 0);
+    await cluster.until(() => leader.service.count === 1, 1000);
   }));
+
+it('a stranger over UDP is not taken for a client over IPC whose publication has the same session id', () =>
+  simulate(
+    { service, nodes: 1, module: secured, properties: { 'aeron.cluster.ingress.ipc.allowed': 'true' } },
+    async (cluster) => {
+      const node = await cluster.awaitLeader();
+      const local = { aeron: node.aeron, ingressChannel: 'aeron:ipc?session-id=77', egressChannel: 'aeron:ipc' };
+      const admin = await AeronCluster.connect({ onMessage: () => undefined }, { ...as('admin'), ...local });
+      const { aeron } = await cluster.connect(as('guest'));
+      const stranger = await aeron.addExclusivePublication(`${ingressOf(0)}|session-id=77`, 101);
+      await forger(cluster, stranger)('SessionMessageHeader', { timestamp: 0n });
+      expect(node.service.count).toBe(0);
+      admin.offer('mine');
+      await cluster.until(() => node.service.count === 1, 1000);
+    },
+  ));
+
+it('a leader that knows a session only from a snapshot does not authorise it as nobody', () => {
+  const isAuthorised = (_schema: number, _action: number, _type: unknown, who: Uint8Array) => text(who) !== 'guest';
+  const module = () => ({ ...secured(), authorisationService: { isAuthorised } });
+  return simulate({ service, module }, async (cluster) => {
+    const guest = await cluster.connect(as('guest'));
+    await cluster.snapshot();
+    const leader = await cluster.awaitLeader();
+    for (const node of cluster.nodes.filter((each) => each !== leader)) {
+      await node.stop();
+      node.start();
+      await cluster.until(() => node.isReady);
+    }
+    await Promise.all([once(guest, 'leaderChanged'), leader.stop()]);
+    await expect(guest.requestSnapshot()).rejects.toThrow(/UNAUTHORISED_ACCESS.*connect again/);
+  });
+});
+
+it.each([2n ** 63n - 1n, -(2n ** 63n) + 9n])(
+  'challenge, session event and admin response have all 64 bits of the correlation id %s',
+  (firstId) => {
+    const module = () => ({
+      ...secured(),
+      authenticator: { ...secured().authenticator, onChallengedSession: ALLOW_ALL_AUTHENTICATOR.onChallengedSession },
+      authorisationService: { isAuthorised: () => true },
+    });
+    return simulate({ service, nodes: 1, module }, async (cluster) => {
+      const client = await cluster.connect({ credentialsSupplier: NULL_CREDENTIALS });
+      let nextId = firstId;
+      client.aeron.nextCorrelationId = () => nextId-- as never;
+      await client.requestSnapshot();
+      const connecting = new AsyncConnect(client.aeron, client.config);
+      await cluster.until(() => connecting.poll() !== undefined);
+      expect(connecting.poll()?.correlationId).toBe(nextId + 1n);
+    });
+  },
+);
 
 it('at the limit of sessions, a client may replace only its own', () =>
   simulate(

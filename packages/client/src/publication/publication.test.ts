@@ -301,11 +301,11 @@ describe.each<Kind>(['concurrent', 'exclusive'])('a %s publication', (kind) => {
       expect(claim).toMatchObject({ length: 10, isActive: true, flags: 0xc0, headerType: 1 });
       claim.buffer.putAscii(claim.offset, '0123456789');
       expect(fixture.read()).toEqual([]);
-      claim.reservedValue = -3n;
-      expect(claim.reservedValue).toBe(-3n);
+      claim.reservedValue = 3n - 2n ** 63n;
+      expect(claim.reservedValue).toBe(3n - 2n ** 63n);
       claim.commit();
       expect(claim.isActive).toBe(false);
-      expect(fixture.read()).toMatchObject([{ text: '0123456789', reservedValue: -3n }]);
+      expect(fixture.read()).toMatchObject([{ text: '0123456789', reservedValue: 3n - 2n ** 63n }]);
     });
 
     it('hides an aborted message from subscribers, and does not reuse its space', () => {

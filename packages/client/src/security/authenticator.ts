@@ -27,18 +27,19 @@ export interface SessionProxy {
  * decision may wait for something outside. They must never block.
  *
  * A method may be `async`: the client then waits for its promise. A throw or a rejected promise refuses the client,
- * also after `authenticate` in the same call.
+ * also after `authenticate` in the same call. So does an `Error` as a result, or `false` as the result of a method that
+ * receives credentials.
  *
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
-  /** A client wants to connect. Its credentials are kept until the session can be answered. */
+  /** A client wants to connect. Forget what you know about this id: a restarted server uses ids again. */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /** A client has answered a challenge. */
+  /** A client has answered a challenge. Further answers to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
   /** The session can be answered: authenticate, challenge or reject it, or wait for the next call. */
   onConnectedSession(session: SessionProxy, nowMs: number): void;
-  /** As `onConnectedSession`, for a session that was challenged. */
+  /** As `onConnectedSession`, for a session that has answered its challenge. */
   onChallengedSession(session: SessionProxy, nowMs: number): void;
 }
 

@@ -2,10 +2,13 @@
 /** Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal. */
 import { AeronError, type ErrorHandler, isApproved, toError } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
-import type { AuthorisationService } from './authorisation-service.ts';
+import { ALLOW_ALL, type AuthorisationService } from './authorisation-service.ts';
 
 /** The same service, but it never throws, and authorises only what `service` answers with `true`. */
 export function failClosed(service: AuthorisationService, onError: ErrorHandler): AuthorisationService {
+  if (service === ALLOW_ALL) {
+    return service;
+  }
   return {
     isAuthorised: (...request) => isApproved('isAuthorised', () => service.isAuthorised(...request), onError),
   };
@@ -19,7 +22,8 @@ export interface AuthenticationContext {
 
 /**
  * The authentication of one session. A client is admitted only after every call of the authenticator about it has
- * ended well, including the call that accepted it. A refusal is final.
+ * ended well, including the call that accepted it. A refusal is final. Each challenge allows one answer, and the
+ * authenticator is not asked for a decision before that answer.
  */
 export class Authentication {
   readonly #context: AuthenticationContext;
@@ -29,6 +33,7 @@ export class Authentication {
   #principal: Uint8Array | undefined;
   #isRefused = false;
   #isChallenged = false;
+  #isAwaitingResponse = false;
   #pendingCallCount = 0;
 
   constructor(context: AuthenticationContext, session: SessionProxy) {
@@ -39,6 +44,7 @@ export class Authentication {
       challenge: (bytes) => {
         const isSent = this.#checkBytes('challenge', bytes) && !this.#isDecided && session.challenge(bytes);
         this.#isChallenged ||= isSent;
+        this.#isAwaitingResponse ||= isSent;
         return isSent;
       },
       authenticate: (bytes) => {
@@ -54,20 +60,23 @@ export class Authentication {
   }
 
   onConnectRequest(encodedCredentials: Uint8Array): void {
-    const { sessionId } = this.#session;
-    this.#call((authenticator, nowMs) => authenticator.onConnectRequest(sessionId, encodedCredentials, nowMs));
+    this.#call('onConnectRequest', this.#session.sessionId, encodedCredentials);
   }
 
-  onChallengeResponse(encodedCredentials: Uint8Array): void {
-    const { sessionId } = this.#session;
-    this.#call((authenticator, nowMs) => authenticator.onChallengeResponse(sessionId, encodedCredentials, nowMs));
+  /** @returns false if no challenge waits for an answer. Then the authenticator does not see the credentials. */
+  onChallengeResponse(encodedCredentials: Uint8Array): boolean {
+    if (!this.#isAwaitingResponse) {
+      return false;
+    }
+    this.#isAwaitingResponse = false;
+    this.#call('onChallengeResponse', this.#session.sessionId, encodedCredentials);
+    return true;
   }
 
   /** Asks for a decision, and passes it to the session. Call it while the session is connected and undecided. */
   poll(): void {
-    if (!this.#isDecided && this.#pendingCallCount === 0) {
-      const method = this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession';
-      this.#call((authenticator, nowMs) => authenticator[method](this.#proxy, nowMs));
+    if (!this.#isDecided && !this.#isAwaitingResponse && this.#pendingCallCount === 0) {
+      this.#call(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
     }
     if (this.#isRefused) {
       this.#session.reject();
@@ -80,18 +89,35 @@ export class Authentication {
     return this.#isRefused || this.#principal !== undefined;
   }
 
-  #call(call: (authenticator: Authenticator, nowMs: number) => unknown): void {
+  #call(method: keyof Authenticator, ...given: [SessionProxy] | [number, Uint8Array]): void {
+    const { authenticator, platform } = this.#context;
     try {
-      const result = call(this.#context.authenticator, this.#context.platform.clock.epochMs());
+      const result: unknown = Reflect.apply(authenticator[method], authenticator, [...given, platform.clock.epochMs()]);
       if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function') {
         this.#pendingCallCount++;
         Promise.resolve(result).then(
-          () => this.#pendingCallCount--,
+          (value) => {
+            this.#pendingCallCount--;
+            this.#checkResult(method, value);
+          },
           (error) => this.#fail(error),
         );
+      } else {
+        this.#checkResult(method, result);
       }
     } catch (error) {
       this.#fail(error);
+    }
+  }
+
+  /** The other methods may pass on the result of `challenge`, whose `false` only means "not yet". */
+  #checkResult(method: keyof Authenticator, result: unknown): void {
+    if (result instanceof Error) {
+      this.#fail(result);
+    } else if (result === false && (method === 'onConnectRequest' || method === 'onChallengeResponse')) {
+      this.#fail(
+        new AeronError('AUTHENTICATION_REJECTED', `client refused: ${method} returned false`, { category: 'WARN' }),
+      );
     }
   }
 

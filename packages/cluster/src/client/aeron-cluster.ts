@@ -66,6 +66,7 @@ export class AeronCluster {
   readonly aeron: Aeron;
   readonly config: ClusterClientConfig;
   readonly clusterSessionId: number;
+  readonly #correlationId: number | bigint;
   readonly #listener: EgressListener;
   readonly #egress: EgressStream;
   readonly #newLeaderTimeoutNs: number;
@@ -83,6 +84,7 @@ export class AeronCluster {
     this.aeron = aeron;
     this.config = config;
     this.clusterSessionId = clusterSessionId;
+    this.#correlationId = session.correlationId;
     this.#listener = listener;
     this.#egress = new EgressStream(session.subscription, clusterSessionId, listener, {
       onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
@@ -321,6 +323,7 @@ export class AeronCluster {
       this.aeron,
       this.config,
       this.config.channels.endpoints === undefined ? undefined : endpoint,
+      { clusterSessionId: this.clusterSessionId, correlationId: this.#correlationId },
     );
     this.#egress.dropIncomplete();
     this.#listener.onNewLeader?.(leader);

@@ -146,9 +146,8 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array): void {
-    if (this.#state.current === 'CHALLENGED') {
+    if (this.#state.current === 'CHALLENGED' && this.authentication.onChallengeResponse(encodedCredentials)) {
       this.#correlationId = correlationId;
-      this.authentication.onChallengeResponse(encodedCredentials);
     }
   }
 

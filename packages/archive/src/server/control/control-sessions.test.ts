@@ -83,6 +83,31 @@ describe('authentication', () => {
     expect(code).toBe(expected);
   });
 
+  it('does not ask the authenticator about a client that has not answered its challenge', async () => {
+    const stage = await ArchiveStage.open({
+      authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession: (s) => s.challenge(bytes('question')) },
+    });
+    const client = await RawArchiveClient.open(stage);
+    await client.challengeTo(client.offerConnect());
+    await stage.advance(500);
+    client.poll();
+    expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
+  });
+
+  it('takes one answer for each challenge', async () => {
+    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const client = await RawArchiveClient.open(stage);
+    client.controlSessionId = Number((await client.challengeTo(client.offerConnect())).controlSessionId);
+    for (const answer of ['guess', 'answer']) {
+      client.send('ChallengeResponse', { encodedCredentials: bytes(answer) });
+    }
+    await stage.advance(100);
+    client.poll();
+    expect(client.received.find(({ name }) => name === 'ControlResponse')).toMatchObject({
+      fields: { errorMessage: 'authentication rejected' },
+    });
+  });
+
   it('passes the old connect request through the authenticator', async () => {
     const client = await RawArchiveClient.open(await ArchiveStage.open({ authenticator }));
     expect(await client.sendPlainConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
@@ -98,6 +123,8 @@ describe('authentication', () => {
     ],
     ['accepts after it refused', () => ({ onConnectedSession: (s) => [s.reject(), s.authenticate(bytes('a'))] })],
     ['gives no principal', () => ({ onConnectedSession: (s) => s.authenticate('admin' as never) })],
+    ['returns false', () => ({ onConnectRequest: () => false })],
+    ['resolves with an error', () => ({ onConnectRequest: async () => new Error('unknown user') })],
     ['lacks a method', () => ({ onConnectRequest: undefined as never })],
   ])('refuses the client if the authenticator %s', async (_name, methods) => {
     const stage: ArchiveStage = await ArchiveStage.open({

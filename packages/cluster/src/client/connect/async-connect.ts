@@ -14,6 +14,7 @@ import {
   ControlledAction,
   ControlledFragmentAssembler,
   type Image,
+  NULL_CREDENTIALS,
   type Publication,
   type Subscription,
 } from '@aeron/client';
@@ -22,6 +23,7 @@ import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluste
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { SessionName } from '../../state/replaced-session.ts';
+import { newSessionSecret } from '../../state/session-secret.ts';
 import { loopbackAdvice } from '../config/cluster-channels.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import type { ClusterSessionEvent } from '../egress/egress-listener.ts';
@@ -172,7 +174,7 @@ export class AsyncConnect {
     subscription: Subscription,
     responseChannel: string,
   ): Task<Answer | undefined, ConnectStep> {
-    const correlationId = this.#aeron.nextCorrelationId();
+    const correlationId = this.#nextCorrelationId();
     const request = { correlationId, responseChannel, replaced: this.#replaced };
     const isSent = yield* this.#send('SEND_CONNECT_REQUEST', publication, () =>
       offerConnectRequest(publication, this.#config, request),
@@ -183,13 +185,18 @@ export class AsyncConnect {
     while (answer?.challenge !== undefined) {
       const { clusterSessionId, encodedChallenge } = answer.challenge;
       const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
-      const nextCorrelationId = this.#aeron.nextCorrelationId();
+      const nextCorrelationId = this.#nextCorrelationId();
       yield* this.#send('SEND_CHALLENGE_RESPONSE', publication, () =>
         offerChallengeResponse(publication, nextCorrelationId, { clusterSessionId, encodedCredentials }),
       );
       answer = yield* this.#awaitAnswer('AWAIT_CHALLENGE_RESPONSE', publication, subscription, nextCorrelationId);
     }
     return answer;
+  }
+
+  #nextCorrelationId(): number {
+    const { credentialsSupplier, platform } = this.#config;
+    return credentialsSupplier === NULL_CREDENTIALS ? this.#aeron.nextCorrelationId() : newSessionSecret(platform.host);
   }
 
   /** @returns false if the member has gone. */

@@ -8,9 +8,13 @@ import type { Aeron, Publication } from '@aeron/client';
 import { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
+import type { SessionName } from '../../state/replaced-session.ts';
+import { isSessionSecret } from '../../state/session-secret.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
+import { offerChallengeResponse } from './session-request.ts';
 
 const RETRY_DELAY_NS = 250_000_000;
+const NO_CREDENTIALS = new Uint8Array(0);
 
 export class MemberIngress {
   readonly channel: string;
@@ -22,9 +26,15 @@ export class MemberIngress {
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
+  /** The session whose secret the member has yet to be shown. */
+  #unproven: SessionName | undefined;
 
-  /** @param endpoint of the member; undefined if the ingress channel reaches it as it is. */
-  constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string) {
+  /**
+   * @param endpoint of the member; undefined if the ingress channel reaches it as it is.
+   * @param continued the session that goes on with this member.
+   */
+  constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
+    this.#unproven = isSessionSecret(continued?.correlationId) ? continued : undefined;
     this.#aeron = aeron;
     this.#config = config;
     this.endpoint = endpoint;
@@ -35,7 +45,7 @@ export class MemberIngress {
     this.channel = uri.toString();
   }
 
-  /** The publication, as soon as it is there. It may not be connected yet. */
+  /** The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet. */
   poll(): Publication | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#publication === undefined && nowNs >= this.#retryAtNs) {
@@ -48,7 +58,7 @@ export class MemberIngress {
         this.#retryAtNs = nowNs + RETRY_DELAY_NS;
       }
     }
-    return this.#publication;
+    return this.#unproven === undefined ? this.#publication : this.#prove(this.#unproven);
   }
 
   close(): void {
@@ -56,6 +66,16 @@ export class MemberIngress {
     this.#pending = undefined;
     this.#publication = undefined;
     this.#retryAtNs = Number.POSITIVE_INFINITY;
+  }
+
+  #prove({ clusterSessionId, correlationId }: SessionName): Publication | undefined {
+    const publication = this.#publication;
+    const proof = { clusterSessionId, encodedCredentials: NO_CREDENTIALS };
+    if (publication?.isConnected !== true || offerChallengeResponse(publication, correlationId, proof) < 0) {
+      return undefined;
+    }
+    this.#unproven = undefined;
+    return publication;
   }
 
   #add(): PendingResource<Publication> {

@@ -50,7 +50,7 @@ export function offerConnectRequest(
 /** @returns as `Publication.offer`. */
 export function offerChallengeResponse(
   publication: Publication,
-  correlationId: number,
+  correlationId: number | bigint,
   { clusterSessionId, encodedCredentials }: ChallengeFacts,
 ): number {
   const length = ChallengeResponseFlyweight.computeLength(encodedCredentials.length);

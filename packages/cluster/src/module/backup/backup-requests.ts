@@ -4,6 +4,7 @@
  *
  * @source aeron-cluster/SessionManager
  */
+import type { Header, Image } from '@aeron/client';
 import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import type { SbeHandlers } from '@aeron/codecs/sbe';
@@ -41,19 +42,19 @@ export class BackupRequests {
   /** Negative, unlike those of clients. They differ, so that an authenticator can't take one sender for another. */
   #nextSessionId = -2;
 
-  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, unknown, void> = {
-    BackupQuery: (message) => {
+  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {
+    BackupQuery: (message, header) => {
       const fields = message.toObject();
       const logPosition = fields.logPosition >= 0 ? fields.logPosition : Number.POSITIVE_INFINITY;
-      this.#add('BackupQuery', fields, (client) => this.#answerQuery(client, logPosition));
+      this.#add('BackupQuery', fields, header, (client) => this.#answerQuery(client, logPosition));
     },
-    HeartbeatRequest: (message) =>
-      this.#add('HeartbeatRequest', message.toObject(), ({ stream, correlationId }) =>
+    HeartbeatRequest: (message, header) =>
+      this.#add('HeartbeatRequest', message.toObject(), header, ({ stream, correlationId }) =>
         stream.send('HeartbeatResponse', { correlationId }),
       ),
-    StandbySnapshot: (message) => {
+    StandbySnapshot: (message, header) => {
       const fields = message.toObject();
-      this.#add('StandbySnapshot', fields, (client) => {
+      this.#add('StandbySnapshot', fields, header, (client) => {
         const detail = this.#standby.add(
           fields.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
         );
@@ -61,10 +62,10 @@ export class BackupRequests {
         return detail === undefined;
       });
     },
-    ChallengeResponse: (message) => {
+    ChallengeResponse: (message, header) => {
       const { clusterSessionId, correlationId, encodedCredentials } = message.toObject();
       const client = this.#pending.find((each) => each.client.sessionId === clusterSessionId)?.client;
-      client?.onChallengeResponse(correlationId, encodedCredentials);
+      client?.onChallengeResponse(correlationId, encodedCredentials, (header.context as Image).correlationId);
     },
   };
 
@@ -98,15 +99,16 @@ export class BackupRequests {
     return this.#context.platform.clock.nanoTime() / NS_PER_MS;
   }
 
-  #add(name: PendingRequest['name'], fields: RequestFields, serve: PendingRequest['serve']): void {
+  #add(name: PendingRequest['name'], fields: RequestFields, header: Header, serve: PendingRequest['serve']): void {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
     const { config } = this.#context;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
+    const imageId = (header.context as Image).correlationId;
     const client = new ConnectingClient(
       this.#context,
-      { ...fields, clusterSessionId: this.#nextSessionId--, ingressSessionId: 0, clientInfo: name },
+      { ...fields, clusterSessionId: this.#nextSessionId--, imageId, clientInfo: name },
       new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );
@@ -130,9 +132,7 @@ export class BackupRequests {
       );
     }
     if (principal === undefined) {
-      if (!client.isAwaitingResponse) {
-        client.authentication.poll();
-      }
+      client.authentication.poll();
       return false;
     }
     if (

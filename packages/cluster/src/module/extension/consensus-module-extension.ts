@@ -21,6 +21,7 @@ export interface ConsensusModuleExtension {
   onStart?(control: ConsensusModuleControl, snapshot: readonly Buffer[] | undefined): void;
   /**
    * The leader has received a message. Anybody can send one, so check it, and do not change the replicated state here.
+   * The authenticator does not guard this call: anybody who reaches the ingress channel can send such a message.
    *
    * @returns false to get the same message again, as when `append` has no room.
    */

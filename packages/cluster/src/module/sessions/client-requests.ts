@@ -5,7 +5,7 @@
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
-import { ALLOW_ALL_AUTHENTICATOR, ControlledAction, type Header, type Image } from '@aeron/client';
+import { ALLOW_ALL, ALLOW_ALL_AUTHENTICATOR, ControlledAction, type Header, type Image } from '@aeron/client';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -17,6 +17,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import { isSessionSecret } from '../../state/session-secret.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
@@ -24,6 +25,7 @@ import type { Queries } from './queries.ts';
 import type { SessionContext } from './session-context.ts';
 
 const TEMPLATE_ID_OFFSET = 2;
+const NO_PRINCIPAL = new Uint8Array(0);
 const { templateId: SESSION_MESSAGE } = CLUSTER_SCHEMA.messages.SessionMessageHeader;
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
 
@@ -51,8 +53,12 @@ export class ClientRequests {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
         const { encodedCredentials, ...request } = message.toObject();
-        const { sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
-        connecting.onConnectRequest({ ...request, ingressSessionId, sourceIdentity }, encodedCredentials, nowMs());
+        const { correlationId: imageId, sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
+        connecting.onConnectRequest(
+          { ...request, imageId, ingressSessionId, sourceIdentity },
+          encodedCredentials,
+          nowMs(),
+        );
       },
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
@@ -62,11 +68,15 @@ export class ClientRequests {
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           context.state.sessions.onActivity(clusterSessionId, nowMs());
-          open.onHeard(clusterSessionId, header.sessionId);
+          open.onHeard(clusterSessionId, imageIdOf(header));
         }
       },
       ChallengeResponse: (message, header) => {
-        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, header.sessionId);
+        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
+        // An open session shows its secret to a new leader in this message.
+        if (context.state.sessions.get(message.clusterSessionId)?.correlationId === message.correlationId) {
+          open.onHeard(message.clusterSessionId, imageIdOf(header));
+        }
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
     });
@@ -92,8 +102,8 @@ export class ClientRequests {
     return ControlledAction.CONTINUE;
   }
 
-  onIngressLost(ingressSessionId: number): void {
-    this.#open.onIngressLost(ingressSessionId);
+  onIngressLost(imageId: number): void {
+    this.#open.onIngressLost(imageId);
   }
 
   /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
@@ -121,7 +131,7 @@ export class ClientRequests {
       return ControlledAction.ABORT;
     }
     state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
-    this.#open.onHeard(clusterSessionId, header.sessionId);
+    this.#open.onHeard(clusterSessionId, imageIdOf(header));
     return ControlledAction.CONTINUE;
   }
 
@@ -146,14 +156,20 @@ export class ClientRequests {
     return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
 
-  /** Session ids are easy to guess. So with an authenticator, a session is bound to one publication for each term. */
+  /**
+   * Session ids are easy to guess. So with an authenticator, a session is bound to one publication for each term. After an
+   * election that is the one which shows the session's secret. A client of the reference has none, so there it is the first.
+   */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
-    const { authenticator, onError } = this.#context;
+    const { authenticator, onError, state } = this.#context;
     if (authenticator === ALLOW_ALL_AUTHENTICATOR) {
       return true;
     }
-    const ownerId = this.#open.get(clusterSessionId)?.ingressSessionId;
-    if (ownerId === undefined || ownerId === header.sessionId) {
+    const ownerId = this.#open.get(clusterSessionId)?.imageId;
+    if (
+      ownerId === imageIdOf(header) ||
+      (ownerId === undefined && !isSessionSecret(state.sessions.get(clusterSessionId)?.correlationId))
+    ) {
       return true;
     }
     const text = `ingress ignored, because its session belongs to another publication: clusterSessionId=${clusterSessionId}`;
@@ -178,16 +194,30 @@ export class ClientRequests {
     });
   }
 
-  #answerAdminRequest(requestType: number, principal: Uint8Array): [keyof typeof AdminResponseCode, string] {
-    const { authorisationService } = this.#context;
+  #answerAdminRequest(
+    requestType: number,
+    principal: Uint8Array | undefined,
+  ): [keyof typeof AdminResponseCode, string] {
+    const { authenticator, authorisationService } = this.#context;
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }
-    if (!authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal)) {
+    // An empty principal would slip past a rule that forbids something to one principal.
+    if (principal === undefined && authenticator !== ALLOW_ALL_AUTHENTICATOR && authorisationService !== ALLOW_ALL) {
+      return [
+        'UNAUTHORISED_ACCESS',
+        'The leader knows this session only from a snapshot, which has no principal: connect again',
+      ];
+    }
+    if (!authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal ?? NO_PRINCIPAL)) {
       return ['UNAUTHORISED_ACCESS', 'Execution of the SNAPSHOT request was not authorised'];
     }
     return this.#trySnapshot()
       ? ['OK', '']
       : ['ERROR', 'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state'];
   }
+}
+
+function imageIdOf(header: Header): number {
+  return (header.context as Image).correlationId;
 }

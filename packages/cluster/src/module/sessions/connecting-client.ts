@@ -21,8 +21,10 @@ export interface ConnectRequest {
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** By which the client's messages are told from those of others. */
-  readonly ingressSessionId: number;
+  /** Correlation id of the image that has brought the request. It tells the client's messages from those of others. */
+  readonly imageId: number;
+  /** Of that image. It names no sender: a publication may choose it, and UDP and IPC may have the same. */
+  readonly ingressSessionId?: number;
   readonly clientInfo: string;
   /** The address from which the client sends. */
   readonly sourceIdentity?: string;
@@ -39,8 +41,6 @@ export class ConnectingClient implements SessionProxy {
   /** Who the client is, once it is authenticated. */
   principal: Uint8Array | undefined;
   isChallenged = false;
-  /** Whether the authenticator waits for the answer to its challenge. */
-  isAwaitingResponse = false;
   /** For the event log. */
   loggedState: SessionState = 'CONNECTING';
 
@@ -56,11 +56,10 @@ export class ConnectingClient implements SessionProxy {
     return this.request.clusterSessionId;
   }
 
-  onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array): void {
-    if (this.isAwaitingResponse) {
-      this.isAwaitingResponse = false;
+  /** Only the publication that has sent the request may answer. */
+  onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array, imageId: number): void {
+    if (imageId === this.request.imageId && this.authentication.onChallengeResponse(encodedCredentials)) {
       this.correlationId = correlationId;
-      this.authentication.onChallengeResponse(encodedCredentials);
     }
   }
 
@@ -68,7 +67,6 @@ export class ConnectingClient implements SessionProxy {
     const { correlationId, sessionId: clusterSessionId } = this;
     const isSent = this.stream.send('Challenge', { correlationId, clusterSessionId, encodedChallenge });
     this.isChallenged ||= isSent;
-    this.isAwaitingResponse ||= isSent;
     return isSent;
   }
 

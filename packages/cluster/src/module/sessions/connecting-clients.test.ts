@@ -22,7 +22,7 @@ it('an authenticator that fails does not stop the leader', () => {
     correlationId: 1,
     responseStreamId: 102,
     responseChannel: 'no channel',
-    ingressSessionId: 5,
+    imageId: 5,
     clientInfo: '',
     version: CLUSTER_PROTOCOL_VERSION,
   };

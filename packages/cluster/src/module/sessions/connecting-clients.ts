@@ -63,12 +63,10 @@ export class ConnectingClients {
   onChallengeResponse(
     response: { readonly clusterSessionId: number; readonly correlationId: number | bigint },
     encodedCredentials: Uint8Array,
-    ingressSessionId: number,
+    imageId: number,
   ): void {
     const client = this.#clients.find(({ sessionId }) => sessionId === response.clusterSessionId);
-    if (client?.request.ingressSessionId === ingressSessionId) {
-      client.onChallengeResponse(response.correlationId, encodedCredentials);
-    }
+    client?.onChallengeResponse(response.correlationId, encodedCredentials, imageId);
   }
 
   /** @returns how many clients got their answer. */
@@ -105,7 +103,7 @@ export class ConnectingClients {
     if (!stream.reachesNewClient(nowNs)) {
       return false;
     }
-    if (client.refusal === undefined && client.principal === undefined && !client.isAwaitingResponse) {
+    if (client.refusal === undefined && client.principal === undefined) {
       this.#enter(client, client.isChallenged ? 'CHALLENGED' : 'CONNECTED');
       client.authentication.poll();
     }

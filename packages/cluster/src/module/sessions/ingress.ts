@@ -41,9 +41,9 @@ export class Ingress {
       const assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
         this.#requests.onMessage(buffer, offset, length, header),
       );
-      const unavailableImageHandler = ({ sessionId }: Image): void => {
+      const unavailableImageHandler = ({ sessionId, correlationId }: Image): void => {
         assembler.freeSessionBuffer(sessionId);
-        this.#requests.onIngressLost(sessionId);
+        this.#requests.onIngressLost(correlationId);
       };
       const handlers = { availableImageHandler: null, unavailableImageHandler };
       const add = () => addSubscription(aeron, channel, config.ingressStreamId, handlers);

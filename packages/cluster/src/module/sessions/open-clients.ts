@@ -17,7 +17,6 @@ import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
 import { SessionCounter } from './session-counter.ts';
 
-const NO_PRINCIPAL = new Uint8Array(0);
 /** How long a client that was closed is told so. */
 const FAREWELL_MS = 5_000;
 
@@ -29,12 +28,13 @@ type News = 'OPENED' | 'NEW_LEADER' | undefined;
 
 interface OpenClient {
   readonly stream: ResponseStream;
-  readonly principal: Uint8Array;
+  /** Unknown for a session from a snapshot. */
+  readonly principal: Uint8Array | undefined;
   readonly counter: SessionCounter;
   /** Unknown if an earlier leader has opened the session. */
   readonly clientInfo?: string;
-  /** Undefined until something was heard of the client. */
-  ingressSessionId: number | undefined;
+  /** Correlation id of the client's ingress image. Undefined until this leader has heard from the client. */
+  imageId: number | undefined;
   readonly news: News;
 }
 
@@ -64,10 +64,10 @@ export class OpenClients {
   }
 
   /** Takes over a client that has just got its session. */
-  add({ sessionId, stream, principal = NO_PRINCIPAL, request }: ConnectingClient): void {
-    const { clientInfo, ingressSessionId, sourceIdentity } = request;
+  add({ sessionId, stream, principal, request }: ConnectingClient): void {
+    const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
-    this.#add(sessionId, { stream, principal, counter, clientInfo, ingressSessionId, news: 'OPENED' });
+    this.#add(sessionId, { stream, principal, counter, clientInfo, imageId, news: 'OPENED' });
   }
 
   /** The member leads or follows. */
@@ -79,34 +79,29 @@ export class OpenClients {
   beginToLead(nowMs: number, isStartup: boolean): void {
     const { state } = this.#context;
     state.sessions.refresh(nowMs, isStartup);
-    for (const {
-      clusterSessionId,
-      responseChannel,
-      responseStreamId,
-      encodedPrincipal: principal = NO_PRINCIPAL,
-    } of state.sessions) {
+    for (const { clusterSessionId, responseChannel, responseStreamId, encodedPrincipal: principal } of state.sessions) {
       if (!this.#clients.has(clusterSessionId)) {
         const stream = new ResponseStream(this.#context, responseChannel, responseStreamId);
         const news: News = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
-        const client = { stream, principal, counter, ingressSessionId: undefined, news };
+        const client = { stream, principal, counter, imageId: undefined, news };
         this.#add(clusterSessionId, client);
       }
     }
   }
 
   /** A client has sent something by this stream. When the stream ends, so does the session. */
-  onHeard(clusterSessionId: number, ingressSessionId: number): void {
+  onHeard(clusterSessionId: number, imageId: number): void {
     const client = this.#clients.get(clusterSessionId);
-    if (client !== undefined && client.ingressSessionId === undefined) {
-      client.ingressSessionId = ingressSessionId;
+    if (client !== undefined && client.imageId === undefined) {
+      client.imageId = imageId;
     }
   }
 
   /** A stream of ingress has ended: what its clients send from now on would have a gap. */
-  onIngressLost(ingressSessionId: number): void {
+  onIngressLost(imageId: number): void {
     for (const [clusterSessionId, client] of this.#clients) {
-      if (client.ingressSessionId === ingressSessionId) {
+      if (client.imageId === imageId) {
         this.#context.state.sessions.close(clusterSessionId, 'TIMEOUT');
       }
     }
@@ -122,7 +117,7 @@ export class OpenClients {
     }
   }
 
-  get(clusterSessionId: number): Pick<OpenClient, 'stream' | 'principal' | 'ingressSessionId'> | undefined {
+  get(clusterSessionId: number): Pick<OpenClient, 'stream' | 'principal' | 'imageId'> | undefined {
     return this.#clients.get(clusterSessionId);
   }
 
