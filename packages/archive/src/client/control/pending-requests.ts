@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The requests of a session that are not done yet. Sends them in order, listings one at a time, and gives up those that take too
- * long. A request that the archive can't take at the moment stays first in line.
+ * long. A request that the archive can't take at the moment stays first in line. A poll does not visit the requests
+ * that wait for their response.
  */
 import { errorString, isRetryable, offerAdvice } from '@aeron/client';
 import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
@@ -23,13 +24,20 @@ interface Entry extends PendingRequest {
 }
 
 export class PendingRequests {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #maxAttempts: number;
   /** In the order in which they were made. */
   readonly #entries = new Map<number | bigint, Entry>();
+  readonly #unsent = new Set<Entry>();
+  /** Listings that wait for the end of `#listing`. They are older than all in `#unsent`. */
+  readonly #heldListings = new Set<Entry>();
+  /** The listing that the archive is working on. */
+  #listing: Entry | undefined;
+  /** No request expires before this time. */
+  #nextDeadlineNs = Number.POSITIVE_INFINITY;
 
   /** @param maxAttempts how often a request is offered before it fails. */
-  constructor(clock: Clock, maxAttempts: number) {
+  constructor(clock: Pick<Clock, 'nanoTime'>, maxAttempts: number) {
     this.#clock = clock;
     this.#maxAttempts = maxAttempts;
   }
@@ -40,7 +48,11 @@ export class PendingRequests {
 
   add(pending: PendingRequest): void {
     const deadlineNs = this.#clock.nanoTime() + pending.timeoutNs;
-    this.#entries.set(pending.request.correlationId, { ...pending, deadlineNs, attemptCount: 0, isSent: false });
+    const { request, offer, timeoutNs, remainingCount } = pending;
+    const entry = { request, offer, timeoutNs, remainingCount, deadlineNs, attemptCount: 0, isSent: false };
+    this.#entries.set(request.correlationId, entry);
+    this.#unsent.add(entry);
+    this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
   }
 
   /** The request that a message of the archive answers, if any. */
@@ -58,34 +70,37 @@ export class PendingRequests {
 
   /** Forgets a request, so that its response is ignored. */
   remove(correlationId: number | bigint): void {
-    this.#entries.delete(correlationId);
+    const entry = this.#entries.get(correlationId);
+    if (entry !== undefined) {
+      this.#entries.delete(correlationId);
+      this.#dequeue(entry);
+      this.#listing = entry === this.#listing ? undefined : this.#listing;
+    }
   }
 
   /** Sends what waits to be sent. @returns how many requests were sent. */
   send(): number {
     let sentCount = 0;
-    let isListing = [...this.#entries.values()].some((entry) => entry.isSent && entry.remainingCount !== undefined);
-    for (const entry of [...this.#entries.values()]) {
-      const mustWait = isListing && entry.remainingCount !== undefined;
-      if (entry.isSent || mustWait) {
-        continue;
-      }
-      if (!this.#offer(entry)) {
-        break;
-      }
+    for (let entry = this.#nextToSend(); entry !== undefined && this.#offer(entry); entry = this.#nextToSend()) {
       sentCount++;
-      isListing ||= entry.remainingCount !== undefined;
     }
     return sentCount;
   }
 
   /** Fails the requests whose time is over. */
   expire(): void {
+    if (this.#entries.size === 0 || this.#clock.nanoTime() < this.#nextDeadlineNs) {
+      return;
+    }
     const nowNs = this.#clock.nanoTime();
     for (const entry of [...this.#entries.values()]) {
       if (nowNs >= entry.deadlineNs) {
         this.#fail(entry, timeoutError(entry));
       }
+    }
+    this.#nextDeadlineNs = Number.POSITIVE_INFINITY;
+    for (const { deadlineNs } of this.#entries.values()) {
+      this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
     }
   }
 
@@ -95,11 +110,33 @@ export class PendingRequests {
     }
   }
 
+  #nextToSend(): Entry | undefined {
+    if (this.#listing === undefined && this.#heldListings.size > 0) {
+      return this.#heldListings.values().next().value;
+    }
+    while (this.#unsent.size > 0) {
+      const entry = this.#unsent.values().next().value as Entry;
+      if (this.#listing === undefined || entry.remainingCount === undefined) {
+        return entry;
+      }
+      this.#unsent.delete(entry);
+      this.#heldListings.add(entry);
+    }
+    return undefined;
+  }
+
+  #dequeue(entry: Entry): void {
+    this.#unsent.delete(entry);
+    this.#heldListings.delete(entry);
+  }
+
   /** @returns false if the requests behind this one have to wait. */
   #offer(entry: Entry): boolean {
     const result = entry.offer();
     if (result > 0) {
       entry.isSent = true;
+      this.#dequeue(entry);
+      this.#listing = entry.remainingCount === undefined ? this.#listing : entry;
       return true;
     }
     entry.attemptCount++;
@@ -115,7 +152,7 @@ export class PendingRequests {
   }
 
   #fail({ request }: Entry, error: AeronError): void {
-    this.#entries.delete(request.correlationId);
+    this.remove(request.correlationId);
     request.fail(error);
   }
 }
