@@ -20,6 +20,7 @@ const QUICK_NODE_TESTS = ['tests/sim/cluster-nodes/sessions.test.ts'];
 
 /** Other unit tests and simulations that take more than about 4 s on a fast machine. `npm test` runs all others. */
 const LONG_TESTS = [
+  'tests/sim/wake/cluster-wake-ups',
   'tests/sim/wake/wake-ups',
   'packages/archive/src/client/archive-client',
   'packages/archive/src/client/consuming/consumer',

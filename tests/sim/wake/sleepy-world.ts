@@ -9,6 +9,9 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 
+/** Less than the shortest timer. */
+export const AT_ONCE_MS = 0.9;
+
 const TURN_NS = 10_000;
 const PROPERTIES = {
   'aeron.driver.dormant.park.period': '2s',
@@ -22,8 +25,6 @@ const PROPERTIES = {
   'aeron.counters.buffer.length': '1m',
   'aeron.archive.dir': '/var/archive',
   'aeron.cluster.dir': '/var/cluster',
-  'aeron.cluster.members': '0,a:9002,a:9003,a:9004,a:9005,a:9001',
-  'aeron.cluster.member.id': '0',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
   // A simulated sync takes a millisecond, which would hide a timer.
   'aeron.archive.file.sync.level': '0',
@@ -33,8 +34,11 @@ export class SleepyWorld {
   readonly world: SimulatedWorld;
   readonly errors: Error[] = [];
   readonly #processes: SimulatedPlatform[] = [];
+  readonly #properties: Readonly<Record<string, string>>;
 
-  constructor(seed: number) {
+  /** @param properties for all servers. */
+  constructor(seed: number, properties: Readonly<Record<string, string>> = {}) {
+    this.#properties = { ...PROPERTIES, ...properties };
     this.world = new SimulatedWorld(seed, { loopTurnNs: TURN_NS });
   }
 
@@ -51,7 +55,12 @@ export class SleepyWorld {
   }
 
   server(host: string) {
-    return { ...this.process(host), properties: PROPERTIES, callingThread: 'guest', notice: () => undefined } as const;
+    return {
+      ...this.process(host),
+      properties: this.#properties,
+      callingThread: 'guest',
+      notice: () => undefined,
+    } as const;
   }
 
   driver(host: string): Promise<MediaDriver> {

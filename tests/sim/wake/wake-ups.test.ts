@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron, BufferClaim, type ExclusivePublication } from '@aeron/client';
-import { ClusterClient, type ClusteredService, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
 import { AtomicBuffer } from '@aeron/core';
-import { SleepyWorld } from './sleepy-world.ts';
+import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
 
-/** Less than the shortest timer. */
-const AT_ONCE_MS = 0.9;
 const IPC = 'aeron:ipc';
 const UDP = 'aeron:udp?endpoint=b:20000';
 
@@ -153,30 +150,6 @@ describe('awaited calls between sleeping processes', () => {
     expect(await world.within(AT_ONCE_MS, Promise.all(ends))).toMatchObject([{ done: true }, { done: true }]);
   });
 
-  it('of the cluster need no timer', async () => {
-    const world = new SleepyWorld(1);
-    await world.driver('a');
-    await world.driver('b');
-    await world.archive('a');
-    const service: ClusteredService = {
-      onSessionMessage: (session, _timestamp, buffer, offset, length) => session?.send(buffer, offset, length),
-    };
-    await world.within(100, ConsensusModule.launch(world.server('a')));
-    await world.within(100, ClusteredServiceContainer.launch({ ...world.server('a'), service }));
-    const channels = { ingressEndpoints: '0=a:9002', egressChannel: 'aeron:udp?endpoint=b:9020' };
-    const client = await world.within(5000, ClusterClient.connect({ ...world.process('b'), ...channels }));
-    await world.within(
-      1000,
-      client.request('connects the service', () => true),
-    );
-    await world.pass(300); // until the module is dormant
-    for (let i = 0; i < 40; i++) {
-      await world.afterPause(AT_ONCE_MS, () => client.request(new Uint8Array(2000), () => true));
-    }
-    expect(await world.pass(200)).toBeLessThan(100);
-    expect(world.errors).toEqual([]);
-  });
-
   it('of the archive need no timer', async () => {
     const world = new SleepyWorld(1);
     await world.driver('a');
@@ -199,6 +172,7 @@ describe('awaited calls between sleeping processes', () => {
       await world.afterPause(AT_ONCE_MS, () => replay.next());
     }
     await world.afterPause(AT_ONCE_MS, () => client.getRecordingPosition(recordingId));
+    await world.afterPause(AT_ONCE_MS, () => Promise.all([0, 1, 2].map(() => client.listRecording(recordingId))));
     expect(world.errors).toEqual([]);
   });
 });

@@ -92,6 +92,11 @@ export class OfferQueue {
     return this.#enqueue(message, options);
   }
 
+  /** Offers what is pending before it returns. For an owner that learns by itself when an offer may succeed. */
+  retry(): void {
+    this.#pace.runNow();
+  }
+
   /** Rejects all pending offers. */
   close(): void {
     this.#pace.cancel();

@@ -132,6 +132,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         streamId: config.settings.ingressStreamId,
       },
       config.platform,
+      aeron.poller.newInterest(), // nobody notifies it: each poll of this client offers again
     );
     this.#polling = new Polling(this, config);
     // The event comes before the listener counts. From then on, a listener for messages keeps the process alive.
@@ -377,6 +378,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   poll(): number {
     this.#isPollDue = false;
     const workCount = this.#link.poll() + this.#requests.poll();
+    this.#offers.retry();
     this.#waiters.check();
     return workCount;
   }

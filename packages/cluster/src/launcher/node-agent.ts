@@ -60,6 +60,10 @@ export class NodeAgent implements Agent {
     return this.#driver?.agent.isDormant !== false && this.#areOthersDormant;
   }
 
+  get longestParkNs(): number | undefined {
+    return this.#module?.agent.longestParkNs;
+  }
+
   onResume(): void {
     for (const part of [this.#driver, this.#archive, this.#module]) {
       if (part?.isRunning) {

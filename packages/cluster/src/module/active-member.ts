@@ -188,9 +188,9 @@ export class ActiveMember {
     services.extension?.start(extensionControl(sessionContext, this.#clients));
   }
 
-  /** Whether all work but heartbeats wakes the thread. A leader with timers has to watch the clock. */
+  /** Whether all work but heartbeats and timers wakes the thread, and no timer is about to expire. */
   get isDormant(): boolean {
-    const { electionState, moduleState, isAppending } = this.view;
+    const { electionState, moduleState } = this.view;
     return (
       electionState === 'CLOSED' &&
       this.#context.extension === undefined &&
@@ -199,8 +199,16 @@ export class ActiveMember {
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#clients.isIdle &&
       this.#queries.isIdle &&
-      !(isAppending && this.#parts.state.timers.size > 0)
+      this.longestParkNs > NS_PER_MS
     );
+  }
+
+  /** The time until the leader has to append a timer. */
+  get longestParkNs(): number {
+    const { timers } = this.#parts.state;
+    return this.view.isAppending && timers.size > 0
+      ? this.#context.clusterClock.nsUntil(timers.earliestDeadline)
+      : Number.POSITIVE_INFINITY;
   }
 
   /** One duty cycle. @returns how much was done. */

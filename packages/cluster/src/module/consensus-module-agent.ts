@@ -63,6 +63,10 @@ export class ConsensusModuleAgent implements Agent {
     return this.#lastSlowWorkNs >= this.#alertUntilNs && this.#member?.isDormant === true;
   }
 
+  get longestParkNs(): number | undefined {
+    return this.#member?.longestParkNs;
+  }
+
   onResume(): void {
     this.#hasRested = true;
     this.#lastCycleNs = Number.POSITIVE_INFINITY;

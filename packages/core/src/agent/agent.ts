@@ -16,6 +16,8 @@ export interface Agent {
   doWork(): number;
   /** Whether all its work either wakes its thread or can wait for the end of a long park; default false. */
   readonly isDormant?: boolean;
+  /** The time until its next timer that must not be late, in ns. It shortens a long park; default unlimited. */
+  readonly longestParkNs?: number | undefined;
   /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
   readonly needsEventLoop?: boolean;
   /** Whether a duty cycle would find something to do. Called after a long park without a wake-up; default true. */

@@ -25,6 +25,15 @@ export class CompositeAgent implements Agent {
     return this.#agents.every((agent) => agent.isDormant === true);
   }
 
+  /** The shortest of all agents. */
+  get longestParkNs(): number {
+    let parkNs = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < this.#agents.length; i++) {
+      parkNs = Math.min(parkNs, this.#agents[i]?.longestParkNs ?? parkNs);
+    }
+    return parkNs;
+  }
+
   /** True if any agent has pending work. */
   hasPendingWork(): boolean {
     const agents = this.#agents;

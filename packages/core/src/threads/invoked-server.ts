@@ -50,6 +50,9 @@ function closingServer(server: Server, onClosed: () => void): Agent {
     get isDormant() {
       return agent.isDormant === true;
     },
+    get longestParkNs() {
+      return agent.longestParkNs;
+    },
     hasPendingWork: () => agent.hasPendingWork?.() !== false,
     onResume: () => agent.onResume?.(),
     onStart: () => agent.onStart?.(),

@@ -82,7 +82,8 @@ export class WakeIdleStrategy implements IdleStrategy {
       return IDLE_CONTINUE;
     }
     if (agent.isDormant === true) {
-      return watches.isUnsure ? NS_PER_MS : Math.max(dormantParkPeriodNs, NS_PER_MS);
+      const longParkNs = Math.min(dormantParkPeriodNs, agent.longestParkNs ?? dormantParkPeriodNs);
+      return watches.isUnsure ? NS_PER_MS : Math.max(longParkNs, NS_PER_MS);
     }
     const parkNs = this.#parkNs;
     this.#parkNs = Math.min(2 * parkNs, NS_PER_MS);

@@ -30,6 +30,11 @@ export class ClusterTimers {
     return this.#service.size;
   }
 
+  /** No timer is due before this cluster time. */
+  get earliestDeadline(): number {
+    return this.#service.earliestDeadline;
+  }
+
   /** A service schedules a timer while it handles the entry that ends at `logPosition`. */
   scheduleAt(timer: Timer, logPosition: number): void {
     this.cancel(timer.correlationId);

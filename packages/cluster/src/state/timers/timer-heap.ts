@@ -18,6 +18,10 @@ export class TimerHeap implements TimerService {
     return this.#byId.size;
   }
 
+  get earliestDeadline(): number {
+    return Number(this.#heap[0]?.deadline ?? Number.POSITIVE_INFINITY);
+  }
+
   get(correlationId: bigint): Timer | undefined {
     return this.#byId.get(correlationId);
   }

@@ -17,6 +17,8 @@ export const TIMER_POLL_LIMIT = 20;
 
 export interface TimerService {
   readonly size: number;
+  /** No timer is due before this time. After a poll that finds nothing, it is in the future. */
+  readonly earliestDeadline: number;
   get(correlationId: bigint): Timer | undefined;
   /** A timer with the same id is replaced. */
   schedule(timer: Timer): void;

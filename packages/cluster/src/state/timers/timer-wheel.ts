@@ -16,6 +16,8 @@ export class TimerWheel implements TimerService {
   readonly #due = new TimerHeap();
   /** Everything before it is due. */
   #tick = 0;
+  /** No timer in a spoke is due before this time. Undefined if it has passed. */
+  #earliest: number | undefined;
 
   /** @param tickResolution in units of the cluster time. */
   constructor(tickResolution: number, ticksPerWheel: number) {
@@ -29,6 +31,11 @@ export class TimerWheel implements TimerService {
     return this.#spokeById.size + this.#due.size;
   }
 
+  get earliestDeadline(): number {
+    this.#earliest ??= this.#findEarliest();
+    return Math.min(this.#earliest, this.#due.earliestDeadline);
+  }
+
   get(correlationId: bigint): Timer | undefined {
     return this.#spokeById.get(correlationId)?.get(correlationId) ?? this.#due.get(correlationId);
   }
@@ -38,6 +45,9 @@ export class TimerWheel implements TimerService {
     const spoke = this.#spoke(Math.max(this.#tick, this.#tickOf(Number(timer.deadline))));
     spoke.set(timer.correlationId, timer);
     this.#spokeById.set(timer.correlationId, spoke);
+    if (this.#earliest !== undefined) {
+      this.#earliest = Math.min(this.#earliest, Number(timer.deadline));
+    }
   }
 
   cancel(correlationId: bigint): boolean {
@@ -59,6 +69,9 @@ export class TimerWheel implements TimerService {
     }
     // Timers of the current tick may still be scheduled or due.
     this.#tick = Math.max(this.#tick, lastTick);
+    if (this.#earliest !== undefined && this.#earliest <= now) {
+      this.#earliest = undefined;
+    }
     return this.#due.poll(now, onExpired);
   }
 
@@ -67,6 +80,20 @@ export class TimerWheel implements TimerService {
     for (const spoke of this.#spokes) {
       yield* spoke.values();
     }
+  }
+
+  /** Stops at the first spoke with a timer of this turn. */
+  #findEarliest(): number {
+    let earliest = Number.POSITIVE_INFINITY;
+    for (let tick = this.#tick; tick < this.#tick + this.#spokes.length; tick++) {
+      for (const { deadline } of this.#spoke(tick).values()) {
+        earliest = Math.min(earliest, Number(deadline));
+      }
+      if (this.#tickOf(earliest) <= tick) {
+        break;
+      }
+    }
+    return earliest;
   }
 
   #tickOf(time: number): number {

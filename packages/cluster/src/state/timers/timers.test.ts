@@ -36,12 +36,15 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
         } else if (random.chance(0.3) && service.cancel(correlationId) !== expected.delete(correlationId)) {
           problems.push(`seed=${seed} now=${now} correlationId=${correlationId} cancelled wrongly`);
         }
+        if ([...expected.values()].some((deadline) => deadline < service.earliestDeadline)) {
+          problems.push(`seed=${seed} now=${now} a timer is due before earliestDeadline=${service.earliestDeadline}`);
+        }
         now += random.pick([0, 1, 7, 300]);
         while (service.poll(now, expire) > 0) {
           // until nothing is due
         }
         const isLate = [...expected.values()].some((deadline) => deadline <= now - resolution);
-        if (isLate || service.size !== expected.size) {
+        if (isLate || service.size !== expected.size || service.earliestDeadline <= now) {
           problems.push(`seed=${seed} now=${now} size=${service.size} expected=${expected.size} isLate=${isLate}`);
         }
       }

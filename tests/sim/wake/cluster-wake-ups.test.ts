@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  type Cluster,
+  ClusterClient,
+  type ClusteredService,
+  ClusteredServiceContainer,
+  ConsensusModule,
+} from '@aeron/cluster';
+import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
+
+/** A simulated sync takes a millisecond. A member that is not woken parks for 50 ms. */
+const SYNCED_MS = 5;
+const TIMER_DELAY_MS = 1337;
+
+/** Echoes each message. A message of one byte schedules a timer, which sends an empty message. */
+function echoService(): ClusteredService {
+  let cluster: Cluster;
+  let onTimer = (): void => undefined;
+  return {
+    onStart: (started) => {
+      cluster = started;
+    },
+    onSessionMessage: (session, timestamp, buffer, offset, length) => {
+      if (length === 1) {
+        cluster.scheduleTimer(1, timestamp + TIMER_DELAY_MS);
+        onTimer = () => void session?.send(new Uint8Array(0));
+      }
+      session?.send(buffer, offset, length);
+    },
+    onTimerEvent: () => onTimer(),
+  };
+}
+
+async function dormantCluster(hosts: readonly string[], syncLevel: number) {
+  const members = hosts.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
+  const world = new SleepyWorld(1, {
+    'aeron.cluster.members': members.join('|'),
+    'aeron.archive.file.sync.level': String(syncLevel),
+  });
+  for (const host of ['client', ...hosts]) {
+    await world.driver(host);
+  }
+  for (const [clusterMemberId, host] of hosts.entries()) {
+    await world.archive(host);
+    await world.within(100, ConsensusModule.launch({ ...world.server(host), clusterMemberId }));
+    await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service: echoService() }));
+  }
+  const client = await world.within(
+    5000,
+    ClusterClient.connect({
+      ...world.process('client'),
+      ingressEndpoints: hosts.map((host, id) => `${id}=${host}:9002`).join(),
+      egressChannel: 'aeron:udp?endpoint=client:9020',
+    }),
+  );
+  const request = (length: number) => client.request(new Uint8Array(length), () => true);
+  await world.within(1000, request(2)); // connects the service
+  await world.pass(300);
+  return { world, client, request };
+}
+
+describe('without the fall-back timer, a dormant cluster', () => {
+  it('answers at once', async () => {
+    const { world, request } = await dormantCluster(['a'], 0);
+    for (let i = 0; i < 40; i++) {
+      await world.afterPause(AT_ONCE_MS, () => request(2000));
+    }
+    expect(await world.pass(200)).toBeLessThan(100);
+    expect(world.errors).toEqual([]);
+  });
+
+  it('of three members answers as soon as they have synced', async () => {
+    const { world, request } = await dormantCluster(['a', 'b', 'c'], 1);
+    for (let i = 0; i < 20; i++) {
+      await world.afterPause(SYNCED_MS, () => request(2000));
+    }
+    expect(world.errors).toEqual([]);
+  });
+
+  it('sleeps until the next timer of its service, and is not late for it', async () => {
+    const { world, client, request } = await dormantCluster(['a'], 0);
+    await world.within(AT_ONCE_MS, request(1));
+    const expired = client.messages().next();
+    const onExpired = jest.fn();
+    void expired.then(onExpired);
+    expect(await world.pass(TIMER_DELAY_MS - 2)).toBeLessThan(TIMER_DELAY_MS / 2);
+    expect(onExpired).not.toHaveBeenCalled();
+    await world.within(4, expired);
+  });
+
+  it('wakes a client whose offers are back-pressured, which does not poll meanwhile', async () => {
+    const { world, client } = await dormantCluster(['a'], 0);
+    const offer = jest.spyOn(client, 'offer');
+    world.world.network.partition('client', 'a');
+    const offers = Promise.all(Array.from({ length: 200 }, () => client.offerAsync(new Uint8Array(1000))));
+    await world.pass(10);
+    offer.mockClear();
+    await world.pass(200);
+    expect(offer.mock.calls.length).toBeLessThan(50);
+    world.world.network.heal();
+    await world.within(3000, offers);
+  });
+});
