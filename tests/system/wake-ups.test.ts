@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Wake-ups between real processes. The clients have no fall-back timer, so a lost wake-up makes a test time out. */
+import { chmodSync, closeSync, constants, openSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Child, ChildOptions } from '../support/child.ts';
+import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
+import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
+import { until } from '../support/until.ts';
+
+jest.setTimeout(120_000);
+
+/** No client of a slow machine times out. */
+const SETTINGS = { 'aeron.client.liveness.timeout': '60s', 'aeron.publication.unblock.timeout': '70s' };
+const FIFO_CAPACITY = 64 * 1024;
+
+async function scene(stage: Stage) {
+  const directory = stage.newDirectory();
+  await stage.startDriver(directory, SETTINGS);
+  const start = async (args: readonly string[], options?: ChildOptions): Promise<Child> => {
+    const child = stage.start(join(PROGRAMS, 'wake.mjs'), [directory, ...args], options);
+    await until(
+      () => child.stdout.includes('ready'),
+      () => `${args[0]}: ${child.stderr}`,
+    );
+    return child;
+  };
+  const ping = async (count: number, canBeWoken: boolean, options?: ChildOptions): Promise<void> => {
+    const { ended } = await start(['ping', String(count)], options);
+    expect(await ended).toMatchObject({ code: 0, stdout: `ready canBeWoken=${canBeWoken}\n`, stderr: '' });
+  };
+  return { folder: join(directory, 'wake'), start, ping };
+}
+
+/** The FIFO stays full while the returned descriptor is open and nobody reads. */
+function fillDoorbell(path: string): number {
+  const descriptor = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
+  writeSync(descriptor, new Uint8Array(FIFO_CAPACITY));
+  return descriptor;
+}
+
+(process.platform === 'linux' ? describe : describe.skip)('no wake-up is lost', () => {
+  it('when messages race with a process that falls asleep', async () => {
+    await onStage(async (stage) => {
+      const { start, ping } = await scene(stage);
+      await start(['echo']);
+      await ping(2000, true);
+    });
+  });
+
+  it('after a sleeper was killed, and the doorbells have run full', async () => {
+    await onStage(async (stage) => {
+      const { folder, start, ping } = await scene(stage);
+      await (await start(['echo'])).kill();
+      const descriptors = [0, 1, 2].map((slot) => fillDoorbell(join(folder, String(slot))));
+      try {
+        await start(['echo']);
+        await ping(100, true);
+      } finally {
+        descriptors.forEach(closeSync);
+      }
+    });
+  });
+
+  it('when all doorbells are in use, and they are free again after their owner was killed', async () => {
+    await onStage(async (stage) => {
+      const { start, ping } = await scene(stage);
+      await start(['echo']);
+      const hog = await start(['hog']);
+      await ping(100, false);
+      await hog.kill();
+      await ping(10, true);
+    });
+  });
+
+  (whyNoPermissions === undefined ? it : it.skip)('with a client that may not use the doorbells', async () => {
+    await onStage(async (stage) => {
+      const { folder, start, ping } = await scene(stage);
+      await start(['echo']);
+      chmodSync(join(folder, 'wake.dat'), 0o400);
+      await ping(100, false, UNPRIVILEGED);
+    });
+  });
+});
