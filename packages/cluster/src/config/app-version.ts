@@ -14,6 +14,7 @@ export type AppVersionValidator = (ownVersion: number, foundVersion: number) => 
 export interface AppVersionRule {
   readonly appVersion: number;
   readonly appVersionValidator?: AppVersionValidator | undefined;
+  readonly isAppVersionStrict?: boolean;
 }
 
 export function acceptsAppVersion(
@@ -21,6 +22,17 @@ export function acceptsAppVersion(
   foundVersion: number,
 ): boolean {
   return appVersionValidator(appVersion, foundVersion) === true;
+}
+
+/**
+ * Whether a version may give other results for the same entries. Only a patch release promises the same ones.
+ * An application with its own validator knows better.
+ */
+export function hasOtherRules(
+  { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
+  foundVersion: number,
+): boolean {
+  return isAppVersionStrict === true && appVersionValidator === undefined && appVersion >> 8 !== foundVersion >> 8;
 }
 
 /** Adds the validator to the settings: the given one, or that of the module which they name. */

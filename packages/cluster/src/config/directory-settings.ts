@@ -77,7 +77,12 @@ export const directorySettings = settingsTable(
       default: 1,
       min: 1,
       max: 0xffffff,
-      doc: 'Semantic version of the services, as major * 65536 + minor * 256 + patch. By default, members with another major version can’t share a log.',
+      doc: 'Semantic version of the services, as major * 65536 + minor * 256 + patch. Raise the minor version when results change, and the major version when old snapshots can’t be read.',
+    }),
+    isAppVersionStrict: boolean({
+      property: 'aeron.cluster.app.version.strict',
+      default: true,
+      doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as the reference does, which can change confirmed results.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',

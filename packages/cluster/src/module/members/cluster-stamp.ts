@@ -4,13 +4,15 @@
  * The reference neither reads nor sends it. See ADR 55.
  */
 import { ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { formatVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
+import { hasOtherRules } from '../../config/app-version.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { formatDifference } from '../compatibility.ts';
 
 export type StampedSettings = Pick<
   ConsensusModuleConfig,
-  'appVersion' | 'appVersionValidator' | 'clusterId' | 'members' | 'membersCheck' | 'timeUnit'
+  'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'members' | 'membersCheck' | 'timeUnit'
 >;
 
 /** All fields are int32. The marker fills two, so that no field of a message looks like it. */
@@ -73,7 +75,12 @@ export class ClusterStamp {
     if (found('endpoints') !== own('endpoints') && found('endpoints') !== ANY && own('endpoints') !== ANY) {
       return 'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
     }
-    return formatDifference(this.#config, { appVersion: found('appVersion'), timeUnit: found('timeUnit') });
+    const difference = formatDifference(this.#config, { appVersion: found('appVersion'), timeUnit: found('timeUnit') });
+    if (difference === undefined && hasOtherRules(this.#config, found('appVersion'))) {
+      const versions = `found=${formatVersion(found('appVersion'))} own=${formatVersion(own('appVersion'))}`;
+      return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs "cluster-tool shutdown"`;
+    }
+    return difference;
   }
 }
 

@@ -15,6 +15,7 @@ const OWN: PeerSettings = {
   membersCheck: 'endpoints',
   clusterId: 0,
   appVersion: 1,
+  isAppVersionStrict: true,
   timeUnit: 'MILLIS',
 };
 const COMMIT = { leadershipTermId: 1, logPosition: 640, leaderMemberId: 1 };
@@ -69,7 +70,7 @@ describe('the inbox', () => {
   it.each<[string, Partial<PeerSettings> | undefined]>([
     ['the same settings', {}],
     ['no stamp', undefined],
-    ['another minor version', { appVersion: 5 << 8 }],
+    ['another patch version', { appVersion: 5 }],
     ['other endpoints on purpose', { members: planMembers(['a', 'b', 'd']), membersCheck: 'ids' }],
   ])('admits a peer with %s', (_, sender) => {
     expect(receive(encode('CommitPosition', COMMIT, sender))).toEqual({ errors: [], types: ['CommitPosition'] });
@@ -81,6 +82,7 @@ describe('the inbox', () => {
     ['other consensus endpoints', encode('CommitPosition', COMMIT, { members: planMembers(['a', 'b', 'd']) })],
     ['another time unit', encode('CommitPosition', COMMIT, { timeUnit: 'NANOS' })],
     ['an incompatible version', encode('CommitPosition', COMMIT, { appVersion: 1 << 16 })],
+    ['another minor version', encode('CommitPosition', COMMIT, { appVersion: 1 << 8 })],
     ['another protocol version', encode('RequestVote', { ...VOTE_REQUEST, protocolVersion: 2 << 16 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 7 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 0 })],

@@ -49,6 +49,7 @@ const identity = settingsTable(
         'the usual handler. The error log has all errors in any case.',
     }),
     appVersion: directorySettings.rows.appVersion,
+    isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
     clusterDirectoryName: text({

@@ -60,7 +60,7 @@ export class LogEntries {
 
   constructor(parts: LogEntriesParts) {
     this.#parts = parts;
-    this.versions = new VersionWatch(parts.config.appVersion, parts.onError);
+    this.versions = new VersionWatch(parts.config, parts.onError);
     const { service, callbacks } = parts;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: ({ correlationIdExact, timestamp }, header) => {
@@ -121,6 +121,9 @@ export class LogEntries {
     if (state.role === 'LEADER' && config.isRespondingService) {
       sessions.connect(clusterSessionId);
     }
+    if (service.onSessionOpen !== undefined) {
+      this.versions.check(header.position);
+    }
     callbacks.applyEntry('onSessionOpen', session.id, () => service.onSessionOpen?.(session, timestamp));
   }
 
@@ -134,6 +137,9 @@ export class LogEntries {
       const facts = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
       onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${facts}`, { category: 'WARN' }));
       return;
+    }
+    if (service.onSessionClose !== undefined) {
+      this.versions.check(header.position);
     }
     callbacks.applyEntry('onSessionClose', session.id, () => service.onSessionClose?.(session, timestamp, reason));
   }

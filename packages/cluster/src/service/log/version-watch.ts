@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Warns when this version of a service applies what was logged under another one. That can change past results. */
+/** A service that applies what was logged under another version can change past results. So it refuses, or at least warns. */
 import { formatVersion } from '@aeron/codecs/internal';
-import { AeronError, type ErrorHandler } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, type ErrorHandler } from '@aeron/core/internal';
+import { type AppVersionRule, hasOtherRules } from '../../config/app-version.ts';
 import type { Readiness } from '../../status/readiness.ts';
 
 const TOPIC = 'version';
+const UPGRADE_ADVICE =
+  'go back to the version of the log, end the cluster with "cluster-tool shutdown", which takes a snapshot, and upgrade all members';
 /** A rolling restart must not go on before the other members could vote on the results. */
 const VOTE_DURATION_NS = 2e9;
 
 export class VersionWatch {
   /** Version of the leader of the current term, or of the snapshot that was loaded. */
   logVersion: number;
-  readonly #ownVersion: number;
+  readonly #rule: AppVersionRule;
   readonly #onError: ErrorHandler;
   #isNewlyReported = false;
   #readyAtNs = Number.POSITIVE_INFINITY;
   #reportedVersion: number | undefined;
 
-  constructor(ownVersion: number, onError: ErrorHandler) {
-    this.logVersion = ownVersion;
-    this.#ownVersion = ownVersion;
+  constructor(rule: AppVersionRule, onError: ErrorHandler) {
+    this.logVersion = rule.appVersion;
+    this.#rule = rule;
     this.#onError = onError;
   }
 
@@ -34,17 +37,22 @@ export class VersionWatch {
     }
   }
 
-  /** Before each message and timer. */
+  /** Call it before an entry reaches the service. @throws AgentTerminationError if the entry is for other rules. */
   check(logPosition: number): void {
-    if (this.logVersion !== this.#ownVersion && this.logVersion !== this.#reportedVersion) {
-      this.#reportedVersion = this.logVersion;
-      this.#isNewlyReported = true;
-      const versions = `appVersion=${formatVersion(this.#ownVersion)} logVersion=${formatVersion(this.logVersion)}`;
-      const text =
-        `the service applies entries of another version: ${versions} logPosition=${logPosition}. ` +
-        'If its rules have changed, confirmed results change. Then go back to the old version, ' +
-        'end the cluster with "cluster-tool shutdown", which takes a snapshot, and upgrade all members';
-      this.#onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    const { appVersion } = this.#rule;
+    if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {
+      return;
     }
+    const facts = `appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
+    if (hasOtherRules(this.#rule, this.logVersion)) {
+      throw new AgentTerminationError(
+        `the service refuses entries of another minor version, because confirmed results could change: ${facts}. ` +
+          `To upgrade, ${UPGRADE_ADVICE}. If the other members are upgraded and run, empty the directories of this one`,
+      );
+    }
+    this.#reportedVersion = this.logVersion;
+    this.#isNewlyReported = true;
+    const text = `the service applies entries of another version: ${facts}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
+    this.#onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 }
