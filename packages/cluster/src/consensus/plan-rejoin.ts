@@ -34,21 +34,19 @@ export interface RejoinPlan {
   readonly logPosition: number;
 }
 
-type Settings = Pick<
-  ConsensusSettings,
-  'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds' | 'startupCanvassTimeoutMs'
->;
+type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds'>;
 
 /** @returns undefined while the member must wait for more answers. */
 export function planRejoin(settings: Settings, survey: Survey): RejoinPlan | undefined {
   const { disks, leadershipTermId } = survey;
   const isComplete = disks.length === settings.memberIds.length - 1;
   const isRejoining = leadershipTermId !== NULL_VALUE || disks.some(({ logPosition }) => logPosition > 0);
-  if (!isComplete && !(isRejoining ? knowsLatestTerm(settings, survey) : mayFoundCluster(settings, survey))) {
+  // A new cluster needs all members. The silent one may have the data, as when a cluster grows.
+  if (!isComplete && !(isRejoining && knowsLatestTerm(settings, survey))) {
     return undefined;
   }
   const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
-  const logPosition = chooseStart(disks, isComplete ? coveredPosition(disks) : 0);
+  const logPosition = chooseStart(disks, isComplete ? coveredPosition(disks.filter(hasBegun)) : 0);
   return logPosition === undefined ? undefined : { isRejoining, candidateTermId, logPosition };
 }
 
@@ -75,8 +73,9 @@ export function maySitOut(memberCount: number, disks: readonly Pick<PeerDisk, 'i
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
-function mayFoundCluster({ memberIds, startupCanvassTimeoutMs }: Settings, { disks, waitedMs }: Survey): boolean {
-  return disks.length + 1 >= quorumSize(memberIds.length) && waitedMs >= startupCanvassTimeoutMs;
+/** Another empty member needs no old log: it begins at a snapshot, too. The service may be unable to apply older entries. */
+function hasBegun({ isRejoining, logPosition }: PeerDisk): boolean {
+  return !isRejoining || logPosition > 0;
 }
 
 /** After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has another member among the witnesses. */

@@ -8,7 +8,6 @@ const SETTINGS = {
   memberIds: [0, 1, 2],
   electionTimeoutMs: 1000,
   leaderHeartbeatTimeoutMs: 10_000,
-  startupCanvassTimeoutMs: 60_000,
 };
 const KEEP_COUNT = 2;
 

@@ -6,7 +6,7 @@
  *
  *     first state copy ─▶ recording.log and node-state.dat ─▶ second state copy
  */
-import { AeronError, type Files, toError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type Files, toError } from '@aeron/core/internal';
 import { judgeRecordingLog, lastTermId, plausibleEntries } from './judge-recording-log.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, NODE_STATE_FILE_NAME } from './node-state-file.ts';
@@ -20,6 +20,8 @@ const [FIRST_COPY, SECOND_COPY] = STATE_COPY_NAMES;
 export interface MemberFilesOptions {
   /** Whether other members can replace a state that is lost. */
   readonly canRepair: boolean;
+  /** Number of members in the list. It must not be lower than at the last start. */
+  readonly memberCount?: number;
   /** For a directory without node state: the term that old releases have kept in the mark file. */
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
@@ -39,7 +41,7 @@ export class MemberFiles {
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
 
-  /** Verifies the files, and restores or creates them. @throws AeronError FILE_ACCESS if nothing can repair them. */
+  /** Verifies the files, and restores or creates them. @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError. */
   constructor(files: Files, clusterDirectory: string, options: MemberFilesOptions) {
     this.#directory = new StateDirectory(files, clusterDirectory);
     this.#onError = options.onError;
@@ -134,7 +136,7 @@ export class MemberFiles {
     }
   }
 
-  #recover({ canRepair, initialTermId = -1 }: MemberFilesOptions): MemberState {
+  #recover({ canRepair, initialTermId = -1, memberCount }: MemberFilesOptions): MemberState {
     const directory = this.#directory;
     const copies = STATE_COPY_NAMES.filter((name) => directory.has(name)).map((name) => directory.readCopy(name));
     const [recordingLog, nodeState] = [directory.read(RECORDING_LOG_NAME), directory.read(NODE_STATE_FILE_NAME)];
@@ -144,8 +146,10 @@ export class MemberFiles {
       const advice = `restore the member from a backup, or delete ${STATE_COPY_NAMES.join(' and ')} to trust the other files`;
       throw new AeronError('FILE_ACCESS', `${reason}; ${advice}`);
     }
+    checkMemberCount(directory, found.memberCount, memberCount);
     const state = {
       ...found,
+      ...(memberCount !== undefined && { memberCount }),
       sequence: found.sequence + 1,
       isRejoining: found.isRejoining || directory.has(REJOIN_FILE_NAME),
       ...(copies.length + nodeState.length === 0 && { vote: { ...NO_VOTE, candidateTermId: initialTermId } }),
@@ -211,5 +215,14 @@ export class MemberFiles {
   #reportRestored(name: string): void {
     const text = `a damaged file was restored: path=${this.#directory.pathOf(name)}`;
     this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+  }
+}
+
+/** Fewer members would have a quorum of their own, and begin a second history. */
+function checkMemberCount(directory: StateDirectory, lastCount = 0, memberCount = lastCount): void {
+  if (memberCount < lastCount) {
+    const facts = `memberCount=${memberCount} lastMemberCount=${lastCount} path=${directory.pathOf(FIRST_COPY)}`;
+    const advice = `If the other members are gone for good, delete ${STATE_COPY_NAMES.join(' and ')}; this member may lack confirmed entries`;
+    throw new ConfigurationError(`aeron.cluster.members has fewer members than at the last start: ${facts}. ${advice}`);
   }
 }

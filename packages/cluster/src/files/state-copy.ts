@@ -29,6 +29,8 @@ export interface MemberState {
   readonly durablePosition: number;
   /** The member has begun a new log, and has not caught up. */
   readonly isRejoining: boolean;
+  /** Number of members at the latest start. */
+  readonly memberCount?: number;
   readonly damage?: Damage | undefined;
   /** The recordings that a repair has replaced. They are deleted when the member has caught up. */
   readonly retiredRecordingIds: readonly number[];

@@ -73,6 +73,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const memberFiles = new MemberFiles(files, clusterDirectoryName, {
       canRepair: canRepair(config),
+      memberCount: config.members.length,
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
     });
