@@ -47,7 +47,10 @@ void runProgram({
       choices: ['node', 'dev', 'config'],
       doc: 'node: one node, set by properties; dev: a whole cluster on this machine; config doctor: checks the settings of a node',
     },
-    { usage: '[services...]', doc: 'modules whose export `createService` returns a replicated service' },
+    {
+      usage: '[services...]',
+      doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service',
+    },
   ],
   settings,
   options: {
@@ -58,7 +61,7 @@ void runProgram({
     directory: '-d, --directory <path>',
   },
   examples: [
-    'aeron-cluster dev --nodes 3 ./service.js',
+    'aeron-cluster dev --nodes 3 ./service.ts',
     'aeron-cluster node ./service.js -D aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001 -D aeron.cluster.member.id=0',
   ],
   isServer: true,

@@ -11,6 +11,7 @@ import {
   type ContainerSettingsOptions,
   resolveContainerConfig,
 } from './config/container-config.ts';
+import { importService } from './import-service.ts';
 import type { ServiceObserver } from './observe/service-observer.ts';
 
 /** The options that are code, not data. */
@@ -118,5 +119,5 @@ async function createService({ serviceModule }: ContainerConfig): Promise<Cluste
   if (serviceModule === undefined) {
     throw new ConfigurationError(`there is no service: set the option service, or serviceModule (${property})`);
   }
-  return createConfigured(property, serviceModule, 'createService');
+  return createConfigured(property, serviceModule, 'createService', importService);
 }

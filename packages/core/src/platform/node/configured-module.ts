@@ -6,19 +6,27 @@ import { ConfigurationError } from '../../errors/aeron-error.ts';
 
 const FILE_PATH = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
 
+type Importer = (specifier: string) => Promise<Readonly<Record<string, unknown>>>;
+
 /**
  * Loads the module that a setting names, and returns one of its exports.
  *
  * @param property the setting, for errors.
  * @param module a package, a URL, or a path relative to the working directory.
+ * @param load replaces Node's `import`.
  * @returns undefined if the module has no such export.
  * @throws ConfigurationError if the module can't be loaded.
  */
-export async function importConfigured(property: string, module: string, exportName: string): Promise<unknown> {
+export async function importConfigured(
+  property: string,
+  module: string,
+  exportName: string,
+  load: Importer = (specifier) => import(specifier),
+): Promise<unknown> {
   const specifier = FILE_PATH.test(module) ? pathToFileURL(resolve(module)).href : module;
   let loaded: Readonly<Record<string, unknown>>;
   try {
-    loaded = await import(specifier);
+    loaded = await load(specifier);
   } catch (cause) {
     throw new ConfigurationError(`module can't be loaded: ${property}=${module}: ${String(cause)}`, { cause });
   }
@@ -32,8 +40,13 @@ export async function importConfigured(property: string, module: string, exportN
  * @param property as in `importConfigured`.
  * @throws ConfigurationError if the module can't be loaded, or does not export the function; whatever the function throws.
  */
-export async function createConfigured<T>(property: string, module: string, exportName: string): Promise<T> {
-  const create = await importConfigured(property, module, exportName);
+export async function createConfigured<T>(
+  property: string,
+  module: string,
+  exportName: string,
+  load?: Importer,
+): Promise<T> {
+  const create = await importConfigured(property, module, exportName, load);
   if (typeof create !== 'function') {
     throw new ConfigurationError(`module does not export the function ${exportName}: ${property}=${module}`);
   }
