@@ -46,6 +46,14 @@ it('runs several services, gives the archive its own thread on request, and ends
   });
 });
 
+it('takes properties files and presets, and names sync level 0', async () => {
+  await using nodes = await ClusterNodes.plan(OPTIONS);
+  await nodes.startNode(0, {}, ['reference.properties']);
+  await ask(await nodes.connect(), 'hello');
+  const { stdout, stderr } = await nodes.stop(0);
+  expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
+});
+
 it('runs each part in a process of its own', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.startNode(0, {}, ['--parts', 'driver']);

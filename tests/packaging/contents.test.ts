@@ -7,8 +7,9 @@ import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder
 
 /** By the folder of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
-  archive: ['high-throughput-archive', 'lightweight-archive', 'standard-archive'],
-  driver: ['fan-out', 'low-latency-shared', 'low-latency', 'throughput'],
+  archive: ['high-throughput-archive', 'lightweight-archive', 'reference', 'standard-archive'],
+  cluster: ['reference'],
+  driver: ['fan-out', 'low-latency-shared', 'low-latency', 'reference', 'throughput'],
 };
 /** The largest package is codecs, with every message of archive and cluster in two module formats. */
 const UNPACKED_LENGTH_MAX = 8_000_000;

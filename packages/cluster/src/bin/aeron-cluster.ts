@@ -49,9 +49,10 @@ void runProgram({
     },
     {
       usage: '[services...]',
-      doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service',
+      doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service; also files and presets that end with .properties',
     },
   ],
+  presets: new URL('../../presets/', import.meta.url),
   settings,
   options: {
     parts: '--parts <names>',
@@ -62,6 +63,7 @@ void runProgram({
   },
   examples: [
     'aeron-cluster dev --nodes 3 ./service.ts',
+    'aeron-cluster node ./service.js member-0.properties',
     'aeron-cluster node ./service.js -D aeron.cluster.members=0,a:9002,a:9003,a:9004,a:9005,a:9001 -D aeron.cluster.member.id=0',
   ],
   isServer: true,

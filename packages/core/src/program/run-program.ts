@@ -30,7 +30,10 @@ export interface ProgramCall<T extends SettingsTable = SettingsTable> extends Co
 }
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
-  /** If present, the arguments are properties files, or presets in this folder. */
+  /**
+   * If present, the arguments are properties files, or presets in this folder. If the program has `arguments` of its
+   * own, only those that end with `.properties` are, and `run` does not get them.
+   */
   readonly presets?: URL;
   /** Exit status after a signal, by its number. Default: 0 for SIGINT, 143 for SIGTERM. */
   readonly signalStatus?: (signalNumber: number) => number;
@@ -82,10 +85,10 @@ export function explainError(error: unknown): readonly string[] | undefined {
 
 async function prepare<T extends SettingsTable>(program: Program<T>, args: readonly string[]): Promise<ProgramCall<T>> {
   const commandLine = parseCommandLine(withPropertiesFiles(program), args);
-  if (program.presets !== undefined) {
-    for (const source of commandLine.arguments) {
-      await loadProperties(commandLine.sources, source, program.presets);
-    }
+  const isFile = (word: string): boolean =>
+    program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
+  for (const source of commandLine.arguments.filter(isFile)) {
+    await loadProperties(commandLine.sources, source, program.presets);
   }
   warnAboutMisspeltNames(program, Object.keys(commandLine.sources.properties));
   const stopping = new AbortController();
@@ -94,11 +97,11 @@ async function prepare<T extends SettingsTable>(program: Program<T>, args: reado
     (globalThis as WithEventLog)[EVENT_LOG_SETTINGS]?.(commandLine.sources);
     stopWithNpx(stopping);
   }
-  return { ...commandLine, signal: stopping.signal };
+  return { ...commandLine, arguments: commandLine.arguments.filter((word) => !isFile(word)), signal: stopping.signal };
 }
 
 function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): CommandLineDefinition<T> {
-  if (program.presets === undefined) {
+  if (program.presets === undefined || program.arguments !== undefined) {
     return program;
   }
   const names = readdirSync(program.presets).join(', ');
