@@ -47,6 +47,7 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
   const leader = nodes
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
+  const isServing = leader !== undefined && leader.problems.length === 0;
   const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
     nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${id} commit`]),
@@ -55,8 +56,10 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
     <Card
       title={`Cluster ${id}`}
       aside={
-        <span class={`badge ${leader ? 'good' : 'warning'}`}>
-          {leader ? `${memberText(leader)} leads term ${leader.termId}` : without}
+        <span class={`badge ${isServing ? 'good' : 'warning'}`}>
+          {leader
+            ? `${memberText(leader)} leads term ${leader.termId}${isServing ? '' : ', but is not ready'}`
+            : without}
         </span>
       }
     >
@@ -83,8 +86,9 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
 
 function Member({ driver, member, phase }: { driver: DriverState; member: MemberState; phase: Phase }) {
   const state = phase === 'election' ? member.electionState : member.moduleState;
+  const hasProblem = phase !== 'down' && member.problems.length > 0;
   return (
-    <article class={`member ${PHASE_TONES[phase]}`} aria-label={memberText(member)}>
+    <article class={`member ${hasProblem ? 'warning' : PHASE_TONES[phase]}`} aria-label={memberText(member)}>
       <header>
         <h3>{memberText(member)}</h3>
         <span class="badge">{phase}</span>
@@ -99,7 +103,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
           'Snapshots since start': member.snapshotCount,
         }}
       />
-      {phase !== 'down' && member.problems.length > 0 && <p>Not ready, because {member.problems.join('; ')}.</p>}
+      {hasProblem && <p>Not ready, because {member.problems.join('; ')}.</p>}
       <small title={driverText(driver)}>
         Driver in process {driver.pid} {driver.machine && `on ${driver.machine}`}
       </small>

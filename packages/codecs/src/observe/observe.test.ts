@@ -5,14 +5,21 @@ import { mkdtempSync, realpathSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '@aeron/cluster/consensus/states';
-import { CLUSTER_COUNTERS } from '@aeron/cluster/status/cluster-counters';
+import { clusterCounter } from '@aeron/cluster/status/cluster-counter-details';
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/cluster/status/cluster-counters';
 import { nodePlatform } from '@aeron/core/internal';
 import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
 import fc from 'fast-check';
 import { explain } from '../findings/explain.ts';
 import { SystemCounterId } from '../status/system-counters.ts';
 import { StagedDriver } from '../testing/staged-driver.ts';
-import { ELECTION_STATE_NAMES, MEMBER_COUNTERS, MODULE_STATE_NAMES, ROLE_NAMES } from './cluster-codes.ts';
+import {
+  ELECTION_STATE_NAMES,
+  MEMBER_COUNTERS,
+  MODULE_STATE_NAMES,
+  NOT_READY_MARK,
+  ROLE_NAMES,
+} from './cluster-codes.ts';
 import { MachineObserver } from './machine-observer.ts';
 
 const { files, host } = nodePlatform();
@@ -159,6 +166,24 @@ it('turns any counters and any other files into a valid state', () => {
     expect(parseDrivers(JSON.stringify(observer.sample()))).toHaveLength(1);
   });
   fc.assert(property, { numRuns: 40, seed: 1 });
+});
+
+it('says why a leader is not ready, for as long as that lasts', () => {
+  const add = (name: ClusterCounterName, value: number, suffix = ''): number => {
+    const { typeId, key, label } = clusterCounter(name, 0);
+    const id = driver.add({ typeId, key: key.bytes, label: label + suffix });
+    driver.set(id, value);
+    return id;
+  };
+  add('CONSENSUS_MODULE_STATE', MODULE_STATES.ACTIVE);
+  add('CLUSTER_NODE_ROLE', ROLES.LEADER);
+  add('ELECTION_STATE', ELECTION_STATES.CLOSED);
+  const problems = add('PROBLEMS', 1, `${NOT_READY_MARK}no quorum confirms its log`);
+  expect(findingsAfter(0)).toMatchObject([
+    { code: 'NOT_READY', severity: 'critical', text: expect.stringContaining('because no quorum confirms its log.') },
+  ]);
+  driver.set(problems, 0);
+  expect(findingsAfter(1000)).toEqual([]);
 });
 
 it('uses the codes of the cluster package', () => {
