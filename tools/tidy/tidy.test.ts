@@ -31,6 +31,16 @@ describe('tidy', () => {
     ]);
   });
 
+  it('finds cycles between the folders of the cluster', () => {
+    const files = [
+      parseSource('packages/cluster/src/module/a.ts', `${LICENCE}import { b } from '../backup/b.ts';`),
+      parseSource('packages/cluster/src/backup/c.ts', `${LICENCE}import { d } from '../module/log/d.ts';`),
+    ];
+    expect(tidy(files).map((finding) => finding.message)).toEqual([
+      'import cycle: packages/cluster/src/module/ → packages/cluster/src/backup/ → packages/cluster/src/module/',
+    ]);
+  });
+
   it.each([
     ['return [1];', ['hot']],
     ['return () => 1;', ['hot']],

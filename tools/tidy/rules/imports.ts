@@ -32,6 +32,9 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
 
+/** The folders that must not import each other in a cycle. */
+const LAYERED_FOLDER = /^packages\/cluster\/src\/[^/]+\//;
+
 export const imports: Rule = (files) => {
   const findings: Finding[] = [];
   for (const file of files) {
@@ -46,7 +49,7 @@ export const imports: Rule = (files) => {
       }
     }
   }
-  return [...findings, ...cycles(files)];
+  return [...findings, ...cycles(importEdges(files)), ...cycles(folderEdges(files))];
 };
 
 function problemWith(file: SourceFile, owner: string, specifier: string): string | undefined {
@@ -82,8 +85,10 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
   return `only core/src/platform reaches the operating system or a foreign package: ${specifier}`;
 }
 
-/** Import cycles between files, each reported once at its smallest member. */
-function cycles(files: readonly SourceFile[]): Finding[] {
+type Edges = ReadonlyMap<string, readonly string[]>;
+
+/** From each file to the files whose values it imports. */
+function importEdges(files: readonly SourceFile[]): Edges {
   const edges = new Map<string, string[]>();
   for (const file of files) {
     const targets = importsOf(file)
@@ -91,6 +96,23 @@ function cycles(files: readonly SourceFile[]): Finding[] {
       .map(({ specifier }) => posix.join(posix.dirname(file.path), specifier));
     edges.set(file.path, targets);
   }
+  return edges;
+}
+
+function folderEdges(files: readonly SourceFile[]): Edges {
+  const edges = new Map<string, string[]>();
+  for (const [path, targets] of importEdges(files.filter(({ isTest }) => !isTest))) {
+    const [folder] = LAYERED_FOLDER.exec(path) ?? [];
+    if (folder !== undefined) {
+      const others = targets.flatMap((target) => LAYERED_FOLDER.exec(target) ?? []).filter((each) => each !== folder);
+      edges.set(folder, [...new Set([...(edges.get(folder) ?? []), ...others])]);
+    }
+  }
+  return edges;
+}
+
+/** Each cycle is reported once. */
+function cycles(edges: Edges): Finding[] {
   const findings: Finding[] = [];
   const done = new Set<string>();
   const path: string[] = [];
@@ -111,8 +133,8 @@ function cycles(files: readonly SourceFile[]): Finding[] {
     path.pop();
     done.add(node);
   };
-  for (const file of files) {
-    visit(file.path);
+  for (const node of edges.keys()) {
+    visit(node);
   }
   return findings;
 }
