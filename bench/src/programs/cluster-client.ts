@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client of an echoing cluster. Measures throughput, then round trips, and then the outage after it has killed the leader. */
+/** A client of an echoing cluster. Measures throughput, and then those of round trips and the outage after a kill that `parts` names. */
 import { AeronCluster } from '@aeron/cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { connect, integer, text } from './arguments.ts';
@@ -20,9 +20,9 @@ const cluster = await AeronCluster.connect({ onMessage: () => void received++ },
 
 stream(integer('warmUpMs'));
 const rate = stream(integer('windowMs'));
-roundTrips(integer('windowMs'));
-const percentiles = roundTrips(integer('windowMs')).percentiles();
-console.log(JSON.stringify({ ...percentiles, rate, outageMs: killLeader() }));
+const parts = text('parts').split(',');
+const percentiles = parts.includes('trips') && warmRoundTrips(integer('windowMs')).percentiles();
+console.log(JSON.stringify({ ...percentiles, rate, ...(parts.includes('outage') && { outageMs: killLeader() }) }));
 await cluster.close();
 
 function poll(): void {
@@ -66,6 +66,11 @@ function roundTrip(): void {
     sendUpTo(1);
     poll();
   }
+}
+
+function warmRoundTrips(durationMs: number): Latencies {
+  roundTrips(durationMs);
+  return roundTrips(durationMs);
 }
 
 function roundTrips(durationMs: number): Latencies {

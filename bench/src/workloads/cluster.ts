@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { DriverProperties } from '../contenders/contender.ts';
 import { processFootprint } from '../contenders/footprint.ts';
 import { freePort, newDirectory } from '../contenders/places.ts';
 import { type Command, Program, type Values } from '../contenders/program.ts';
@@ -20,11 +21,8 @@ const ROUND_TRIP_TARGET = { '': { ratio: 0.67 } };
 
 /** For both contenders. Terms are short, so that all their pages have been touched after the warm-up. */
 const TERMS = { 'aeron.term.buffer.length': '1m' };
-const SETTINGS = {
-  ...TERMS,
-  'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
-  'aeron.cluster.leader.heartbeat.timeout': '2s',
-};
+const SETTINGS = { ...TERMS, 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' };
+const AS_FAST = { '': { ratio: 1 } };
 
 const busyCluster: Workload = {
   group: 'Cluster',
@@ -46,7 +44,7 @@ const busyCluster: Workload = {
     },
   ],
   run: async (stage) => {
-    const result = await runClient(stage);
+    const result = await runClient(stage, IN_MEMORY, 'rate,trips,outage');
     return {
       ...latencyValues('cluster.trip', result),
       'cluster.rate': namedValue(result, 'rate') / 1e3,
@@ -55,31 +53,63 @@ const busyCluster: Workload = {
   },
 };
 
-/** The files of the members are in the directory for temporary files, which must be on a real disk. */
-interface Disk {
-  readonly syncLevel: number;
+/** How the members run. Whatever it leaves out has its default. */
+interface Setup {
+  /** Then the files of the members are in the directory for temporary files, which must be on a real disk. */
+  readonly isOnDisk: boolean;
+  readonly properties: DriverProperties;
   /** Added to each sync, by strace. */
   readonly syncDelayMs?: number;
 }
 
-function onDisk(id: string, name: string, disk: Disk): Workload {
-  const targets = disk.syncLevel > 0 ? { '': { ratio: 1 } } : {};
+function syncLevel(level: number): DriverProperties {
+  return { 'aeron.archive.file.sync.level': level, 'aeron.archive.catalog.file.sync.level': level };
+}
+
+const IN_MEMORY: Setup = {
+  isOnDisk: false,
+  properties: { ...syncLevel(0), 'aeron.cluster.leader.heartbeat.timeout': '2s' },
+};
+
+function onDisk(id: string, name: string, setup: Omit<Setup, 'isOnDisk'>, targets = {}): Workload {
   return {
     group: 'Cluster',
     metrics: [{ id, name: `answered messages, on a disk, ${name}`, unit: 'k msg/s', isMoreBetter: true, targets }],
-    run: async (stage) => ({ [id]: namedValue(await runClient(stage, disk), 'rate') / 1e3 }),
+    run: async (stage) => {
+      const result = await runClient(stage, { ...setup, isOnDisk: true }, 'rate');
+      return { [id]: namedValue(result, 'rate') / 1e3 };
+    },
   };
 }
 
-function runClient(stage: Stage, disk?: Disk): Promise<Values> {
-  const use = (members: readonly Program[], ingress: string): Promise<Values> =>
+const defaultFailover: Workload = {
+  group: 'Cluster',
+  isOursOnly: true,
+  metrics: [
+    {
+      id: 'cluster.disk.outage',
+      name: 'outage after kill -9, on a disk, default timeouts',
+      unit: 'ms',
+      isMoreBetter: false,
+      targets: { '': { atMost: 3000 } },
+    },
+  ],
+  run: async (stage) => {
+    const result = await runClient(stage, { isOnDisk: true, properties: {} }, 'rate,outage');
+    return { 'cluster.disk.outage': namedValue(result, 'outageMs') };
+  },
+};
+
+/** @param parts what the client measures, separated by commas. */
+function runClient(stage: Stage, setup: Setup, parts: string): Promise<Values> {
+  return withCluster(stage, setup, (members, ingress) =>
     stage.withDriver(TERMS, (driver) => {
       const { warmUpMs, windowMs } = stage.scale;
       const pids = members.map(({ pid }) => pid).join();
-      const args = { ingress, pids, length: 32, window: WINDOW, warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs };
-      return driver.start('cluster-client', args).result();
-    });
-  return withCluster(stage, use, disk);
+      const times = { warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs };
+      return driver.start('cluster-client', { ingress, pids, parts, length: 32, window: WINDOW, ...times }).result();
+    }),
+  );
 }
 
 /** The program keeps its process id, and only its syncs are traced. */
@@ -110,7 +140,7 @@ const idleCluster: Workload = {
     },
   ],
   run: (stage) =>
-    withCluster(stage, async (members) => {
+    withCluster(stage, IN_MEMORY, async (members) => {
       await sleep(WARM_UP_FACTOR * stage.scale.settleMs); // includes the start, the election and most compilation
       const loads = await Promise.all(members.map((member) => loadOf(member, WARM_UP_FACTOR * stage.scale.idleMs)));
       return { 'cluster.idle.cpu': Math.max(...loads) };
@@ -120,9 +150,16 @@ const idleCluster: Workload = {
 export const cluster: readonly Workload[] = [
   busyCluster,
   idleCluster,
-  onDisk('cluster.disk.unsynced', 'sync level 0', { syncLevel: 0 }),
-  onDisk('cluster.disk.synced', 'sync level 1', { syncLevel: 1 }),
-  onDisk('cluster.disk.slow', 'syncs 5 ms slower', { syncLevel: 1, syncDelayMs: 5 }),
+  onDisk('cluster.disk.unsynced', 'sync level 0', { properties: syncLevel(0) }),
+  onDisk('cluster.disk.synced', 'sync level 1', { properties: syncLevel(1) }, AS_FAST),
+  {
+    ...onDisk('cluster.disk.unchecked', 'no divergence detection', {
+      properties: { 'aeron.cluster.service.divergence.check': 'false' },
+    }),
+    isOursOnly: true,
+  },
+  onDisk('cluster.disk.slow', 'syncs 5 ms slower', { properties: syncLevel(1), syncDelayMs: 5 }, AS_FAST),
+  defaultFailover,
 ];
 
 /** In % of a core. */
@@ -137,23 +174,21 @@ export async function loadOf(member: Program, durationMs: number): Promise<numbe
 
 async function withCluster(
   { contender }: Stage,
+  setup: Setup,
   use: (members: readonly Program[], ingressEndpoints: string) => Promise<Values>,
-  disk?: Disk,
 ): Promise<Values> {
   const directory = newDirectory('cluster');
   mkdirSync(directory);
-  const data = disk === undefined ? directory : mkdtempSync(join(tmpdir(), 'aeron-bench-'));
-  const syncLevel = disk?.syncLevel ?? 0; // memory needs no syncs
+  const data = setup.isOnDisk ? mkdtempSync(join(tmpdir(), 'aeron-bench-')) : directory;
   const endpoints = await Promise.all(MEMBER_IDS.map(freeEndpoints));
   const members = endpoints.map(
     (own, id) =>
       new Program(
         withSyncDelay(
-          disk?.syncDelayMs,
+          setup.syncDelayMs,
           contender.clusterNode({
             ...SETTINGS,
-            'aeron.archive.file.sync.level': syncLevel,
-            'aeron.archive.catalog.file.sync.level': syncLevel,
+            ...setup.properties,
             'aeron.dir': `${directory}/driver${id}`,
             'aeron.archive.dir': `${data}/archive${id}`,
             'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
