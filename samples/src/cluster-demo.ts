@@ -15,7 +15,6 @@ import { connectCluster } from './support/connect-cluster.ts';
 import { runProgram } from './support/program.ts';
 
 const SERVICE = fileURLToPath(new URL('./counting-service.js', import.meta.url));
-const HEARTBEAT_TIMEOUT = 'aeron.cluster.leader.heartbeat.timeout';
 
 await runProgram('cluster-demo', async (interruption) => {
   const options = parseOptions({
@@ -26,7 +25,6 @@ await runProgram('cluster-demo', async (interruption) => {
       'aeron.sample.messages': '10000',
       'aeron.sample.embeddedMediaDriver': 'true',
       'aeron.cluster.message.timeout': '30s',
-      [HEARTBEAT_TIMEOUT]: '2s',
     },
   });
   const { properties, settings } = options;
@@ -55,9 +53,7 @@ await runProgram('cluster-demo', async (interruption) => {
     },
   });
 
-  console.log(
-    `The outage lasted ${seconds(outageMs)}. The others give up a silent leader after ${properties[HEARTBEAT_TIMEOUT]}.`,
-  );
+  console.log(`The outage lasted ${seconds(outageMs)}. The others have noticed its silence, and elected a new leader.`);
   console.log(`The client has sent ${repeated} numbers again, because the leader died before it answered them.`);
   const isIntact = counted === total && duplicates === 0;
   console.log(
