@@ -3,7 +3,7 @@
 import type { MessageBytes, MessageParts, MessageRange, Publication } from '@aeron/client';
 import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { copyOf } from './service/copy-of.ts';
+import { copyOf } from './copy-of.ts';
 
 /** Bytes that precede each application message. After `tryClaim`, write the message behind them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();

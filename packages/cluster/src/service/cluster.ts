@@ -3,10 +3,10 @@
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
+import { viewOf } from '../copy-of.ts';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ClusterTimeUnitName } from './clustered-service.ts';
-import { viewOf } from './copy-of.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';

@@ -8,7 +8,7 @@
 import { type ReadHeartbeatFields, SessionQueryFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core';
 import { ReadBarrier } from '../../consensus/read-barrier.ts';
-import { copyOf } from '../../service/copy-of.ts';
+import { copyOf } from '../../copy-of.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import type { SessionContext } from './session-context.ts';

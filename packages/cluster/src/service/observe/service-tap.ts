@@ -2,10 +2,10 @@
 /** Shows what goes into a service and what comes out of it to the divergence check, and to a simulation. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
+import { viewOf } from '../../copy-of.ts';
 import type { DigestBuilder } from '../../divergence/digest-builder.ts';
 import type { ClaimWriter } from '../claims.ts';
 import type { LogState } from '../cluster.ts';
-import { viewOf } from '../copy-of.ts';
 import type { CallbackName } from '../service-callbacks.ts';
 import type { OutputKind, ServiceObserver } from './service-observer.ts';
 

@@ -12,11 +12,11 @@ import {
 import type { PendingResource } from '@aeron/client/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
+import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../cluster.ts';
-import { copyOf, viewOf } from '../copy-of.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
 import type { ClientSessionFacts } from './client-session.ts';
 
