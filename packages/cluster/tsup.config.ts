@@ -5,7 +5,9 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    typed: 'src/typed.ts',
     testing: 'src/testing.ts',
+    'bin/node-thread': 'src/bin/node-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
     'bin/cluster-tool': 'src/bin/cluster-tool.ts',

@@ -56,7 +56,7 @@ export type {
 } from './module/extension/consensus-module-extension.ts';
 export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
 export type { ClaimWriter } from './service/claims.ts';
-export { CLUSTER_ROLES, Cluster, type ClusterRole } from './service/cluster.ts';
+export { CLUSTER_ROLES, Cluster, type ClusterRole, type ServiceContext } from './service/cluster.ts';
 export type {
   BackgroundSnapshot,
   ClusteredService,

@@ -7,6 +7,11 @@
 export type { FileCopy, NodeDisk } from './testing/kit/node-disk.ts';
 export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
 export { SimulationFailure, type SimulationReport, simulate } from './testing/kit/simulate.ts';
+export {
+  type ServiceSimulation,
+  type ServiceSimulationOptions,
+  simulateService,
+} from './testing/kit/simulate-service.ts';
 export type { SimulatedCluster } from './testing/kit/simulated-cluster.ts';
 export type { CrashKind, SimulatedNode } from './testing/kit/simulated-node.ts';
 export type { ServiceFactory, SimulationOptions } from './testing/kit/simulation-options.ts';

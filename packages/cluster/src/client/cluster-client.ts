@@ -74,6 +74,8 @@ export interface ClusterRequestOptions extends ClusterWaitOptions {
    * was lost with the old leader ends in a TIMEOUT.
    */
   readonly isRepeatable?: boolean | undefined;
+  /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */
+  readonly onSent?: (() => void) | undefined;
 }
 
 /** A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is lost. */
@@ -279,7 +281,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       return Promise.reject(closedError());
     }
     const { signal, isRepeatable = isQuery, timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS } = options;
-    const answer = this.#requests.add(message, match, { signal, timeoutMs, isRepeatable, isQuery });
+    const answer = this.#requests.add(message, match, {
+      signal,
+      timeoutMs,
+      isRepeatable,
+      isQuery,
+      onSent: options.onSent,
+    });
     if (!this.#isPollDue && this.#requests.size > 0) {
       this.#isPollDue = true;
       this.#polling.wake();

@@ -139,7 +139,7 @@ async function assemble(
     config,
     archiveConfig: archiveConfigOf(plan, aeron, errors),
     service,
-    cluster: new Cluster(aeron, serviceId, { state, callbacks, link, sessions, tap }),
+    cluster: new Cluster(aeron, { ...plan.sources, config, onError }, { state, callbacks, link, sessions, tap }),
     callbacks,
     tap,
     state,

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
-import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
+import { type Aeron, type MessageBytes, type MessageParts, NULL_COUNTER_ID } from '@aeron/client';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, AtomicCounter, type ErrorHandler } from '@aeron/core/internal';
 import { viewOf } from '../copy-of.ts';
+import { ControlToggle } from '../module/control-toggle.ts';
+import { findClusterCounter } from '../status/find-cluster-counter.ts';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ClusterTimeUnitName } from './clustered-service.ts';
+import type { ContainerConfig } from './config/container-config.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
@@ -30,11 +33,22 @@ export interface LogState {
   leadershipTermId: number;
 }
 
+/** How the container of a service was launched. It differs between the members, so the replicated state must not depend on it. */
+export interface ServiceContext {
+  readonly config: ContainerConfig;
+  /** All properties, also those that are not settings of a container. */
+  readonly properties: Readonly<Record<string, string | undefined>>;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Logs and counts an error of this member. */
+  readonly onError: ErrorHandler;
+}
+
 /** The cluster as a service sees it: time, timers, sessions and the log. @source aeron-cluster/Cluster */
 export class Cluster {
   /** For diagnostics and for messages that are not replicated. Do not use it to change the state of the service. */
   readonly aeron: Aeron;
   readonly serviceId: number;
+  readonly context: ServiceContext;
   readonly #state: LogState;
   readonly #callbacks: ServiceCallbacks;
   readonly #link: ModuleLink;
@@ -45,7 +59,7 @@ export class Cluster {
   /** @internal For the container. */
   constructor(
     aeron: Aeron,
-    serviceId: number,
+    context: ServiceContext,
     parts: {
       readonly state: LogState;
       readonly callbacks: ServiceCallbacks;
@@ -55,7 +69,8 @@ export class Cluster {
     },
   ) {
     this.aeron = aeron;
-    this.serviceId = serviceId;
+    this.serviceId = context.config.serviceId;
+    this.context = context;
     this.#state = parts.state;
     this.#callbacks = parts.callbacks;
     this.#link = parts.link;
@@ -170,6 +185,19 @@ export class Cluster {
       throw new AeronError('INVALID_ARGUMENT', `no session has this id: clusterSessionId=${clusterSessionId}`);
     }
     this.#sessions.requestClose(session);
+  }
+
+  /**
+   * Asks for a snapshot as `cluster-tool snapshot` does, without waiting. The result differs between the members.
+   *
+   * @returns false if this member does not lead, or is busy with another request.
+   */
+  requestSnapshot(): boolean {
+    const counters = this.aeron.countersReader;
+    const id = findClusterCounter(counters, 'CONTROL_TOGGLE', this.context.config.clusterId);
+    return (
+      id !== NULL_COUNTER_ID && new ControlToggle(new AtomicCounter(counters.valuesBuffer, id)).tryRequest('SNAPSHOT')
+    );
   }
 
   /** A short description for logs. */

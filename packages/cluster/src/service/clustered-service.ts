@@ -100,6 +100,10 @@ export interface ClusteredService {
   onRoleChange?(role: ClusterRole): void;
   /** The node ends. */
   onTerminate?(cluster: Cluster): void;
-  /** Called all the time, for work that does not change the replicated state. @returns how much was done; 0 lets the node rest. */
+  /**
+   * Called all the time, for work that does not change the replicated state. A service can add and delete this callback at any time.
+   *
+   * @returns how much was done; 0 lets the node rest.
+   */
   doBackgroundWork?(nowNs: number): number;
 }

@@ -5,6 +5,7 @@ import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import { consoleText } from '../console-text.ts';
+import type { ServiceContext } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import {
   type ContainerConfig,
@@ -47,6 +48,7 @@ export type ContainerOptions = ContainerSettingsOptions & ContainerWiring;
 /** The resolved options. */
 export interface ContainerPlan {
   readonly config: ContainerConfig;
+  readonly sources: Pick<ServiceContext, 'properties' | 'environment'>;
   readonly service: ClusteredService;
   /** For simulations. */
   readonly observer?: ServiceObserver;
@@ -77,6 +79,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`${config.serviceName}: ${consoleText(error)}`));
   return {
     config: await withAppVersionValidator(config, appVersionValidator),
+    sources: { properties, environment },
     platform,
     notice,
     callingThread,

@@ -20,7 +20,7 @@ export interface ServerThread<Data, Message> {
 }
 
 export interface StartedServer {
-  readonly server: LocalServer;
+  readonly server: Pick<LocalServer, 'closed' | 'close' | 'fail' | 'closeNow'>;
   /** Plain data about the running server for its owner. */
   readonly info?: unknown;
 }
@@ -35,7 +35,7 @@ export async function serveServerThread<Data, Message>(
   start: (thread: ServerThread<Data, Message>) => Promise<StartedServer>,
 ): Promise<void> {
   const post = (message: FromThread): void => context.post(message);
-  let server: LocalServer | undefined;
+  let server: StartedServer['server'] | undefined;
   let threads: RelayedThreads | undefined;
   context.onMessage((message) => {
     const received = message as ToThread;

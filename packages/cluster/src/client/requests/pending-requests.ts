@@ -20,7 +20,7 @@ interface RequestPort {
   obstacle(): string;
 }
 
-type RequestLimits = Pick<PendingRequest, 'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery'>;
+type RequestLimits = Pick<PendingRequest, 'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery' | 'onSent'>;
 
 export class PendingRequests {
   /** No request expires before this time. */
@@ -44,7 +44,7 @@ export class PendingRequests {
   add(
     message: PendingRequest['message'],
     match: PendingRequest['match'],
-    { signal, timeoutMs, isRepeatable, isQuery }: RequestLimits,
+    { signal, timeoutMs, isRepeatable, isQuery, onSent }: RequestLimits,
   ): Promise<ClusterMessage> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -58,6 +58,7 @@ export class PendingRequests {
         match,
         isRepeatable,
         isQuery,
+        onSent,
         timeoutMs,
         deadlineNs,
         signal,
@@ -150,6 +151,7 @@ export class PendingRequests {
         }
         (typeof request.match === 'function' ? this.#sentWithPredicate : this.#sentWithKey).push(request);
         count++;
+        request.onSent?.();
       } catch (error) {
         this.#fail(request, error);
       }

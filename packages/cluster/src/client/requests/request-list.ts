@@ -12,6 +12,7 @@ export interface PendingRequest {
   readonly match: RequestKey | ((message: ClusterMessage) => boolean);
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
+  readonly onSent?: (() => void) | undefined;
   readonly timeoutMs: number;
   readonly deadlineNs: number;
   readonly signal: AbortSignal | undefined;

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Connects to a typed service in one call. */
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { randomAeronDirectory } from '@aeron/codecs/internal';
+import { ConfigurationError } from '@aeron/core';
+import { nodePlatform } from '@aeron/core/internal';
+import { MediaDriver } from '@aeron/driver';
+import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
+import { formatIngressEndpoints } from '../config/cluster-members.ts';
+import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
+import { openClient, type ServiceClient } from '../typed/client/service-client.ts';
+import type { Shape } from '../typed/definition/shape.ts';
+import type { Definition } from '../typed/service-definition.ts';
+import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
+
+/** Fits the messages of terms from 1 MiB on. */
+const EVENT_BATCH_LENGTH = 64 * 1024;
+
+/** The options of {@link connect}. It also takes those of a `ClusterClient`. */
+export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> & {
+  /** The addresses of all members, as given to `serve`; default `['localhost:9000']`. */
+  readonly peers?: readonly string[] | undefined;
+  /** How long to keep trying while the cluster starts or elects a leader; default 30 s. */
+  readonly connectTimeoutMs?: number | undefined;
+};
+
+/**
+ * Connects to a typed service. It launches a media driver of its own, unless `aeron` or `aeronDirectoryName` is given.
+ *
+ *     await using client = await connect(ledger, { peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *
+ * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service begins.
+ */
+export async function connect<S extends Shape>(
+  service: Definition<S>,
+  options: ConnectOptions = {},
+): Promise<ServiceClient<S>> {
+  const { peers = [DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...given } = options;
+  const ingressEndpoints = given.ingressEndpoints ?? formatIngressEndpoints(membersOf(peers));
+  const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
+  const egressChannel = given.egressChannel ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
+  const { aeron, aeronDirectoryName, properties, errorHandler } = given;
+  const driver =
+    aeron === undefined && aeronDirectoryName === undefined
+      ? await MediaDriver.launch({
+          // Not the directory that AERON_DIR names: another driver may use that.
+          aeronDirectoryName: randomAeronDirectory(nodePlatform().host),
+          dirDeleteOnShutdown: true,
+          ...(properties && { properties }),
+          ...(errorHandler && { errorHandler }),
+        })
+      : undefined;
+  const clientOptions = {
+    ...given,
+    ingressEndpoints,
+    egressChannel,
+    ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
+  };
+  return openClient(service.rules, {
+    open: (attempt) => ClusterClient.connect({ ...clientOptions, ...attempt }),
+    nowMs: () => performance.now(),
+    timeoutMs: connectTimeoutMs,
+    signal,
+    eventBatchLength: EVENT_BATCH_LENGTH,
+    onClose: () => driver?.close(),
+  });
+}
+
+/** The address from which this machine reaches the members. A connected socket tells that without sending anything. */
+async function ownAddress(endpoints: readonly string[]): Promise<string> {
+  const results = await Promise.allSettled(endpoints.map(sourceAddress));
+  const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  // The name of a member can stand for the loopback address on its own machine.
+  const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
+  if (address === undefined) {
+    const { reason: cause } = results[0] as PromiseRejectedResult;
+    throw new ConfigurationError(`there is no route to any member: members=${endpoints.join()}: ${cause}`, { cause });
+  }
+  return address;
+}
+
+async function sourceAddress(endpoint: string): Promise<string> {
+  const colon = endpoint.lastIndexOf(':');
+  const addresses = await lookup(endpoint.slice(0, colon).replace(/^\[|\]$/g, ''), { all: true });
+  // The media driver prefers IPv4 too.
+  const { address, family } = addresses.find((each) => each.family === 4) ?? (addresses[0] as (typeof addresses)[0]);
+  const socket = createSocket(family === 4 ? 'udp4' : 'udp6');
+  try {
+    socket.connect(Number(endpoint.slice(colon + 1)), address);
+    await once(socket, 'connect');
+    return family === 4 ? socket.address().address : `[${socket.address().address}]`;
+  } finally {
+    socket.close();
+  }
+}

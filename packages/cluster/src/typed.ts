@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Replicated services in plain TypeScript: typed calls that run exactly once, managed state, events and safe upgrades.
+ * See the guide `cluster.md`.
+ *
+ * @packageDocumentation
+ */
+export { type ConnectOptions, connect } from './launcher/connect.ts';
+export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
+export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
+export type { EventOptions } from './typed/client/event-reader.ts';
+export type { CallFunctions, ClientBase, ServiceClient, ServiceEvent } from './typed/client/service-client.ts';
+export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/schema.ts';
+export {
+  type Argument,
+  type Context,
+  type Frozen,
+  type Merged,
+  type Named,
+  type None,
+  type QueryContext,
+  type ReadonlyTable,
+  type ReadonlyTables,
+  type Schemas,
+  type ServiceLimits,
+  type Shape,
+  type Table,
+  type TableKey,
+  type Tables,
+  type TableType,
+  table,
+  type VersionOptions,
+} from './typed/definition/shape.ts';
+export type { MemberCredentials } from './typed/service/announcer.ts';
+export {
+  type ContextOf,
+  type Definition,
+  defineService,
+  type ServiceDefinition,
+  type Upgraded,
+  type WithHandlers,
+} from './typed/service-definition.ts';
+export { CALL_ERRORS, CallError, type CallErrorCode } from './typed/wire/call-error.ts';
+export type { ServiceStatus } from './typed/wire/envelope.ts';

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The object that has a function for each command and query of a service. */
+import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-client.ts';
+import type { Rules } from '../definition/rules.ts';
+import type { InputOf, OutputOf } from '../definition/schema.ts';
+import type { Shape } from '../definition/shape.ts';
+import { peekId } from '../wire/encoding.ts';
+import { type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { type CallOptions, Calls, type CommandOptions } from './calls.ts';
+import { type EventOptions, EventReader } from './event-reader.ts';
+
+/** The functions for commands or queries. Each rejects with a `CallError`. */
+export type CallFunctions<Handlers, Options> = {
+  readonly [Name in keyof Handlers]: Handlers[Name] extends [infer Input, infer Result]
+    ? undefined extends InputOf<Input>
+      ? (input?: InputOf<Input>, options?: Options) => Promise<Result>
+      : (input: InputOf<Input>, options?: Options) => Promise<Result>
+    : never;
+};
+
+/** An event as consumers get it. Positions count all events of the service from 0 on, without gaps. */
+export type ServiceEvent<Events> = {
+  [Name in keyof Events]: {
+    readonly position: number;
+    readonly name: Name;
+    readonly timeMs: number;
+    readonly data: OutputOf<Events[Name]>;
+  };
+}[keyof Events];
+
+/** What the client of every service has. */
+export interface ClientBase<S extends Shape> extends AsyncDisposable {
+  /** The connection, for its events such as `leaderChanged`. */
+  readonly cluster: ClusterClient;
+  /**
+   * The events in their order. The loop waits through failovers, and ends when the client is closed.
+   *
+   * @throws CallError EVENTS_GONE if the next event is no longer retained.
+   */
+  events(options?: EventOptions): AsyncGenerator<ServiceEvent<S['events']>, void>;
+  /** The current version, the progress of an upgrade, and the range of events. */
+  status(options?: CallOptions): Promise<ServiceStatus>;
+  /** Ends the session, and the media driver if the client has brought it. Calls that wait fail with CLOSED. */
+  close(): Promise<void>;
+}
+
+/** A client of a typed service. */
+export type ServiceClient<S extends Shape> = ClientBase<S> &
+  CallFunctions<S['commands'], CommandOptions> &
+  CallFunctions<S['queries'], CallOptions>;
+
+export interface ClientPlan {
+  /** Makes one attempt. */
+  readonly open: (options: Pick<ClusterConnectOptions, 'keyOf' | 'signal'>) => Promise<ClusterClient>;
+  readonly nowMs: () => number;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  /** Must fit a message of the egress channel. */
+  readonly eventBatchLength: number;
+  readonly onClose?: () => Promise<void> | undefined;
+}
+
+export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan): Promise<ServiceClient<S>> {
+  const { signal, nowMs } = plan;
+  const deadlineMs = nowMs() + plan.timeoutMs;
+  let opened: ClusterClient | undefined;
+  const close = async (): Promise<void> => {
+    await opened?.close();
+    await plan.onClose?.();
+  };
+  try {
+    while (opened === undefined) {
+      // The members may still be starting.
+      opened = await plan
+        .open({ signal, keyOf: ({ data }) => peekId(data) })
+        .catch((error) => (isAeronError(error, 'TIMEOUT') && nowMs() < deadlineMs ? undefined : Promise.reject(error)));
+    }
+    const calls = new Calls(opened);
+    const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / NS_PER_MS);
+    await calls.register(() => ({ signal, timeoutMs }));
+    const reader = new EventReader(calls, plan.eventBatchLength);
+    const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
+      Array.from(rules[kind], ([name, { schema }]) => [
+        name,
+        (input: unknown, options?: CommandOptions) => call.call(calls, name, schema, input, options),
+      ]);
+    return {
+      ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
+      cluster: opened,
+      events: (options?: EventOptions) => reader.events(options),
+      status: (options?: CallOptions) => calls.ask((id) => [STATUS, id], 'status', options),
+      close,
+      [Symbol.asyncDispose]: close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}

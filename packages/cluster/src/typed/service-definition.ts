@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How a user describes a service. It is a chain of calls, because TypeScript infers each link from those before it. */
+import type { ClusteredService } from '../service/clustered-service.ts';
+import { type Handler, type HandlerKind, NO_RULES, nextRules, type Rules, withHandler } from './definition/rules.ts';
+import type { OutputOf, Schema } from './definition/schema.ts';
+import type {
+  Context,
+  Merged,
+  None,
+  QueryContext,
+  Schemas,
+  Shape,
+  Tables,
+  TableType,
+  VersionOptions,
+} from './definition/shape.ts';
+import type { MemberCredentials } from './service/announcer.ts';
+import { createTypedService } from './service/typed-service.ts';
+import type { CallError } from './wire/call-error.ts';
+
+/** A shape with more handlers. */
+export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
+  S['state'],
+  S['events'],
+  S['errors'],
+  Merged<S['timers'], Timers>,
+  Merged<S['commands'], Commands>,
+  Merged<S['queries'], Queries>
+>;
+
+/** A shape with more tables, events and errors. */
+export type Upgraded<S extends Shape, State, Events, Errors> = Shape<
+  Merged<S['state'], State>,
+  Merged<S['events'], Events>,
+  Merged<S['errors'], Errors>,
+  S['timers'],
+  S['commands'],
+  S['queries']
+>;
+
+/** What `serve`, `connect` and `simulateService` need of a {@link ServiceDefinition}. */
+export interface Definition<S extends Shape = Shape> {
+  /** Only for type inference. */
+  readonly shape?: S;
+  /** @internal */
+  readonly rules: Rules;
+}
+
+/** The context of the commands of a service, for functions that they share: `ContextOf<typeof ledger>`. */
+export type ContextOf<Service extends Definition> = Context<NonNullable<Service['shape']>>;
+
+/** A service with all its versions. It is immutable: each method returns a new one. */
+export class ServiceDefinition<S extends Shape> implements Definition<S> {
+  /** Only for type inference. */
+  declare readonly shape?: S;
+  /** @internal */
+  readonly rules: Rules;
+  /** Creates the service for a container. For `aeron-cluster`, write `export const { createService } = ledger`. */
+  readonly createService: (options?: MemberCredentials) => ClusteredService;
+
+  /** @internal */
+  constructor(rules: Rules) {
+    this.rules = rules;
+    this.createService = (options) => createTypedService({ ...options, rules: () => rules });
+  }
+
+  /** The newest version. */
+  get version(): number {
+    return this.rules.version;
+  }
+
+  /** Adds a command, or replaces that of an earlier version. It runs on all members, atomically and once for each call. */
+  command<Name extends string, Input extends Schema, Result>(
+    name: Name,
+    input: Input,
+    run: (context: Context<S>, input: OutputOf<Input>) => Result,
+  ): ServiceDefinition<WithHandlers<S, None, Record<Name, [Input, Result]>, None>> {
+    return this.#with('commands', name, { schema: input, run });
+  }
+
+  /** Adds or replaces a query. It sees every command that was confirmed before it was called. */
+  query<Name extends string, Input extends Schema, Result>(
+    name: Name,
+    input: Input,
+    run: (context: QueryContext<S>, input: OutputOf<Input>) => Result,
+  ): ServiceDefinition<WithHandlers<S, None, None, Record<Name, [Input, Result]>>> {
+    return this.#with('queries', name, { schema: input, run });
+  }
+
+  /** Adds or replaces a timer. It runs as a command does, under the version that is current when it expires. */
+  timer<Name extends string, Input extends Schema>(
+    name: Name,
+    input: Input,
+    run: (context: Context<WithHandlers<S, Record<Name, Input>, None, None>>, input: OutputOf<Input>) => void,
+  ): ServiceDefinition<WithHandlers<S, Record<Name, Input>, None, None>> {
+    return this.#with('timers', name, { schema: input, run });
+  }
+
+  /**
+   * Begins the next version. It inherits all that it does not replace, and takes effect when all members run it.
+   *
+   * @param options `migrate` runs once, at that entry of the log. `previous` has the same tables with their old types.
+   * A new cluster begins at the newest version, without a migration.
+   */
+  upgrade<State extends Record<string, TableType> = None, Events extends Schemas = None, Errors extends Schemas = None>(
+    options: VersionOptions<State, Events, Errors> & {
+      readonly migrate?: (
+        context: Context<NoInfer<Upgraded<S, State, Events, Errors>>> & { readonly previous: Tables<S['state']> },
+      ) => void;
+    },
+  ): ServiceDefinition<Upgraded<S, State, Events, Errors>> {
+    return new ServiceDefinition(nextRules(this.rules, options));
+  }
+
+  /** Whether a call has failed with this declared error. It gives `error.data` its type. */
+  isError<Code extends keyof S['errors'] & string>(
+    error: unknown,
+    code: Code,
+  ): error is CallError<Code, OutputOf<S['errors'][Code]>> {
+    return (error as Error | undefined)?.name === 'CallError' && (error as CallError).code === code;
+  }
+
+  #with<Next extends Shape>(kind: HandlerKind, name: string, handler: Handler): ServiceDefinition<Next> {
+    return new ServiceDefinition(withHandler(this.rules, kind, name, handler));
+  }
+}
+
+/**
+ * Begins the definition of a replicated service.
+ *
+ *     const counter = defineService({ version: 1, state: { counts: table<number>() } })
+ *       .command('add', v.string(), ({ state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1))
+ *       .query('count', v.string(), ({ state }, id) => state.counts.get(id) ?? 0);
+ *
+ * @throws ConfigurationError, as do the methods of the result.
+ */
+export function defineService<
+  State extends Record<string, TableType> = None,
+  Events extends Schemas = None,
+  Errors extends Schemas = None,
+>(options: VersionOptions<State, Events, Errors>): ServiceDefinition<Shape<State, Events, Errors, None, None, None>> {
+  return new ServiceDefinition(nextRules(NO_RULES, options));
+}

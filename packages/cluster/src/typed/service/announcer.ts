@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the log that this member has the code of the next version. Only the leader's `cluster.offer` reaches the log,
+ * so each member opens a client session for it. The session stays open until that version has begun.
+ */
+import type { CredentialsSupplier } from '@aeron/client';
+import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
+import { resolveSettings } from '@aeron/core/internal';
+import { AeronCluster } from '../../client/aeron-cluster.ts';
+import { type ClusterClientConfig, resolveClusterClientOptions } from '../../client/config/cluster-client-options.ts';
+import { AsyncConnect } from '../../client/connect/async-connect.ts';
+import { formatIngressEndpoints, parseClusterMembers } from '../../config/cluster-members.ts';
+import { consensusModuleSettings } from '../../config/consensus-module-config.ts';
+import type { Cluster } from '../../service/cluster.ts';
+import { messageOf } from '../wire/call-error.ts';
+import { encode } from '../wire/encoding.ts';
+import { ANNOUNCE, type Announce } from '../wire/envelope.ts';
+import type { NextVersion } from './versions.ts';
+
+const RETRY_DELAY_NS = 1e9;
+/** An election can make this many attempts time out. */
+const QUIET_TIMEOUTS = 3;
+const SHORT_TERM = 'term-length=64k';
+
+/** For a cluster with an authenticator. */
+export interface MemberCredentials {
+  /** With these a member connects to announce its version. The authenticator must give it the principal `member`. */
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+}
+
+interface Membership {
+  readonly memberId: number;
+  readonly memberCount: number;
+  readonly config: ClusterClientConfig;
+}
+
+export class Announcer {
+  readonly #cluster: Cluster;
+  readonly #credentials: MemberCredentials;
+  #membership: Membership | undefined;
+  #connecting: AsyncConnect | undefined;
+  #session: AeronCluster | undefined;
+  /** What the current leader has got. */
+  #sent: NextVersion | undefined;
+  #dueNs = Number.NEGATIVE_INFINITY;
+  #failureCount = 0;
+  #isReported = false;
+
+  constructor(cluster: Cluster, credentials: MemberCredentials) {
+    this.#cluster = cluster;
+    this.#credentials = credentials;
+  }
+
+  /** @returns how much was done. */
+  poll(next: NextVersion, nowNs: number): number {
+    try {
+      this.#membership ??= nowNs < this.#dueNs ? undefined : membershipOf(this.#cluster, this.#credentials);
+      if (this.#membership === undefined) {
+        return 0;
+      }
+      return this.#session === undefined
+        ? this.#connect(this.#membership, nowNs)
+        : this.#announce(this.#session, this.#membership, next, nowNs);
+    } catch (error) {
+      this.close();
+      this.#dueNs = nowNs + RETRY_DELAY_NS;
+      this.#report(next, error);
+      return 0;
+    }
+  }
+
+  close(): void {
+    if (!this.#cluster.aeron.isClosed) {
+      this.#connecting?.close();
+      this.#session?.close().catch(this.#cluster.context.onError);
+    }
+    this.#connecting = undefined;
+    this.#session = undefined;
+    this.#sent = undefined;
+  }
+
+  #connect({ config }: Membership, nowNs: number): number {
+    if (nowNs < this.#dueNs) {
+      return 0;
+    }
+    const { aeron } = this.#cluster;
+    const step = this.#connecting?.step;
+    this.#connecting ??= new AsyncConnect(aeron, config);
+    const opened = this.#connecting.poll();
+    if (opened !== undefined) {
+      const onNewLeader = (): void => {
+        this.#sent = undefined;
+      };
+      this.#session = new AeronCluster(aeron, config, { onMessage: () => undefined, onNewLeader }, opened);
+      this.#connecting = undefined;
+      this.#failureCount = 0;
+    }
+    return step === this.#connecting?.step ? 0 : 1;
+  }
+
+  #announce(
+    session: AeronCluster,
+    { memberId, memberCount, config }: Membership,
+    next: NextVersion,
+    nowNs: number,
+  ): number {
+    const workCount = session.pollEgress();
+    if (session.isClosed) {
+      this.close();
+    } else if (this.#sent !== next) {
+      const announcement: Announce = [ANNOUNCE, memberId, memberCount, next.fromVersion, next.version, next.code];
+      this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
+    } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
+      this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
+    }
+    return workCount;
+  }
+
+  #report({ version }: NextVersion, cause: unknown): void {
+    if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
+      this.#isReported = true;
+      const text = `this member can't announce its code, and keeps trying: version=${version}: ${messageOf(cause)}`;
+      this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+    }
+  }
+}
+
+/** From the settings. Reading `cluster.memberId` would weaken the comparison of answers between the members. */
+function membershipOf({ aeron, context }: Cluster, { credentialsSupplier }: MemberCredentials): Membership {
+  const { properties, environment, onError } = context;
+  const settings = resolveSettings(consensusModuleSettings, { properties, environment });
+  const { clusterMembers, clusterMemberId: memberId, ingressChannel, ingressStreamId } = settings;
+  const members = clusterMembers === undefined ? [] : parseClusterMembers(clusterMembers);
+  const self = members.find(({ id }) => id === memberId);
+  if (self === undefined) {
+    throw new ConfigurationError(
+      'the container of a typed service needs the properties aeron.cluster.members and aeron.cluster.member.id: ' +
+        `members=${clusterMembers} memberId=${memberId}`,
+    );
+  }
+  const hasOwnEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);
+  const config = resolveClusterClientOptions({
+    aeron,
+    credentialsSupplier,
+    errorHandler: onError,
+    clientName: `member-${memberId}`,
+    ingressStreamId,
+    ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SHORT_TERM}` : ingressChannel,
+    ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
+    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+  });
+  return { memberId, memberCount: members.length, config };
+}

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Applies requests and timers to the replicated state. Everything here is the same on all members. */
+import { AeronError } from '@aeron/core';
+import type { Cluster } from '../../service/cluster.ts';
+import type { ClientSession } from '../../service/sessions/client-session.ts';
+import { NO_RULES, type Rules } from '../definition/rules.ts';
+import type { ServiceState } from '../state/service-state.ts';
+import { failure, messageOf } from '../wire/call-error.ts';
+import { encode } from '../wire/encoding.ts';
+import {
+  ANNOUNCE,
+  type Announce,
+  COMMAND,
+  type Command,
+  CURSOR,
+  HELLO,
+  type Hello,
+  isCount,
+  isRequest,
+  MAX_VALUE_LENGTH,
+  type Outcome,
+  PROTOCOL_VERSION,
+  QUERY,
+  READ_EVENTS,
+  type ReadEvents,
+  type ServiceStatus,
+  STATUS,
+} from '../wire/envelope.ts';
+import { mixText, Sealer } from '../wire/sealer.ts';
+import { type Execution, Executor, refusal } from './executor.ts';
+import { isAgreed, requireRules } from './versions.ts';
+
+const MEMBER_PRINCIPAL = 'member';
+const MAX_MEMBERS = 256;
+/** Caller ids follow the time, so that a cluster that was set up anew does not reuse those of running clients. */
+const CALLER_IDS_PER_MS = 1000;
+const sealer = new Sealer();
+
+export class Requests {
+  /** Set by a handler that has thrown something other than a declared error. */
+  defect: AeronError | undefined;
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #newest: Rules;
+  readonly #onSwitch: (isUpgrade: boolean) => void;
+  #executor: Executor;
+
+  /**
+   * @param onSwitch called when a version has begun, and when its migration has failed.
+   * @throws AgentTerminationError if this code lacks the version of the state.
+   */
+  constructor(cluster: Cluster, state: ServiceState, newest: Rules, onSwitch: (isUpgrade: boolean) => void) {
+    const { version, code } = state.scalars;
+    this.#cluster = cluster;
+    this.#state = state;
+    this.#newest = newest;
+    this.#onSwitch = onSwitch;
+    const rules = version === 0 ? NO_RULES : requireRules(newest, version, code, cluster.logPosition);
+    this.#executor = new Executor(cluster, state, rules);
+  }
+
+  /** A message of the log. */
+  onMessage(session: ClientSession, message: unknown): void {
+    if (!isRequest(message)) {
+      answerInvalid(session, message);
+      return;
+    }
+    switch (message[0]) {
+      case COMMAND:
+        this.#onCommand(session, message);
+        break;
+      case HELLO:
+        this.#onHello(session, message);
+        break;
+      case READ_EVENTS:
+        this.#onRead(session, message);
+        break;
+      case CURSOR:
+        answer(session, message[1], this.#state.events.advance(message[2], message[3]));
+        break;
+      case ANNOUNCE:
+        this.#onAnnounce(session, message);
+        break;
+      default:
+        this.onQuery(session, message);
+    }
+  }
+
+  /** A message that must change nothing. It may have come through the log, or past it. */
+  onQuery(session: ClientSession, message: unknown): void {
+    if (isRequest(message) && message[0] === QUERY) {
+      const [, id, name, input] = message;
+      answer(session, id, this.#noting(this.#executor.query(name, input), name).outcome);
+    } else if (isRequest(message) && message[0] === STATUS) {
+      answer(session, message[1], [null, this.#status()]);
+    } else {
+      answerInvalid(session, message);
+    }
+  }
+
+  onTimer(timerId: number): void {
+    const { timers } = this.#state;
+    const timer = timers.get(timerId);
+    if (timer !== undefined) {
+      timers.delete(timerId);
+      this.#requireSuccess(this.#executor.apply('timers', timer[0], timer[1]), `the timer ${timer[0]} is dropped`);
+      this.#wakeReaders();
+    }
+  }
+
+  #onHello(session: ClientSession, [, id, protocolVersion]: Hello): void {
+    const { scalars, callers, earlyHellos } = this.#state;
+    if (protocolVersion !== PROTOCOL_VERSION) {
+      const facts = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
+      answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
+    } else if (scalars.version === 0) {
+      earlyHellos.set(session.id, id);
+    } else {
+      scalars.lastCallerId = Math.max(scalars.lastCallerId + 1, this.#executor.nowMs * CALLER_IDS_PER_MS);
+      callers.add(scalars.lastCallerId);
+      callers.trim(this.#executor.rules.limits.answerMemoryLength);
+      answer(session, id, [null, scalars.lastCallerId]);
+    }
+  }
+
+  #onCommand(session: ClientSession, [, id, callerId, oldestPendingId, key, name, input]: Command): void {
+    const { callers, keys } = this.#state;
+    const { rules, nowMs } = this.#executor;
+    const caller = callers.hear(callerId, oldestPendingId);
+    if (caller === undefined) {
+      answer(session, id, failure('CALLER_FORGOTTEN', `the service does not know the caller: callerId=${callerId}`));
+      return;
+    }
+    if (id < caller.oldestPendingId) {
+      return; // a late copy of a command that nobody waits for
+    }
+    let stored = caller.answers.get(id);
+    if (stored === undefined) {
+      keys.expire(nowMs, rules.limits.keyTtlMs);
+      const execution =
+        key === null ? this.#executor.apply('commands', name, input) : this.#applyOnce(key, name, input);
+      // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
+      stored = { outcome: execution.outcome, length: execution.length };
+      callers.store(caller, id, stored);
+      callers.trim(rules.limits.answerMemoryLength);
+      this.#noting(execution, name);
+    }
+    answer(session, id, stored.outcome);
+    this.#wakeReaders();
+  }
+
+  #applyOnce(key: string, name: string, input: unknown): Execution {
+    const { keys } = this.#state;
+    const { rules, nowMs } = this.#executor;
+    try {
+      sealer.seal(input, 'input', MAX_VALUE_LENGTH);
+    } catch (error) {
+      return refusal('INVALID_INPUT', messageOf(error));
+    }
+    const callHash = mixText(sealer.hash, name);
+    const first = keys.get(key);
+    if (first !== undefined) {
+      return first.callHash === callHash ? first : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
+    }
+    const { keyMemoryLength } = rules.limits;
+    if (keys.length >= keyMemoryLength) {
+      return refusal('LIMIT_REACHED', `idempotency keys use all their memory: keyMemoryLength=${keyMemoryLength}`);
+    }
+    const execution = this.#executor.apply('commands', name, input);
+    const { outcome, length } = execution;
+    // A call that has not reached its handler may succeed after an upgrade.
+    if (outcome[0] !== 'UNKNOWN_CALL' && outcome[0] !== 'INVALID_INPUT') {
+      keys.add(key, { outcome, length, callHash, timeMs: nowMs });
+    }
+    return execution;
+  }
+
+  #onRead(session: ClientSession, [type, id, position, maxLength]: ReadEvents): void {
+    const { events } = this.#state;
+    if (position !== events.nextPosition) {
+      answer(session, id, events.read(position, maxLength));
+      return;
+    }
+    const replaced = events.waiting.get(session.id);
+    events.waiting.set(session.id, [type, id, position, maxLength]);
+    if (replaced !== undefined && replaced[1] !== id) {
+      answer(session, replaced[1], [null, []]);
+    }
+  }
+
+  /** All readers wait for the same position. */
+  #wakeReaders(): void {
+    const { events } = this.#state;
+    if (events.waiting.size === 0) {
+      return;
+    }
+    for (const [sessionId, [, id, position, maxLength]] of events.waiting) {
+      if (position === events.nextPosition) {
+        return;
+      }
+      events.waiting.delete(sessionId);
+      answer(this.#cluster.session(sessionId), id, events.read(position, maxLength));
+    }
+  }
+
+  #onAnnounce(session: ClientSession, message: Announce): void {
+    const [, memberId, memberCount, fromVersion, version, code] = message;
+    const { announcements, scalars } = this.#state;
+    const principal = Buffer.from(session.encodedPrincipal).toString();
+    if (principal !== '' && principal !== MEMBER_PRINCIPAL) {
+      const facts = `memberId=${memberId} principal=${principal} expected=${MEMBER_PRINCIPAL}`;
+      this.defect = new AeronError('CLUSTER', `an announcement of a version is ignored: ${facts}`);
+      return;
+    }
+    const isRoomy = announcements.size < MAX_MEMBERS;
+    if (fromVersion === scalars.version && version > fromVersion && isRoomy) {
+      const announcement: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, code];
+      announcements.set(memberId, [session.id, announcement]);
+      if (
+        isAgreed(
+          announcement,
+          Array.from(announcements.values(), ([, each]) => each),
+        )
+      ) {
+        this.#begin(version, code);
+      }
+    }
+  }
+
+  #begin(version: number, code: string): void {
+    const cluster = this.#cluster;
+    const { announcements, earlyHellos, scalars } = this.#state;
+    const executor = new Executor(cluster, this.#state, requireRules(this.#newest, version, code, cluster.logPosition));
+    const isUpgrade = scalars.version > 0;
+    announcements.clear();
+    if (!isUpgrade || this.#requireSuccess(executor.migrate(), `version ${version} does not begin`)) {
+      this.#executor = executor;
+      scalars.version = version;
+      scalars.code = code.split('+')[0] as string;
+    }
+    for (const [sessionId, id] of earlyHellos) {
+      earlyHellos.delete(sessionId);
+      this.#onHello(cluster.session(sessionId) as ClientSession, [HELLO, id, PROTOCOL_VERSION]);
+    }
+    this.#wakeReaders();
+    this.#onSwitch(isUpgrade);
+  }
+
+  #status(): ServiceStatus {
+    const { announcements, events, scalars } = this.#state;
+    return {
+      version: scalars.version,
+      readyMembers: Array.from(announcements, ([memberId, [, [, , , , version, code]]]) => ({
+        memberId,
+        version,
+        code,
+      })),
+      firstEventPosition: events.firstPosition,
+      nextEventPosition: events.nextPosition,
+    };
+  }
+
+  #noting(execution: Execution, name: string): Execution {
+    if (execution.defect !== undefined) {
+      this.#requireSuccess(execution, `the call ${name} has failed`);
+    }
+    return execution;
+  }
+
+  /** For handlers whose errors have no caller to go to. */
+  #requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
+    if (code !== null) {
+      const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;
+      this.defect = new AeronError('CLUSTER', text, { cause: defect?.thrown });
+    }
+    return code === null;
+  }
+}
+
+function answer(session: ClientSession | undefined, id: number | null, outcome: Outcome): void {
+  session?.send(encode([id, ...outcome]));
+}
+
+function answerInvalid(session: ClientSession, message: unknown): void {
+  const id = Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
+  answer(session, id, failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services'));
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member notes the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
+ * That finds what a fingerprint can't see: a changed helper, constant, schema or library.
+ *
+ * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
+ */
+import { AeronError, AgentTerminationError } from '@aeron/core';
+import type { Cluster } from '../../service/cluster.ts';
+import { messageOf } from '../wire/call-error.ts';
+import { mix } from '../wire/sealer.ts';
+
+const FILE_LENGTH = 4096;
+/** Two slots are written in turn, so that a kill leaves one whole. */
+const SLOT_LENGTH = 32;
+const POSITION = 0;
+const TIME = 8;
+const HASH = 16;
+const CHECKSUM = 20;
+
+export class ResultRecord {
+  readonly #cluster: Cluster;
+  readonly #path: string;
+  #file: { readonly view: DataView; unmap(): void } | undefined;
+  /** The newest note of an earlier run, until the replay has reached it. */
+  #expected: { readonly logPosition: number; readonly time: number; readonly hash: number } | undefined;
+  #offset = 0;
+
+  constructor(cluster: Cluster) {
+    const { config, onError } = cluster.context;
+    this.#cluster = cluster;
+    this.#path = `${config.clusterDirectoryName}/typed-results.dat`;
+    try {
+      this.#open(config.clusterDirectoryName);
+    } catch (cause) {
+      const text = `a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
+      onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
+    }
+  }
+
+  /** After each message and timer. @throws AgentTerminationError if the replay has given other results. */
+  onEntry(hash: number): void {
+    const { logPosition, time } = this.#cluster;
+    const expected = this.#expected;
+    if (expected !== undefined) {
+      if (logPosition < expected.logPosition) {
+        return;
+      }
+      if (logPosition === expected.logPosition && time === expected.time && hash !== expected.hash) {
+        throw new AgentTerminationError(
+          `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
+            'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
+            `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
+        );
+      }
+      this.#expected = undefined;
+    }
+    const view = this.#file?.view;
+    if (view !== undefined) {
+      const offset = this.#offset;
+      this.#offset = SLOT_LENGTH - offset;
+      view.setFloat64(offset + POSITION, logPosition, true);
+      view.setFloat64(offset + TIME, time, true);
+      view.setInt32(offset + HASH, hash, true);
+      view.setInt32(offset + CHECKSUM, checksumOf(view, offset), true);
+    }
+  }
+
+  close(): void {
+    this.#file?.unmap();
+    this.#file = undefined;
+  }
+
+  #open(directory: string): void {
+    const { files, mapper } = this.#cluster.aeron.platform;
+    // A member that the others have outvoted replays in order to get other results.
+    const wasOutvoted = files.list(directory).some((name) => name.startsWith('diverged-at-'));
+    if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
+      files.deleteFile(this.#path);
+    }
+    const mapped =
+      files.kind(this.#path) === 'file'
+        ? mapper.map(this.#path, { access: 'read-write' })
+        : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
+    const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
+    this.#file = { view, unmap: () => mapped.unmap() };
+    [this.#expected] = [0, SLOT_LENGTH]
+      .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
+      .map((offset) => ({
+        logPosition: view.getFloat64(offset + POSITION, true),
+        time: view.getFloat64(offset + TIME, true),
+        hash: view.getInt32(offset + HASH, true),
+      }))
+      .sort((a, b) => b.logPosition - a.logPosition);
+  }
+}
+
+function checksumOf(view: DataView, offset: number): number {
+  let checksum = 0;
+  for (let field = 0; field < CHECKSUM; field += 4) {
+    checksum = mix(checksum, view.getInt32(offset + field, true));
+  }
+  return checksum;
+}

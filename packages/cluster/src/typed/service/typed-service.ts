@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
+import type { Cluster } from '../../service/cluster.ts';
+import type { ClusteredService } from '../../service/clustered-service.ts';
+import type { Rules } from '../definition/rules.ts';
+import { readSections } from '../state/sections.ts';
+import { ServiceState } from '../state/service-state.ts';
+import type { TableStore } from '../state/tables.ts';
+import { decode } from '../wire/encoding.ts';
+import { Announcer, type MemberCredentials } from './announcer.ts';
+import { Requests } from './requests.ts';
+import { ResultRecord } from './result-record.ts';
+import { type NextVersion, nextVersion } from './versions.ts';
+
+const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
+
+export interface TypedServiceOptions extends MemberCredentials {
+  /** The newest version. A simulation gives each member its own. */
+  readonly rules: (cluster: Cluster) => Rules;
+  /** For simulations: sees the tables after each entry that has run a handler. */
+  readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
+}
+
+export function createTypedService(options: TypedServiceOptions): ClusteredService {
+  let member: Member;
+  const service: ClusteredService = {
+    async onStart(cluster, snapshot) {
+      const state = new ServiceState(snapshot && (await readSections(snapshot)));
+      member = new Member(service, cluster, state, options);
+    },
+    onSessionMessage(session, _timestamp, buffer, offset, length) {
+      if (session !== undefined) {
+        member.requests.onMessage(session, decode(buffer.bytes.subarray(offset, offset + length)));
+        member.endEntry();
+      }
+    },
+    onQuery(session, buffer, offset, length) {
+      member.requests.onQuery(session, decode(buffer.bytes.subarray(offset, offset + length)));
+      member.throwDefect();
+    },
+    onTimerEvent(timerId) {
+      member.requests.onTimer(Number(timerId));
+      member.endEntry();
+    },
+    onSessionClose: (session) => member.state.onSessionClose(session.id),
+    // Before the first leader, a request for a session would be dropped, and repeated only seconds later.
+    onNewLeadershipTerm: () => member.planWork(),
+    onTakeSnapshot() {
+      member.isSnapshotDue = false;
+      return { inBackground: member.state.snapshot() };
+    },
+    // The start may have failed.
+    onTerminate: () => member?.close(),
+  };
+  return service;
+}
+
+class Member {
+  readonly state: ServiceState;
+  readonly requests: Requests;
+  /** After an upgrade. The snapshot lets the next release drop the old rules. */
+  isSnapshotDue = false;
+  readonly #service: ClusteredService;
+  readonly #cluster: Cluster;
+  readonly #rules: Rules;
+  readonly #onChange: TypedServiceOptions['onChange'];
+  readonly #announcer: Announcer;
+  readonly #record: ResultRecord;
+  #next: NextVersion | undefined;
+  #requestAtNs = Number.NEGATIVE_INFINITY;
+  #shownHash: number | undefined;
+
+  constructor(service: ClusteredService, cluster: Cluster, state: ServiceState, options: TypedServiceOptions) {
+    this.state = state;
+    this.#service = service;
+    this.#cluster = cluster;
+    this.#rules = options.rules(cluster);
+    this.#onChange = options.onChange;
+    this.requests = new Requests(cluster, state, this.#rules, (isUpgrade) => {
+      this.isSnapshotDue ||= isUpgrade;
+      this.planWork();
+    });
+    this.#announcer = new Announcer(cluster, options);
+    this.#record = new ResultRecord(cluster);
+    if (cluster.logPosition > 0) {
+      this.planWork();
+    }
+  }
+
+  /** @throws what a handler has thrown, so that the container logs it, and the members vote on it. */
+  endEntry(): void {
+    const { resultHash, version } = this.state.scalars;
+    this.#record.onEntry(resultHash);
+    if (this.#onChange !== undefined && resultHash !== this.#shownHash && version > 0) {
+      this.#shownHash = resultHash;
+      this.#onChange(this.state.tables, version);
+    }
+    this.throwDefect();
+  }
+
+  throwDefect(): void {
+    const { defect } = this.requests;
+    if (defect !== undefined) {
+      this.requests.defect = undefined;
+      throw defect;
+    }
+  }
+
+  /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
+  planWork(): void {
+    const { version } = this.state.scalars;
+    if (this.#next?.fromVersion !== version) {
+      this.#next = nextVersion(this.#rules, version);
+    }
+    this.#service.doBackgroundWork = (nowNs) => this.#work(nowNs);
+  }
+
+  close(): void {
+    this.#announcer.close();
+    this.#record.close();
+  }
+
+  #work(nowNs: number): number {
+    if (this.isSnapshotDue && nowNs >= this.#requestAtNs) {
+      this.#requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
+      this.#cluster.requestSnapshot();
+    }
+    if (this.#next !== undefined) {
+      return this.#announcer.poll(this.#next, nowNs);
+    }
+    this.#announcer.close();
+    if (!this.isSnapshotDue) {
+      delete this.#service.doBackgroundWork;
+    }
+    return 0;
+  }
+}

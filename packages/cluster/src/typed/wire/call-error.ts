@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How a call of a typed service fails. */
+import type { Outcome } from './envelope.ts';
+
+const LONGEST_MESSAGE = 500;
+
+/** The codes of the layer itself, with their meanings. A service declares its own in `errors`. */
+export const CALL_ERRORS = {
+  INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
+  INVALID_MESSAGE: 'The message does not follow the envelope.',
+  UNKNOWN_CALL: 'The current version of the service has no such command or query.',
+  HANDLER_FAILED: 'The handler has thrown something other than a declared error.',
+  KEY_REUSED: 'The idempotency key was used for another command or input.',
+  LIMIT_REACHED: 'There is no room for another idempotency key or consumer name.',
+  CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
+  EVENTS_GONE: 'The position is not among the retained events.',
+  TIMEOUT: 'No answer has come in time.',
+  ABORTED: 'The signal has fired.',
+  CLOSED: 'The client was closed.',
+  SESSION_LOST: 'The service keeps closing the session, for example because the answer is too long for the channel.',
+} as const;
+
+/** A code of the layer itself. */
+export type CallErrorCode = keyof typeof CALL_ERRORS;
+
+/** A call has failed. */
+export class CallError<Code extends string = string, Data = unknown> extends Error {
+  override readonly name = 'CallError';
+  /** One of {@link CALL_ERRORS}, or an error that the service has declared. */
+  readonly code: Code;
+  /** `not-applied`: this call has changed nothing, and never will. `unknown`: it may have been applied, or may still be. */
+  readonly outcome: 'not-applied' | 'unknown';
+  /** What the handler has passed to `fail`. */
+  readonly data: Data;
+
+  /** @internal */
+  constructor(code: Code, message: string, facts: { outcome: CallError['outcome']; data?: Data; cause?: unknown }) {
+    super(`${message}: code=${code} outcome=${facts.outcome}`, 'cause' in facts ? { cause: facts.cause } : {});
+    this.code = code;
+    this.outcome = facts.outcome;
+    this.data = facts.data as Data;
+  }
+}
+
+/** The answer for an error of the layer. Its text may be stored, so it must come back unchanged from a snapshot. */
+export function failure(code: CallErrorCode, message: string): Outcome {
+  return [code, message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?')];
+}
+
+/** @param thrown any value, even one that has no text. */
+export function messageOf(thrown: unknown): string {
+  try {
+    return String((thrown as Error | undefined)?.message ?? thrown);
+  } catch {
+    return 'a value without a text';
+  }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
+ * `docs/guides/cluster-envelope.md` describes them for other languages.
+ */
+
+export const PROTOCOL_VERSION = 1;
+/** Of an input, a result or an event. It fits the 512 KiB messages of a development cluster. */
+export const MAX_VALUE_LENGTH = 500_000;
+const MAX_NAME_LENGTH = 255;
+
+export const HELLO = 0;
+export const COMMAND = 1;
+export const QUERY = 2;
+export const READ_EVENTS = 3;
+export const CURSOR = 4;
+export const STATUS = 5;
+export const ANNOUNCE = 6;
+
+export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number];
+export type Command = readonly [
+  type: typeof COMMAND,
+  id: number,
+  callerId: number,
+  oldestPendingId: number,
+  idempotencyKey: string | null,
+  name: string,
+  input?: unknown,
+];
+export type Query = readonly [type: typeof QUERY, id: number, name: string, input?: unknown];
+export type ReadEvents = readonly [type: typeof READ_EVENTS, id: number, position: number, maxLength: number];
+export type Cursor = readonly [type: typeof CURSOR, id: number, name: string, position: number | null];
+export type Status = readonly [type: typeof STATUS, id: number];
+/** A member has the code of the version that follows `fromVersion`. It has no answer. */
+export type Announce = readonly [
+  type: typeof ANNOUNCE,
+  memberId: number,
+  memberCount: number,
+  fromVersion: number,
+  version: number,
+  code: string,
+];
+export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | Announce;
+
+/** An answer without its id. */
+export type Outcome =
+  | readonly [code: null, result?: unknown]
+  | readonly [code: string, message: string, data?: unknown];
+export type EncodedEvent = readonly [position: number, name: string, timeMs: number, data?: unknown];
+
+/** What a typed service says about itself. */
+export interface ServiceStatus {
+  /** The version whose rules apply. */
+  readonly version: number;
+  /** Members that run the code of the next version. It begins when all of them have the same `code`. */
+  readonly readyMembers: readonly { readonly memberId: number; readonly version: number; readonly code: string }[];
+  /** Position of the oldest event that is retained. */
+  readonly firstEventPosition: number;
+  /** Position that the next event gets. */
+  readonly nextEventPosition: number;
+}
+
+type Check = (field: unknown) => boolean;
+
+export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
+/** Names are stored, so they must come back unchanged from a snapshot. */
+export const isName: Check = (field) =>
+  typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
+export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
+
+/** The fields behind the type, by type. Further fields are ignored. */
+const FIELDS: readonly (readonly Check[])[] = [
+  [isCount, isCount],
+  [isCount, isCount, isCount, (key) => key === null || isName(key), isName],
+  [isCount, isName],
+  [isCount, isCount, isCount],
+  [isCount, isName, (position) => position === null || isCount(position)],
+  [isCount],
+  [isCount, isCount, isCount, isCount, isName],
+];
+
+export function isRequest(message: unknown): message is Request {
+  const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
+  return checks?.every((check, index) => check((message as unknown[])[index + 1])) === true;
+}
+
+/** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */
+export function endingWith<const Fields extends unknown[]>(fields: Fields, value: unknown): [...Fields, unknown?] {
+  if (value !== undefined) {
+    fields.push(value);
+  }
+  return fields as unknown as [...Fields, unknown?];
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
+ * that loads a snapshot would differ from one that has applied the log.
+ */
+import { AeronError } from '@aeron/core';
+
+const MAX_DEPTH = 64;
+/** The longest header of a value in MessagePack. */
+const HEADER_LENGTH = 9;
+export const MAX_BIGINT_DIGITS = 1000;
+/** The decoder drops a leading byte order mark, and the encoder replaces lone surrogates. */
+const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
+const FIRST_SURROGATE = 0xd800;
+const float = new DataView(new ArrayBuffer(8));
+
+/** One step of a 32-bit hash. It finds mistakes, not attacks. */
+export function mix(hash: number, word: number): number {
+  const mixed = Math.imul(hash ^ word, 0x9e3779b1);
+  return ((mixed ^ (mixed >>> 15)) + 0x7f4a7c15) | 0;
+}
+
+export function mixText(hash: number, text: string): number {
+  let mixed = mix(hash, text.length);
+  for (let i = 0; i < text.length; i++) {
+    mixed = mix(mixed, text.charCodeAt(i));
+  }
+  return mixed;
+}
+
+/** The public fields describe the value that was sealed last. */
+export class Sealer {
+  /** Upper bound of the encoded length. */
+  length = 0;
+  /** Does not depend on the order of properties. */
+  hash = 0;
+  /** Bytes can't be frozen, so whoever hands out such a value must copy it. */
+  hasBytes = false;
+  #maxLength = 0;
+  #what = '';
+
+  /**
+   * Properties that are undefined are left out, and -0 becomes 0.
+   *
+   * @param what names the value in errors.
+   * @throws AeronError INVALID_ARGUMENT.
+   */
+  seal<Value>(value: Value, what: string, maxLength: number): Value {
+    this.length = 0;
+    this.hash = 0;
+    this.hasBytes = false;
+    this.#maxLength = maxLength;
+    this.#what = what;
+    return value === undefined ? value : (this.#copy(value, 0) as Value);
+  }
+
+  #copy(value: unknown, depth: number): unknown {
+    this.#count(HEADER_LENGTH);
+    switch (typeof value) {
+      case 'string':
+        return this.#text(value);
+      case 'number':
+        return this.#number(value);
+      case 'boolean':
+        this.hash = mix(this.hash, value ? -1 : -2);
+        return value;
+      case 'bigint':
+        if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
+          throw this.#refusal(`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
+        }
+        this.hash = mix(this.hash, -3);
+        return value;
+      case 'object':
+        if (depth === MAX_DEPTH) {
+          throw this.#refusal(`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
+        }
+        return this.#object(value, depth + 1);
+      default:
+        throw this.#notPlain(typeof value);
+    }
+  }
+
+  #object(value: object | null, depth: number): unknown {
+    if (value === null) {
+      this.hash = mix(this.hash, -4);
+      return null;
+    }
+    if (Array.isArray(value)) {
+      const copy: unknown[] = [];
+      this.hash = mix(this.hash, ~value.length);
+      for (let i = 0; i < value.length; i++) {
+        copy.push(this.#copy(value[i], depth));
+      }
+      return Object.freeze(copy);
+    }
+    if (value instanceof Uint8Array) {
+      this.#count(value.length);
+      this.hasBytes = true;
+      this.hash = value.reduce(mix, mix(this.hash, value.length));
+      return new Uint8Array(value);
+    }
+    // Not a comparison with Object.prototype: a test runner has more than one.
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
+      throw this.#notPlain(value.constructor?.name);
+    }
+    return this.#record(value as Record<string, unknown>, depth);
+  }
+
+  #record(value: Record<string, unknown>, depth: number): unknown {
+    const copy: Record<string, unknown> = {};
+    const before = this.hash;
+    let sum = 0;
+    for (const key of Object.keys(value)) {
+      const item = value[key];
+      if (key === '__proto__') {
+        throw this.#refusal('a property is named __proto__');
+      }
+      if (item !== undefined) {
+        this.hash = 0;
+        this.#count(HEADER_LENGTH);
+        this.#text(key);
+        copy[key] = this.#copy(item, depth);
+        sum = (sum + this.hash) | 0;
+      }
+    }
+    this.hash = mix(before, sum);
+    return Object.freeze(copy);
+  }
+
+  #number(value: number): number {
+    if ((value | 0) === value) {
+      this.hash = mix(this.hash, value);
+      return value | 0;
+    }
+    // Processors differ in the bits of a NaN.
+    const canonical = Number.isNaN(value) ? Number.NaN : value;
+    float.setFloat64(0, canonical);
+    this.hash = mix(mix(this.hash, float.getInt32(0)), float.getInt32(4));
+    return canonical;
+  }
+
+  #text(text: string): string {
+    this.#count(text.length);
+    let hash = mix(this.hash, text.length);
+    let bits = 0;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      bits |= code;
+      hash = mix(hash, code);
+    }
+    this.hash = hash;
+    if (bits > 0x7f) {
+      this.#count(2 * text.length);
+    }
+    if (bits >= FIRST_SURROGATE && LOSSY_TEXT.test(text)) {
+      throw this.#refusal('a string has a lone surrogate, or begins with a byte order mark');
+    }
+    return text;
+  }
+
+  #count(length: number): void {
+    this.length += length;
+    if (this.length > this.#maxLength) {
+      throw this.#refusal(`it is too long: maxLength=${this.#maxLength}`);
+    }
+  }
+
+  #notPlain(type: string | undefined): AeronError {
+    const advice =
+      type === 'Promise'
+        ? 'a handler must not be async'
+        : 'use null, boolean, number, string, bigint, Uint8Array, arrays and plain objects';
+    return this.#refusal(`it is not plain data: type=${type}; ${advice}`);
+  }
+
+  #refusal(problem: string): AeronError {
+    return new AeronError('INVALID_ARGUMENT', `invalid ${this.#what}: ${problem}`);
+  }
+}
