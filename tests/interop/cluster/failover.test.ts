@@ -49,6 +49,8 @@ describe('our services under three consensus modules of the reference', () => {
         aeronDirectoryName: others[0]?.aeronDirectory,
         ingressEndpoints: cluster.ingressEndpoints,
         messageTimeoutNs: '30s',
+        // A client with credentials shows its session's secret to the new leader. That must not disturb the reference.
+        credentialsSupplier: { encodedCredentials: () => Buffer.from('user'), onChallenge: () => Buffer.from('') },
       });
       const changes: ClusterSessionFacts[] = [];
       client.on('leaderChanged', (session) => changes.push(session));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { AeronError } from './aeron-error.ts';
 import { DistinctErrorLog } from './distinct-error-log.ts';
 import { formatErrorLog, savedErrorsPath } from './error-log-text.ts';
 
@@ -22,6 +23,17 @@ describe('an error log as text', () => {
     expect(report.text).toContain('first thing');
     expect(report.text).toContain('second thing');
     expect(report.text).toContain('2 distinct errors observed.');
+  });
+
+  it('tells a warning from an error by the word WARN', () => {
+    const buffer = AtomicBuffer.allocate(1024 * 1024);
+    const log = new DistinctErrorLog(buffer, { epochMs: () => 1 });
+    log.record(new AeronError('AERON', 'slow client', { category: 'WARN' }));
+    log.record(new AeronError('AERON', 'broken disk'));
+    expect(formatErrorLog(buffer).text.match(/\[AERON\].*/g)).toEqual([
+      '[AERON]: WARN - slow client',
+      '[AERON]: broken disk',
+    ]);
   });
 
   it('says when there are no errors', () => {
