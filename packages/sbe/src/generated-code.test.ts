@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What generated code does. Its bytes are compared with those of sbe-tool in tests/interop/sbe. */
+import { inspect } from 'node:util';
 import * as runtime from '@aeron/codecs/sbe';
 import { transformSync } from '@swc/core';
 import { decodeMessages } from './decode.ts';
@@ -97,6 +98,10 @@ it('refuses to write new fields into an older message', () => {
   expect(() => order.wrapWithoutHeader(order.buffer, order.offset, 37, 0).set(FULL)).toThrow(
     'no Order.stop: version=0',
   );
+});
+
+it('shows its fields in console.log', () => {
+  expect(inspect(write(REQUIRED))).toContain('word=ab');
 });
 
 it('keeps its place in a group while the message is read and printed', () => {

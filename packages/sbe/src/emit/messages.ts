@@ -20,6 +20,8 @@ import {
 } from './parts.ts';
 import { body, joined } from './source-text.ts';
 
+const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
+
 /** The top-level pieces of a message. */
 export function emitMessage(message: Message): string[][] {
   const { schema, name } = message;
@@ -104,6 +106,7 @@ function emitClass(message: Message, scope: Scope): string[] {
     ...objectMethods(message, scope),
     ...blockJson(message, scope, `${name}Flyweight`),
     body('toString(): string', [`return describeMessage('${name}', this);`]),
+    ...(schema.isForUsers ? [body(INSPECT, ['return this.toString();'], 'For `console.log`.')] : []),
   ];
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
 }

@@ -927,4 +927,9 @@ export class CarFlyweight implements SbeFlyweight {
   toString(): string {
     return describeMessage('Car', this);
   }
+
+  /** For `console.log`. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
 }

@@ -94,4 +94,9 @@ export class FarewellFlyweight implements SbeFlyweight {
   toString(): string {
     return describeMessage('Farewell', this);
   }
+
+  /** For `console.log`. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
 }

@@ -1103,4 +1103,9 @@ export class ShipFlyweight implements SbeFlyweight {
   toString(): string {
     return describeMessage('Ship', this);
   }
+
+  /** For `console.log`. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
 }
