@@ -64,5 +64,6 @@ describe('a define on the command line', () => {
   it('splits at the first separator', () => {
     expect(splitPair('aeron.dir=/a=b')).toEqual(['aeron.dir', '/a=b']);
     expect(splitPair('aeron.dir')).toBeUndefined();
+    expect(splitPair('aeron.dir=C:\\temp\\new')).toEqual(['aeron.dir', 'C:\\temp\\new']);
   });
 });

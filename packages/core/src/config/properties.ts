@@ -17,7 +17,7 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
 export function parseProperties(text: string, source = 'properties'): Record<string, string> {
   const properties: Record<string, string> = {};
   for (const { line, number } of logicalLines(text)) {
-    const pair = splitPair(line);
+    const pair = splitPair(line, undoEscapes);
     if (pair === undefined) {
       throw new ConfigurationError(`expected name=value: ${source} line=${number} text=${line}`);
     }
@@ -29,12 +29,13 @@ export function parseProperties(text: string, source = 'properties'): Record<str
 /**
  * Splits a text of the form `name=value`.
  *
+ * @param decode is applied to name and value. Only files have escapes: on a command line a backslash is a part of a Windows path.
  * @returns undefined if there is no name or no separator.
  */
-export function splitPair(line: string): [name: string, value: string] | undefined {
+export function splitPair(line: string, decode = (text: string) => text): [name: string, value: string] | undefined {
   const separator = line.search(/(?<!\\)[=:]/);
-  const name = separator < 0 ? '' : undoEscapes(line.slice(0, separator).trim());
-  return name === '' ? undefined : [name, undoEscapes(line.slice(separator + 1).trim())];
+  const name = separator < 0 ? '' : decode(line.slice(0, separator).trim());
+  return name === '' ? undefined : [name, decode(line.slice(separator + 1).trim())];
 }
 
 interface LogicalLine {

@@ -121,7 +121,7 @@ export function startThreadAgents(
     config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
   );
   const status = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
-  return runAgent(
+  const running = runAgent(
     {
       agent,
       idleStrategy: threadIdleStrategy(thread, config, status),
@@ -131,6 +131,13 @@ export function startThreadAgents(
     platform,
     'owner',
   );
+  // The end of a thread does not release its mappings.
+  const unmap = (): void => {
+    resources.wakeFile?.close();
+    cnc.close();
+  };
+  running.closed.then(unmap, unmap);
+  return running;
 }
 
 function asOne(agents: readonly Agent[], name: string | undefined): Agent {

@@ -56,5 +56,16 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const dormantParkPeriodNs = longestParkNs(thread, config, ports.wakeFile !== undefined);
-  return runAgent({ agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError }, platform, 'owner');
+  const running = runAgent(
+    { agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError },
+    platform,
+    'owner',
+  );
+  // The end of a thread does not release its mappings.
+  const unmap = (): void => {
+    ports.wakeFile?.close();
+    cnc.close();
+  };
+  running.closed.then(unmap, unmap);
+  return running;
 }
