@@ -21,7 +21,6 @@ async function buildPage(): Promise<void> {
     target: 'es2022',
     bundle: true,
     minify: true,
-    sourcemap: 'external',
   });
 }
 

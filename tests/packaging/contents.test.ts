@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the tarballs: they contain exactly the needed files, all entries and types resolve, and source maps contain the sources. */
+/** Checks the tarballs: they contain exactly the needed files, and all entries and types resolve. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, isAbsolute, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder } from './support/packages.ts';
 
 /** By the folder of the package. */
@@ -12,12 +12,7 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
   driver: ['fan-out', 'low-latency-shared', 'low-latency', 'reference', 'throughput'],
 };
 /** The largest package is codecs, with every message of archive and cluster in two module formats. */
-const UNPACKED_LENGTH_MAX = 8_000_000;
-
-interface SourceMap {
-  readonly sources: readonly string[];
-  readonly sourcesContent?: readonly (string | null)[];
-}
+const UNPACKED_LENGTH_MAX = 4_500_000;
 
 describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('%s', (name, folder) => {
   const target = temporaryFolder();
@@ -38,7 +33,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     expect(files).toEqual(
       expect.arrayContaining(['package.json', 'README.md', 'LICENSE', 'dist/index.js', 'dist/index.cjs']),
     );
-    expect(files).toEqual(expect.arrayContaining(['dist/index.d.ts', 'dist/index.d.cts', 'dist/index.js.map']));
+    expect(files).toEqual(expect.arrayContaining(['dist/index.d.ts', 'dist/index.d.cts']));
     expect(files.filter((file) => !/^(dist\/|presets\/|package\.json$|README\.md$|LICENSE$)/.test(file))).toEqual([]);
     const presets = files.filter((file) => file.startsWith('presets/'));
     expect(presets.map((file) => basename(file, '.properties'))).toEqual(PRESETS[folder] ?? []);
@@ -55,18 +50,6 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     expect(manifest).toMatchObject({ license: 'Apache-2.0', engines: { node: expect.stringContaining('20.19') } });
     expect(manifest['description']).toBeTruthy();
     expect(manifest['keywords']).toContain('aeron');
-  });
-
-  it('has source maps with the sources', () => {
-    const scripts = packed.files.filter((file) => /\.c?js$/.test(file));
-    for (const script of scripts) {
-      expect([script, packed.files.includes(`${script}.map`)]).toEqual([script, true]);
-      const map = JSON.parse(readFileSync(join(unpacked, `${script}.map`), 'utf8')) as SourceMap;
-      // Maps contain our sources. Code that the bundler adds can refer to the packed file itself.
-      const missing = map.sources.filter((_, index) => typeof map.sourcesContent?.[index] !== 'string');
-      expect([script, missing.filter((source) => source !== basename(script))]).toEqual([script, []]);
-      expect(map.sources.filter((source) => isAbsolute(source))).toEqual([]);
-    }
   });
 
   it('passes publint', () => {

@@ -7,7 +7,7 @@
  *     var HEADER_LENGTH = 32;            const HEADER_LENGTH=32;
  *     export { HEADER_LENGTH };          const $HEADER_LENGTH = HEADER_LENGTH; export { $HEADER_LENGTH as HEADER_LENGTH };
  *
- * Lines and columns outside of imports and exports stay the same, so source maps stay valid.
+ * Lines and columns outside of imports and exports stay the same.
  */
 import ts from 'typescript';
 

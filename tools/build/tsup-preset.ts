@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The build options of all packages: ESM and CommonJS with shared chunks, declarations and source maps. */
+/** The build options of all packages: ESM and CommonJS with shared chunks and declarations. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, isAbsolute } from 'node:path';
 import type { Options } from 'tsup';
 import { withConstants } from './constants.ts';
 
@@ -18,7 +16,8 @@ export function packageBuild(entry: Record<string, string>): Options {
     target: 'node20',
     // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between them.
     splitting: true,
-    sourcemap: true,
+    // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each part.
+    sourcemap: false,
     clean: true,
     dts: process.env['AERON_BUILD_TYPES'] === 'false' ? false : { entry },
     tsconfig: 'tsconfig.json',
@@ -32,37 +31,15 @@ export function packageBuild(entry: Record<string, string>): Options {
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
-    plugins: [constants, relativeMaps],
+    plugins: [constants],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
-}
-
-/**
- * The step that turns shared chunks into CommonJS adds a few lines, and names the path of the chunk on this machine as their source. This is
- * replaced by the name of the file beside the source map.
- */
-function makeRelative(path: string): void {
-  if (!path.endsWith('.map')) {
-    return;
-  }
-  const map = JSON.parse(readFileSync(path, 'utf8')) as { sources: string[] };
-  const sources = map.sources.map((source) => (isAbsolute(source) ? basename(source) : source));
-  writeFileSync(path, JSON.stringify({ ...map, sources }));
 }
 
 const constants: NonNullable<Options['plugins']>[number] = {
   name: 'constants',
   renderChunk(code, { path }) {
     return /\.c?js$/.test(path) ? { code: withConstants(code) } : undefined;
-  },
-};
-
-const relativeMaps: NonNullable<Options['plugins']>[number] = {
-  name: 'relative-maps',
-  buildEnd({ writtenFiles }) {
-    for (const { name } of writtenFiles) {
-      makeRelative(name);
-    }
   },
 };
 
