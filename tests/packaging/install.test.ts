@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Installs the packages from their tarballs into an empty project, as users do. */
 import { rmSync } from 'node:fs';
+import { buildSync } from 'esbuild';
 import { entriesOf, MINUTE_MS, PACKAGES, packedPackages, programs, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
-import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_OUTPUT } from './support/user-programs.ts';
+import { entriesProgram, LIFE_CJS, LIFE_ESM, LIFE_ESM_IN_FUNCTION, LIFE_OUTPUT } from './support/user-programs.ts';
 
 describe('packed packages', () => {
   const folder = temporaryFolder();
@@ -34,17 +35,25 @@ describe('packed packages', () => {
     expect([version.status, version.stdout]).toEqual([0, expect.stringMatching(/\d+\.\d+\.\d+/)]);
   });
 
-  it('map stack traces to the sources', () => {
-    const program = "import { AtomicBuffer } from '@aeron/core';\nAtomicBuffer.allocate(8).putInt64(16, 1);\n";
-    const required = "const { AtomicBuffer } = require('@aeron/core');\nAtomicBuffer.allocate(8).slice(4, 8);\n";
-    for (const [file, text] of [
-      ['throws.mjs', program],
-      ['throws.cjs', required],
-    ] as const) {
-      const result = together.attempt(file, text, '--enable-source-maps');
-      expect([file, result.status]).toEqual([file, 1]);
-      expect(result.stderr).toMatch(/at .*src\/buffer\/atomic-buffer\.ts:\d+:\d+/);
-      expect(result.stderr).toContain('RangeError');
-    }
+  it.each([
+    ['esm', 'mjs', LIFE_ESM],
+    ['cjs', 'cjs', LIFE_CJS],
+    ['cjs', 'cjs', LIFE_ESM_IN_FUNCTION],
+  ] as const)('work in a bundle of format %s (%#)', (format, extension, contents) => {
+    const stdin = { contents, resolveDir: together.path };
+    const { outputFiles } = buildSync({
+      stdin,
+      bundle: true,
+      platform: 'node',
+      format,
+      write: false,
+      logLevel: 'error',
+    });
+    const { status, stdout, stderr } = together.attempt(`bundle.${extension}`, outputFiles[0]?.text ?? '');
+    expect([status, stdout.trim(), stderr]).toEqual([
+      0,
+      LIFE_OUTPUT,
+      expect.stringContaining('runs in this event loop'),
+    ]);
   });
 });

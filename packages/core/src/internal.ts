@@ -55,6 +55,7 @@ export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.t
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/node-platform.ts';
 export * from './platform/node/optional-module.ts';
+export * from './platform/node/thread-module.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
 export * from './platform/ports.ts';
 export * from './platform/time-units.ts';

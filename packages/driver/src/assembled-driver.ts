@@ -152,7 +152,12 @@ export class AssembledDriver {
     this.#files.lossReport.unmap();
     this.#files.wakeFile?.close();
     if (config.dirDeleteOnShutdown) {
-      deleteDirectory(platform, config.aeronDirectoryName);
+      try {
+        deleteDirectory(platform, config.aeronDirectoryName);
+      } catch (error) {
+        // Windows keeps a file while a client maps it. The driver has ended all the same.
+        this.#hooks.notice('stderr', `WARNING: ${toError(error).message}`);
+      }
     }
   }
 }

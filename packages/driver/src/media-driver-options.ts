@@ -3,13 +3,19 @@
 import {
   ConfigurationError,
   type ErrorHandler,
+  isModulePresent,
   nodePlatform,
   type Platform,
   splitOptions,
   type ThreadUse,
 } from '@aeron/core/internal';
 import { adjustSettings } from './config/adjusted-settings.ts';
-import { type DriverConfig, type DriverOptions, resolveDriverConfig } from './config/driver-config.ts';
+import {
+  type DriverConfig,
+  type DriverOptions,
+  resolveDriverConfig,
+  smallSpaceWarnings,
+} from './config/driver-config.ts';
 import { guestPlatformOptions, platformOptions } from './config/platform-options.ts';
 import { isTerminationAllowed } from './config/termination.ts';
 import { hasAgentThreads } from './config/thread-settings.ts';
@@ -17,6 +23,7 @@ import type { DriverDiagnostics } from './diagnostics/driver-diagnostics.ts';
 import type { DriverHooks, NoticeStream } from './driver-hooks.ts';
 import type { TerminationValidator } from './driver-resources.ts';
 import type { DriverSuppliers } from './driver-suppliers.ts';
+import { driverThreadModule } from './threads/driver-thread-module.ts';
 
 /** The options that are code, not data. */
 export interface DriverWiring {
@@ -73,16 +80,41 @@ export interface LaunchPlan {
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planLaunch(options: MediaDriverOptions): LaunchPlan {
-  const { settings, wiring } = splitOptions(options, WIRING_KEYS);
-  const platform = wiring.platform ?? nodePlatform();
+  const { settings, wiring: given } = splitOptions(options, WIRING_KEYS);
+  const platform = given.platform ?? nodePlatform();
   const sources = {
     options: settings,
-    environment: wiring.environment ?? platform.host.environment,
-    properties: wiring.properties ?? {},
+    environment: given.environment ?? platform.host.environment,
+    properties: given.properties ?? {},
   };
   const { config, warnings } = adjustSettings(resolveDriverConfig(sources, platform));
-  refuseUnfit(config, wiring);
-  return { config, warnings, platform: wiring.platform ?? ownPlatform(config, wiring), wiring };
+  refuseUnfit(config, given);
+  const isGuest = mustBeGuest(config, given);
+  const wiring: DriverWiring = isGuest ? { ...given, callingThread: 'guest' } : given;
+  return {
+    config,
+    warnings: [
+      ...warnings,
+      ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
+      ...(isGuest ? [`the driver runs in this event loop, because ${BUNDLED}`] : []),
+    ],
+    platform: wiring.platform ?? ownPlatform(config, wiring),
+    wiring,
+  };
+}
+
+const BUNDLED = 'a bundle lacks the modules of its threads: mark @aeron/driver as external to get them';
+
+/** @throws ConfigurationError if the settings ask for several threads, and there can't be any. */
+function mustBeGuest(config: DriverConfig, { callingThread }: DriverWiring): boolean {
+  const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
+  if (!needsThread || isModulePresent(driverThreadModule())) {
+    return false;
+  }
+  if (hasAgentThreads(config)) {
+    throw new ConfigurationError(`the driver can't have threadingMode=${config.threadingMode}, because ${BUNDLED}`);
+  }
+  return true;
 }
 
 /** The platform of the calling thread. */

@@ -165,7 +165,7 @@ describe('a driver in INVOKER mode', () => {
   it('leaves nothing behind when the disk is full', async () => {
     const { world, platform } = newWorld();
     const volume = world.host('host').disk.volumeOf('/dev/shm');
-    volume.capacity = 48_238_592 + 1000; // enough for the CnC file, not for the loss report
+    volume.capacity = 11_538_432 + 1000; // enough for the small CnC file, not for the loss report
     expect(await failureOf(launch(platform))).toMatch(/^STORAGE_SPACE .*loss-report.dat/);
     volume.capacity = 2 ** 30;
     await expect(launch(platform)).resolves.toBeInstanceOf(MediaDriver);

@@ -51,9 +51,10 @@ export class LocalCluster implements AsyncDisposable {
     const defines = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
     const options = ['--nodes', `${NODES}`, '--base-port', `${basePort}`, '--directory', folder, ...defines];
     const launcher = spawn(process.execPath, [PROGRAM, 'dev', ...options, service], {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Ctrl-C ends only this program, which then ends the nodes in order.
       detached: true,
+      windowsHide: true,
       // Servers that npx has started also end when their parent was killed.
       env: { ...process.env, npm_command: 'exec' },
     });
@@ -82,7 +83,7 @@ export class LocalCluster implements AsyncDisposable {
     const { buffer } = await file.read(Buffer.alloc(1), 0, 1, DAMAGED_OFFSET);
     await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, DAMAGED_OFFSET);
     this.#killed.delete(memberId);
-    this.#launcher.kill('SIGUSR2');
+    this.#launcher.send('revive');
   }
 
   /** Kills a node as a power failure would. @returns its process id. */
@@ -99,7 +100,7 @@ export class LocalCluster implements AsyncDisposable {
   /** Ends the nodes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#launcher.exitCode === null && this.#launcher.signalCode === null) {
-      this.#launcher.kill('SIGTERM');
+      this.#launcher.send('close', () => undefined); // fails only if it is ending already
       await once(this.#launcher, 'exit');
     }
     await rm(this.folder, { recursive: true, force: true });

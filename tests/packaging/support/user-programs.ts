@@ -27,6 +27,9 @@ export const LIFE_OUTPUT = 'packed\npacked';
 /** Exchanges messages between a driver and a client over shared memory and UDP. An ES module. */
 export const LIFE_ESM = `import { Aeron } from '@aeron/client';\nimport { MediaDriver } from '@aeron/driver';\n${LIFE}`;
 
+/** The same without `await` at the top level, so that it can be bundled as CommonJS. */
+export const LIFE_ESM_IN_FUNCTION = LIFE_ESM.replace(LIFE, `(async () => {${LIFE}})();`);
+
 /** The same as CommonJS. */
 export const LIFE_CJS = `const { Aeron } = require('@aeron/client');
 const { MediaDriver } = require('@aeron/driver');

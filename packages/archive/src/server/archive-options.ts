@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `Archive.launch`: the settings, and the options that are code. */
+
 import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from './config/archive-config.ts';
 import type { ArchiveHooks } from './threads/archive-setup.ts';
+import { archiveThreadModule } from './threads/thread-modules.ts';
 
 /** The options that are code, not data. */
 export interface ArchiveWiring {
@@ -62,10 +64,30 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
     environment = platform.host.environment,
     ...settings
   } = options;
-  const config = resolveArchiveConfig({ options: settings, environment, properties }, platform);
+  const hasThreads = isModulePresent(archiveThreadModule());
+  const defaults = hasThreads ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
+  const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
+  const config = resolveArchiveConfig(sources, platform);
   refuseUnfit(config, options);
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
-  return { config, platform, hooks: { onError, notice }, wiring: options };
+  const wiring = hasThreads ? options : withoutThreads(config, options, notice);
+  return { config, platform, hooks: { onError, notice }, wiring };
+}
+
+function withoutThreads(
+  { threadingMode }: ArchiveConfig,
+  wiring: ArchiveWiring,
+  notice: ArchiveHooks['notice'],
+): ArchiveWiring {
+  const reason = 'a bundle lacks the modules of its threads: mark @aeron/archive as external to get them';
+  if (threadingMode === 'DEDICATED') {
+    throw new ConfigurationError(`the archive can't have threadingMode=DEDICATED, because ${reason}`);
+  }
+  if (threadingMode === 'INVOKER' || wiring.callingThread !== undefined) {
+    return wiring;
+  }
+  notice(`WARNING: the archive runs in this event loop, because ${reason}`);
+  return { ...wiring, callingThread: 'guest' };
 }
 
 function refuseUnfit({ threadingMode }: ArchiveConfig, wiring: ArchiveWiring): void {

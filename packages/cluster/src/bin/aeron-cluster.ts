@@ -133,7 +133,11 @@ async function runDevCluster({
     print: (line) => console.log(line),
   });
   console.log(`ingress endpoints: ${cluster.ingressEndpoints}`);
-  process.on('SIGUSR2', () => signal.aborted || cluster.revive());
+  const revive = () => signal.aborted || cluster.revive();
+  process.on('SIGUSR2', revive);
+  // Windows has no such signals, so a parent process can also send messages. The channel must not keep this process alive.
+  process.on('message', (message) => (message === 'revive' ? revive() : message === 'close' && void cluster.close()));
+  process.channel?.unref();
   signal.addEventListener('abort', () => void cluster.close());
   return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;
 }

@@ -4,7 +4,7 @@
  *
  * @source aeron-cluster/ConsensusModule.Context
  */
-import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
+import { ChannelUri, defaultAeronDirectory, fittingTermLength } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
   createIdleStrategy,
@@ -91,15 +91,22 @@ const RULES: readonly SettingsRule<Settings>[] = [
 ];
 
 /**
- * Resolves the settings of a member.
+ * Resolves the settings of a member. In small shared memory, the default log has the short terms of the driver.
  *
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveConsensusModuleConfig(
   sources: SettingsSources<typeof consensusModuleSettings>,
-  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace'> },
 ): ConsensusModuleConfig {
-  const { clusterMembers, ...settings } = resolveSettings(consensusModuleSettings, sources, RULES);
+  const given = resolveSettings(consensusModuleSettings, sources, RULES);
+  const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
+  const properties = { ...sources.properties };
+  const termLength = fittingTermLength(files.totalSpace(aeronDirectoryName));
+  if (termLength !== undefined) {
+    properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;
+  }
+  const { clusterMembers, ...settings } = resolveSettings(consensusModuleSettings, { ...sources, properties }, RULES);
   if (clusterMembers === undefined) {
     throw new ConfigurationError('clusterMembers is not set: list all members in aeron.cluster.members');
   }
@@ -109,7 +116,7 @@ export function resolveConsensusModuleConfig(
   return Object.freeze({
     ...settings,
     clusterDirectoryName,
-    aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
+    aeronDirectoryName,
     markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? clusterDirectoryName),
     servicesDirectoryName: files.canonical(settings.servicesDirectoryName ?? clusterDirectoryName),
     replicationChannel:

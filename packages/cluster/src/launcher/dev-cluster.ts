@@ -115,6 +115,7 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
     stdio: ['ignore', 'pipe', 'pipe'],
     // Ctrl-C must not reach the nodes: this process ends them, and a second signal would not let them end in order.
     detached: true,
+    windowsHide: true,
     // Servers that npx has started also end when their parent was killed.
     env: { ...environment, npm_command: 'exec' },
   });

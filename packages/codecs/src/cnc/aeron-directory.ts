@@ -34,6 +34,24 @@ export function cncFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/cnc.dat`;
 }
 
+/** The reference's term lengths need a file system of at least this many bytes. */
+const ROOMY_SPACE = 2 ** 30;
+/** With terms of this share of the space, about 16 logs fit beside the CnC file. */
+const TERMS_PER_SPACE = 64;
+const FITTING_TERM_MIN_LENGTH = 64 * 1024;
+
+/**
+ * The default term length on a small file system, such as the 64 MiB of `/dev/shm` in a container.
+ *
+ * @param totalSpace size of the file system of the driver's directory, bytes.
+ * @returns bytes; undefined if the file system is not small.
+ */
+export function fittingTermLength(totalSpace: number): number | undefined {
+  return totalSpace >= ROOMY_SPACE
+    ? undefined
+    : Math.max(FITTING_TERM_MIN_LENGTH, 2 ** Math.floor(Math.log2(totalSpace / TERMS_PER_SPACE)));
+}
+
 const NEARBY_MAX = 10;
 
 /** Directories of other drivers with the default naming, next to this one. At most ten. */

@@ -44,5 +44,5 @@ export function readMark(files: Files, path: string, nowMs: number): Mark | unde
 }
 
 export function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf('/'));
+  return path.replace(/[/\\][^/\\]*$/, '');
 }

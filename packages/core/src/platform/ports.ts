@@ -121,6 +121,8 @@ export interface Files {
   onSyncEnd(listener: () => void): () => void;
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
+  /** Size of that file system in bytes, used or not. Infinity if it has no limit. */
+  totalSpace(path: string): number;
   /** Absolute path with symbolic links resolved as far as the path exists. */
   canonical(path: string): string;
 }

@@ -27,6 +27,7 @@ import { lossSettings } from './loss-settings.ts';
 import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
 import { publicationSettings } from './publication-settings.ts';
+import { fittedDefaults, valueText } from './small-space.ts';
 import { socketSettings } from './socket-settings.ts';
 import { strategySettings } from './strategy-settings.ts';
 import { subscriptionSettings } from './subscription-settings.ts';
@@ -97,17 +98,33 @@ const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
 ];
 
 /**
- * Resolves the driver's settings.
+ * Resolves the driver's settings. Some defaults are smaller if the directory is on a small file system.
  *
  * @throws ConfigurationError with all invalid settings.
  */
 export function resolveDriverConfig(
   sources: SettingsSources<typeof driverSettings>,
-  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical' | 'totalSpace'> },
 ): DriverConfig {
-  const resolved = resolveSettings(driverSettings, sources, DRIVER_RULES);
-  const name = resolved.aeronDirectoryName ?? defaultAeronDirectory(host);
-  return Object.freeze({ ...resolved, aeronDirectoryName: files.canonical(name) });
+  const given = resolveSettings(driverSettings, sources, DRIVER_RULES);
+  const aeronDirectoryName = files.canonical(given.aeronDirectoryName ?? defaultAeronDirectory(host));
+  const properties = { ...sources.properties };
+  for (const fitted of fittedDefaults(files.totalSpace(aeronDirectoryName))) {
+    properties[settingName(fitted.key)] ??= valueText(fitted);
+  }
+  return Object.freeze({
+    ...resolveSettings(driverSettings, { ...sources, properties }, DRIVER_RULES),
+    aeronDirectoryName,
+  });
+}
+
+/** @returns one text that lists the defaults that were fitted to a file system of `totalSpace` bytes, or none. */
+export function smallSpaceWarnings(config: DriverConfig, totalSpace: number): string[] {
+  const settings = fittedDefaults(totalSpace)
+    .filter(({ key, value }) => config[key] === value)
+    .map((fitted) => `${settingName(fitted.key)}=${valueText(fitted)}`);
+  const space = `size=${formatSize(totalSpace)} directory=${config.aeronDirectoryName}`;
+  return settings.length === 0 ? [] : [`the file system is small (${space}), so the driver uses ${settings.join(' ')}`];
 }
 
 type DurationKey = { [K in keyof Resolved]: K extends `${string}Ns` ? K : never }[keyof Resolved];

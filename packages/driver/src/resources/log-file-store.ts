@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates and deletes log buffer files. That can be slow for large files, so it runs in the native-resource agent. */
 
-import { computeLogLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
+import { computeLogLength, fittingTermLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, type FileMapper, type Files, type Platform } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import type { LogId, LogKind } from './native-resource-commands.ts';
@@ -27,6 +27,8 @@ export class LogFileStore {
   readonly #mapper: FileMapper;
   readonly #settings: LogFileSettings;
   readonly #onError: ErrorHandler;
+  /** Full lengths of the sparse logs, by path. */
+  readonly #sparseLengths = new Map<string, number>();
 
   constructor({ files, mapper }: Pick<Platform, 'files' | 'mapper'>, settings: LogFileSettings, onError: ErrorHandler) {
     this.#files = files;
@@ -54,6 +56,7 @@ export class LogFileStore {
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
     if (isSparse) {
       this.#createSparse(path, logLength);
+      this.#sparseLengths.set(path, logLength);
     } else {
       // The mapper reserves the space. The conductor maps the file itself.
       this.#mapper.create(path, logLength, { sparse: false }).unmap();
@@ -63,6 +66,7 @@ export class LogFileStore {
   /** @returns false if the file still exists. */
   delete(log: LogId): boolean {
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
+    this.#sparseLengths.delete(path);
     try {
       this.#files.deleteFile(path);
       return true;
@@ -86,6 +90,12 @@ export class LogFileStore {
     }
   }
 
+  /** On a small file system sparse logs would soon fill the space, so it is kept free for them. Elsewhere it is overcommitted. */
+  #promisedSpace(): number {
+    const isSmall = fittingTermLength(this.#files.totalSpace(this.#settings.aeronDirectoryName)) !== undefined;
+    return isSmall ? [...this.#sparseLengths.values()].reduce((sum, length) => sum + length, 0) : 0;
+  }
+
   #checkStorage(logLength: number): void {
     const {
       performStorageChecks,
@@ -95,7 +105,7 @@ export class LogFileStore {
     if (!performStorageChecks) {
       return;
     }
-    const usable = this.#files.usableSpace(aeronDirectory);
+    const usable = Math.max(0, this.#files.usableSpace(aeronDirectory) - this.#promisedSpace());
     if (usable < logLength) {
       throw new AeronError(
         'STORAGE_SPACE',

@@ -181,6 +181,14 @@ describe('native resources', () => {
     expect(driver.systemCounters.get('BYTES_CURRENTLY_MAPPED').get()).toBe(0);
   });
 
+  it('keep the space of sparse logs free on a small file system', () => {
+    const driver = fixture({ capacity: 2 * LOG_LENGTH - 1 });
+    create(driver);
+    const request = driver.proxy.newLog({ ...LOG, registrationId: LOG.registrationId + 1 }, TERM_LENGTH, true);
+    driver.agent.doWork();
+    expect(failure(request).errorCode).toBe(ErrorCode.STORAGE_SPACE);
+  });
+
   it('answer with STORAGE_SPACE also without storage checks', () => {
     const driver = fixture({ capacity: LOG_LENGTH - 1, checks: false });
     const request = driver.proxy.newLog(LOG, TERM_LENGTH, false);

@@ -58,8 +58,8 @@ it('finds a port that is in use', async () => {
 });
 
 it.each([
-  [64, /^error +shared memory: too little to run: free=64m/],
-  [600, /^warning shared memory: elections and snapshots may not fit/],
+  [12, /^error +shared memory: too little to run: free=12m/],
+  [1024, /^warning shared memory: elections and snapshots may not fit/],
 ])('finds that %i MiB of shared memory are too little', async (mebibytes, expected) => {
   const found = await problems(GOOD, (world) =>
     Object.assign(world.host('a').disk.volumeOf('/dev/shm'), { capacity: mebibytes * 2 ** 20 }),

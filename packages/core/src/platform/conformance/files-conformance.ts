@@ -62,6 +62,7 @@ function names(make: MakeSubject): void {
     const { files } = subject.platform;
     expect(files.usableSpace(subject.directory)).toBeGreaterThan(0);
     expect(files.usableSpace(at(subject, 'missing/below'))).toBeGreaterThan(0);
+    expect(files.totalSpace(at(subject, 'missing/below'))).toBeGreaterThanOrEqual(files.usableSpace(subject.directory));
   });
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Advisory file locks by flock(2), which Node has no call for. */
 import { bindKoffi } from './bind-koffi.ts';
+import { win32 } from './win32.ts';
 
 const LOCK_EXCLUSIVE = 2;
 const LOCK_NON_BLOCKING = 4;
@@ -21,18 +22,19 @@ export function tryLock(descriptor: number): ReturnType<Lock> {
 }
 
 function load(): Lock {
-  const lock = process.platform === 'win32' ? undefined : bindKoffi(bind);
-  return lock === undefined || lock instanceof Error ? () => 'unsupported' : lock;
+  const calls = process.platform === 'win32' ? win32() : bindKoffi(bind);
+  return calls instanceof Error ? () => 'unsupported' : calls.tryLock;
 }
 
-function bind(koffi: Koffi): Lock {
+function bind(koffi: Koffi): { readonly tryLock: Lock } {
   const flock = koffi.load(null).func('int flock(int, int)');
   const { EWOULDBLOCK, EAGAIN } = koffi.os.errno;
-  return (descriptor) => {
+  const tryLock: Lock = (descriptor) => {
     if (flock(descriptor, LOCK_EXCLUSIVE | LOCK_NON_BLOCKING) === 0) {
       return 'locked';
     }
     const errno = koffi.errno();
     return errno === EWOULDBLOCK || errno === EAGAIN ? 'busy' : 'unsupported';
   };
+  return { tryLock };
 }

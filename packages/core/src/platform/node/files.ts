@@ -124,6 +124,11 @@ export class NodeFiles implements Files {
     return stats.bavail * stats.bsize;
   }
 
+  totalSpace(name: string): number {
+    const stats = fs.statfsSync(nearestExisting(path.resolve(name)));
+    return stats.blocks === 0 ? Number.POSITIVE_INFINITY : stats.blocks * stats.bsize;
+  }
+
   canonical(name: string): string {
     const absolute = path.resolve(name);
     const existing = nearestExisting(absolute);

@@ -74,12 +74,22 @@ export function nodeThreadContext(): ThreadContext {
   if (port === null) {
     throw new Error('this module must run in a worker thread');
   }
+  const listeners: ((message: unknown) => void)[] = [];
   return {
     data: workerData,
     post: (message) => port.postMessage(message),
-    onMessage: (listener) => void port.on('message', listener),
+    onMessage: (listener) => {
+      listeners.push(listener);
+      port.on('message', listener);
+    },
     onExit: (callback) => void process.once('exit', callback),
-    close: () => port.close(),
+    close: () => {
+      // The port of Deno has no close(). There a thread ends when nothing listens to its port.
+      for (const listener of listeners) {
+        port.off('message', listener);
+      }
+      port.close?.();
+    },
   };
 }
 

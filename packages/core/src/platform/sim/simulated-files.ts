@@ -107,6 +107,10 @@ export class SimulatedFiles implements Files {
     return this.#disk.volumeOf(canonicalPath(path)).free;
   }
 
+  totalSpace(path: string): number {
+    return this.#disk.volumeOf(canonicalPath(path)).capacity;
+  }
+
   canonical(path: string): string {
     return canonicalPath(path);
   }

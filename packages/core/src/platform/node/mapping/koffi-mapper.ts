@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Maps files with mmap(2), called through koffi. Works for all lengths and in all threads, and needs no compiler. Each thread maps files itself.
+ * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all threads, and needs no compiler. Each thread maps files itself.
  *
  * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which can't, empty pages
  * take its place until the garbage collector finds that no view is left.
@@ -8,16 +8,8 @@
 import { AeronError } from '../../../errors/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { detach } from './detach.ts';
-import { type FileRange, withExistingFile, withNewFile } from './mapped-path.ts';
-import {
-  MAP_NO_RESERVE_LINUX,
-  MAP_PRIVATE,
-  MAP_SHARED,
-  type NativeMemory,
-  nativeMemory,
-  PROTECTION_READ,
-  PROTECTION_WRITE,
-} from './native-memory.ts';
+import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
+import { type NativeMemory, nativeMemory } from './native-memory.ts';
 
 interface Region {
   readonly native: NativeMemory;
@@ -60,8 +52,7 @@ export class KoffiMapper implements FileMapper {
 
   #mapRange(path: string, range: FileRange, access: MapOptions['access']): MappedFile {
     const native = this.#native;
-    const { protection, flags } = protectionAndFlags(access);
-    const address = native.map(range.length, protection, flags, range.descriptor, range.offset);
+    const address = native.map(range.length, { isWritable: access === 'read-write' }, range.descriptor, range.offset);
     if (address === undefined) {
       const where = `path=${path} offset=${range.offset} length=${range.length}`;
       throw new AeronError('MAPPING', `mmap failed: ${native.errorCode()} ${where}`);
@@ -74,19 +65,6 @@ export class KoffiMapper implements FileMapper {
       throw new AeronError('MAPPING', message, { cause });
     }
   }
-}
-
-/**
- * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an accidental write changes a private copy
- * instead of crashing the process. On other platforms, private mappings may not show the changes of others.
- */
-function protectionAndFlags(access: MapOptions['access']): { protection: number; flags: number } {
-  if (access === 'read-write') {
-    return { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_SHARED };
-  }
-  return process.platform === 'linux'
-    ? { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_PRIVATE | MAP_NO_RESERVE_LINUX }
-    : { protection: PROTECTION_READ, flags: MAP_SHARED };
 }
 
 class KoffiMappedFile implements MappedFile {
@@ -110,12 +88,16 @@ class KoffiMappedFile implements MappedFile {
 
   sync(): void {
     const region = this.#region;
-    if (region !== undefined && !region.native.sync(region.address, region.length)) {
+    if (region === undefined) {
+      return;
+    }
+    if (!region.native.sync(region.address, region.length)) {
       throw new AeronError(
         'FILE_ACCESS',
         `can't write mapped pages to the disk: ${region.native.errorCode()} path=${this.path}`,
       );
     }
+    flushDrive(this.path);
   }
 
   unmap(): void {

@@ -53,6 +53,25 @@ export function withNewFile<T>(path: string, length: number, sparse: boolean, us
   }
 }
 
+/**
+ * Completes the sync of a mapping. On macOS and Windows that sync leaves the pages in the cache of the drive. Node's sync of the file
+ * empties it, by F_FULLFSYNC and FlushFileBuffers.
+ */
+export function flushDrive(path: string): void {
+  if (process.platform === 'linux') {
+    return;
+  }
+  let descriptor = -1;
+  try {
+    descriptor = fs.openSync(path, 'r+');
+    fs.fsyncSync(descriptor);
+  } catch (error) {
+    throw asFileError(error, 'map', path);
+  } finally {
+    close(descriptor);
+  }
+}
+
 /** Returns the number of bytes to map; undefined if the file can't be examined, which `map` reports. */
 export function requestedLength(path: string, options: MapOptions): number | undefined {
   if (options.length !== undefined) {

@@ -8,7 +8,7 @@ import { AeronError } from '../../../errors/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { loadOptionalModule } from '../optional-module.ts';
 import { detach } from './detach.ts';
-import { type FileRange, withExistingFile, withNewFile } from './mapped-path.ts';
+import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 import { nativeMemory } from './native-memory.ts';
 
 /**
@@ -71,7 +71,7 @@ export class MmapIoMapper implements FileMapper {
   map(path: string, options: MapOptions): MappedFile {
     return withExistingFile(path, options, (range) => {
       const mmapIo = this.#mmapIo;
-      const isPrivate = options.access === 'read-only' && process.platform === 'linux'; // see KoffiMapper
+      const isPrivate = options.access === 'read-only' && process.platform === 'linux'; // see native-memory.ts
       const isWritable = options.access === 'read-write' || isPrivate;
       const protection = mmapIo.PROT_READ | (isWritable ? mmapIo.PROT_WRITE : 0);
       return this.#mapRange(path, range, protection, isPrivate ? mmapIo.MAP_PRIVATE : mmapIo.MAP_SHARED);
@@ -135,6 +135,7 @@ class MmapIoMappedFile implements MappedFile {
     } catch (cause) {
       throw new AeronError('FILE_ACCESS', `can't write mapped pages to the disk: path=${this.path}`, { cause });
     }
+    flushDrive(this.path);
   }
 
   /** The package unmaps a Buffer when it is detached or collected. On Node 20, which can't detach it, koffi releases the file at once. */

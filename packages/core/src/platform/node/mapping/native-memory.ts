@@ -4,11 +4,12 @@
  * koffi.
  */
 import { bindKoffi } from '../bind-koffi.ts';
+import { win32 } from '../win32.ts';
 
 /** Functions of the C library. Addresses are bigints. Failures are returned, not thrown. */
 export interface NativeMemory {
   /** @returns the address; undefined if it failed, see `errorCode`. */
-  map(length: number, protection: number, flags: number, descriptor: number, offset: number): bigint | undefined;
+  map(length: number, access: { readonly isWritable: boolean }, descriptor: number, offset: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**
    * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the memory stay valid, but read
@@ -32,12 +33,12 @@ export interface NativeMemory {
 }
 
 /** Values of mmap(2) that are the same on all platforms. */
-export const PROTECTION_READ = 1;
-export const PROTECTION_WRITE = 2;
-export const MAP_SHARED = 1;
-export const MAP_PRIVATE = 2;
+const PROTECTION_READ = 1;
+const PROTECTION_WRITE = 2;
+const MAP_SHARED = 1;
+const MAP_PRIVATE = 2;
 /** Linux only: reserves no swap space. Omitted on processors where it has another value. */
-export const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
+const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
 /** MAP_FIXED | MAP_ANONYMOUS by platform. Omitted on the few processors where Linux uses other values. */
 const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
@@ -76,7 +77,8 @@ export function pageSize(): number {
 
 function load(): NativeMemory | Error {
   if (process.platform === 'win32') {
-    return new Error('win32 has no mmap function');
+    const calls = win32();
+    return calls instanceof Error ? calls : calls.memory;
   }
   return bindKoffi(bind);
 }
@@ -111,7 +113,8 @@ function bind(koffi: Koffi): NativeMemory {
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
   return {
-    map: (length, protection, flags, descriptor, offset) => {
+    map: (length, { isWritable }, descriptor, offset) => {
+      const { protection, flags } = protectionAndFlags(isWritable);
       const address = mmap(null, length, protection, flags, descriptor, offset);
       return isFailed(address) ? undefined : (address as bigint); // MAP_FAILED is -1
     },
@@ -139,4 +142,17 @@ function bind(koffi: Koffi): NativeMemory {
     pageSize: () => pageLength,
     errorCode: () => errorName(koffi.errno()),
   };
+}
+
+/**
+ * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an accidental write changes a private copy
+ * instead of crashing the process. On other platforms, private mappings may not show the changes of others.
+ */
+function protectionAndFlags(isWritable: boolean): { protection: number; flags: number } {
+  if (isWritable) {
+    return { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_SHARED };
+  }
+  return process.platform === 'linux'
+    ? { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_PRIVATE | MAP_NO_RESERVE_LINUX }
+    : { protection: PROTECTION_READ, flags: MAP_SHARED };
 }

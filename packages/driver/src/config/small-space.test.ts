@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import { SimulatedWorld } from '@aeron/core/testing';
+import { resolveDriverConfig, smallSpaceWarnings } from './driver-config.ts';
+
+const MIB = 2 ** 20;
+
+function resolve(mebibytes: number, sources: Parameters<typeof resolveDriverConfig>[0] = {}) {
+  const world = new SimulatedWorld(1);
+  world.host('h').disk.volumeOf('/dev/shm').capacity = mebibytes * MIB;
+  const config = resolveDriverConfig(sources, world.platform('h'));
+  return { config, warnings: smallSpaceWarnings(config, mebibytes * MIB) };
+}
+
+describe('defaults on a small file system', () => {
+  it.each([
+    [64, MIB, false, 1],
+    [1000, 8 * MIB, false, 1],
+    [1024, 64 * MIB, true, 0],
+  ])('fit %i MiB', (mebibytes, ipcTermBufferLength, termBufferSparseFile, warningCount) => {
+    const { config, warnings } = resolve(mebibytes);
+    expect(config).toMatchObject({ ipcTermBufferLength, termBufferSparseFile });
+    expect(warnings).toHaveLength(warningCount);
+  });
+
+  it('never replace what the user has set, even to the usual default', () => {
+    const { config, warnings } = resolve(64, {
+      options: { termBufferSparseFile: true },
+      environment: { AERON_TERM_BUFFER_LENGTH: '16m' },
+      properties: { 'aeron.counters.buffer.length': '8m' },
+    });
+    expect(config).toMatchObject({
+      termBufferSparseFile: true,
+      publicationTermBufferLength: 16 * MIB,
+      counterValuesBufferLength: 8 * MIB,
+    });
+    expect(warnings).toEqual([expect.stringMatching(/uses aeron.ipc.term.buffer.length=1m aeron.low\S+=6m$/)]);
+  });
+});
