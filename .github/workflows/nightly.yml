@@ -24,5 +24,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: stable
+      - run: sudo -E env "PATH=$PATH" apt-get update
+      - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross
       # Network namespaces and loop devices need root.
       - run: sudo -E env "PATH=$PATH" npm run nightly

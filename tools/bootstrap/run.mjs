@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { ensureBuilt } from './build.mjs';
 import { bundleSim } from './bundle-sim.mjs';
 import { ensureInstalled } from './install.mjs';
+import { installInto } from './install-into.mjs';
 import { slowTests, thoroughTests } from './thorough-tests.mjs';
 
 const MINIMUM_NODE = [20, 19];
@@ -15,7 +16,18 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 checkNode();
 const [task, ...args] = process.argv.slice(2);
-const tasks = { demo, build, test, check, sim, chaos, bench, interop, docs };
+const tasks = {
+  demo,
+  build,
+  test,
+  check,
+  sim,
+  chaos,
+  bench,
+  interop,
+  docs,
+  'install-into': () => installInto(root, args),
+};
 if (!Object.hasOwn(tasks, task ?? '')) {
   console.error(`task=${task} is unknown. Use one of ${Object.keys(tasks).join(', ')}`);
   process.exit(2);

@@ -33,6 +33,7 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
     reason: 'loaded by aeron-cluster, by an argument',
   },
   { path: /^tests\/system\/programs\/own-reader\.mjs$/, reason: 'loaded by the agent, by a setting' },
+  { path: /^tests\/platforms\/(examples\/service\.mjs|jest-globals\.ts)$/, reason: 'loaded by a node, or by esbuild' },
   { path: /^tools\/ci\/run-steps\.mjs$/, reason: 'tested through the source text of a process' },
   { path: /^tools\/docs\/links\.ts$/, reason: 'the checks that the test of links applies to all pages' },
 ];

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the packed packages on other platforms: `npx tsx tests/platforms/main.ts [name …]`. Needs Linux and root. The projects stay in a
+ * folder of the system's temporary directory if something fails.
+ */
+import { spawnSync } from 'node:child_process';
+import {
+  chmodSync,
+  closeSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import { PLATFORMS, type Platform, type Trial } from './platforms.ts';
+
+const LIMIT_MS = 5 * 60_000;
+const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'];
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'aeron-platforms-'));
+const tools = join(folder, 'tools', 'node_modules');
+const environment = {
+  ...process.env,
+  PATH: `${join(tools, '.bin')}${delimiter}${process.env['PATH']}`,
+  WINEPREFIX: join(folder, 'wine'),
+  NO_COLOR: '1',
+  WINEDEBUG: '-all',
+};
+
+/** The arguments of each program of a trial. Each must end with status 0. */
+const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
+  conformance: [['conformance.cjs']],
+  transport: [['transport.mjs']],
+  archive: [['archive.mjs']],
+  cluster: [['cluster.mjs']],
+  demos: [['samples/file-transfer.js', 'package-lock.json'], ['samples/cluster-demo.js']],
+};
+
+const names = process.argv.slice(2);
+const unknown = names.filter((name) => !PLATFORMS.some((platform) => platform.name === name));
+if (unknown.length > 0) {
+  throw new Error(`unknown platforms: ${unknown}; there are: ${PLATFORMS.map(({ name }) => name)}`);
+}
+chmodSync(folder, 0o755);
+const results = PLATFORMS.filter(({ name }) => names.length === 0 || names.includes(name)).flatMap(tryPlatform);
+const failedCount = results.filter((isSuccess) => !isSuccess).length;
+if (failedCount === 0) {
+  rmSync(folder, { recursive: true, force: true });
+}
+console.log(`${results.length - failedCount} passed, ${failedCount} failed`);
+process.exitCode = failedCount === 0 ? 0 : 1;
+
+function tryPlatform(platform: Platform): boolean[] {
+  const project = join(folder, platform.name);
+  try {
+    install(platform, project);
+  } catch (error) {
+    console.log(`FAILED ${platform.name}: ${(error as Error).message}`);
+    return [false];
+  }
+  return platform.trials
+    .flatMap((trial) => PROGRAMS[trial])
+    .map((args) => {
+      const problem = run(project, [...platform.command(tools), ...args], emulation(platform, project));
+      console.log(problem === undefined ? `ok     ${platform.name} ${args[0]}` : `FAILED ${platform.name}: ${problem}`);
+      return problem === undefined;
+    });
+}
+
+function install(platform: Platform, project: string): void {
+  const { target, trials } = platform;
+  mkdirSync(project);
+  chmodSync(project, 0o777);
+  if (platform.tools !== undefined) {
+    // --force installs binaries for other machines, too. Their command `node` must not hide ours.
+    const foreign = target === undefined ? [] : ['--force', '--ignore-scripts', '--no-bin-links'];
+    must(folder, [
+      'npm',
+      'install',
+      '--prefix',
+      join(tools, '..'),
+      '--force',
+      ...foreign,
+      ...NPM_QUIET,
+      ...platform.tools,
+    ]);
+  }
+  const [program = ''] = platform.command(tools);
+  if (spawnSync(program, ['--version']).error !== undefined) {
+    throw new Error(`${program} is missing: install ${platform.needs}`);
+  }
+  if (target?.os === 'win32') {
+    must(folder, ['wine', 'winecfg', '-v', 'win10']);
+  }
+  if (platform.usesPnpm) {
+    writeFileSync(join(project, 'pnpm-lock.yaml'), "lockfileVersion: '9.0'\n");
+  }
+  const machine = {
+    npm_config_ignore_scripts: 'true',
+    ...(target && { npm_config_os: target.os, npm_config_cpu: target.cpu }),
+  };
+  must(root, ['npm', 'run', 'install-into', '--', project, 'cluster', 'view'], machine);
+  cpSync(fileURLToPath(new URL('./examples', import.meta.url)), project, { recursive: true });
+  if (trials.includes('demos')) {
+    const { dependencies } = JSON.parse(readFileSync(join(root, 'samples', 'package.json'), 'utf8'));
+    const others = Object.entries(dependencies).filter(([name]) => !name.startsWith('@aeron/'));
+    must(project, ['npm', 'install', ...NPM_QUIET, ...others.map((each) => each.join('@'))], machine);
+    cpSync(join(root, 'samples', 'dist'), join(project, 'samples'), { recursive: true });
+  }
+  if (trials.includes('conformance')) {
+    bundleConformance(project);
+  }
+}
+
+/** As one file of JavaScript, the suites need no compiler on the other platform. */
+function bundleConformance(project: string): void {
+  const suites = join(root, 'packages', 'core', 'src', 'platform', 'conformance');
+  cpSync(join(suites, 'fixtures'), join(project, 'fixtures'), { recursive: true });
+  buildSync({
+    entryPoints: [join(suites, 'node-conformance.test.ts')],
+    outfile: join(project, 'conformance.cjs'),
+    inject: [fileURLToPath(new URL('./jest-globals.ts', import.meta.url))],
+    bundle: true,
+    platform: 'node',
+    logLevel: 'error',
+  });
+}
+
+/** The kernel can't start the Node of another processor, so the processes that a program starts need the emulator, too. */
+function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
+  if (platform.target?.cpu !== 'arm64') {
+    return {};
+  }
+  const node = join(project, 'emulated-node');
+  writeFileSync(node, `#!/bin/sh\nexec ${platform.command(tools).join(' ')} "$@"\n`, { mode: 0o755 });
+  writeFileSync(`${node}.cjs`, `process.execPath = ${JSON.stringify(node)};`);
+  return { NODE_OPTIONS: `--require ${node}.cjs` };
+}
+
+function must(cwd: string, command: readonly string[], variables: NodeJS.ProcessEnv = {}): void {
+  const problem = run(cwd, command, variables);
+  if (problem !== undefined) {
+    throw new Error(problem);
+  }
+}
+
+/** @returns what went wrong, with the output. That goes through a file, because Node under Wine can't write to a pipe of Linux. */
+function run(
+  cwd: string,
+  [program = '', ...args]: readonly string[],
+  variables: NodeJS.ProcessEnv,
+): string | undefined {
+  const path = join(folder, 'output.txt');
+  const output = openSync(path, 'w');
+  const env = { ...environment, ...variables };
+  const { status, error } = spawnSync(program, args, {
+    cwd,
+    env,
+    stdio: ['ignore', output, output],
+    timeout: LIMIT_MS,
+  });
+  closeSync(output);
+  return status === 0
+    ? undefined
+    : `${args.join(' ')} in ${cwd}: ${error ?? `status=${status}`}\n${readFileSync(path, 'utf8')}`;
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// Installs packages of this clone into another project: `npm run install-into -- ../my-project [client driver …]`.
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { ensureBuilt } from './build.mjs';
+import { npmCommand } from './npm-command.mjs';
+import { readPackages } from './packages.cjs';
+
+/** It brings client, driver and archive with it. */
+const USUAL_PACKAGE = 'cluster';
+/** The project's manifest refers to the tarballs, so they stay in this folder of it. */
+const VENDOR = 'vendor/aeron';
+const OTHER_LOCK_FILES = ['yarn.lock', 'bun.lock'];
+
+/** @returns the exit status. */
+export async function installInto(root, [folder, ...chosen]) {
+  const packages = new Map(readPackages(root).map((one) => [one.name, one]));
+  const project = resolve(process.env['INIT_CWD'] ?? root, folder ?? '.');
+  const names = chosen.length === 0 ? [USUAL_PACKAGE] : chosen.map((name) => name.replace('@aeron/', ''));
+  const problem = problemOf(root, project, names, packages);
+  if (problem !== undefined) {
+    console.error(`${problem}\nusage: npm run install-into -- PROJECT [${[...packages.keys()].join(' ')}]`);
+    return 2;
+  }
+  ensureBuilt(root, { types: true });
+  mkdirSync(join(project, VENDOR), { recursive: true });
+  if (!existsSync(join(project, 'package.json'))) {
+    writeFileSync(join(project, 'package.json'), `${JSON.stringify({ private: true, type: 'module' }, null, 2)}\n`);
+  }
+  const withImports = (name) => [name, ...packages.get(name).imports.flatMap(withImports)];
+  const needed = [...new Set(names.flatMap(withImports))];
+  const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
+  const tarballOf = (name) => `file:${VENDOR}/aeron-${name}-${version}.tgz`;
+  const workspaces = needed.map((name) => `--workspace=packages/${name}`);
+  const status = npm(root, ['pack', '--loglevel=error', '--pack-destination', join(project, VENDOR), ...workspaces]);
+  if (status !== 0) {
+    return status;
+  }
+  if (!usesPnpm(project)) {
+    return npm(project, ['install', '--no-audit', '--no-fund', '--loglevel=error', ...needed.map(tarballOf)]);
+  }
+  await overrideInPnpm(project, needed, tarballOf);
+  const options = { cwd: project, stdio: 'inherit', shell: process.platform === 'win32' };
+  const result = spawnSync('pnpm', ['add', ...needed.map(tarballOf)], options);
+  if (result.error !== undefined) {
+    console.error(`the project uses pnpm, which can't be started: ${result.error.message}`);
+  }
+  return result.status ?? 1;
+}
+
+function problemOf(root, project, names, packages) {
+  if (project === resolve(root)) {
+    return 'name the folder of your project';
+  }
+  const unknown = names.find((name) => !packages.has(name));
+  if (unknown !== undefined) {
+    return `no such package: ${unknown}`;
+  }
+  const lockFile = OTHER_LOCK_FILES.find((name) => existsSync(join(project, name)));
+  return lockFile === undefined ? undefined : `only projects of npm and pnpm are supported: found=${lockFile}`;
+}
+
+function usesPnpm(project) {
+  const { packageManager = '' } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+  return packageManager.startsWith('pnpm') || existsSync(join(project, 'pnpm-lock.yaml'));
+}
+
+/** pnpm would ask the public registry for the sister packages, and install whatever has their names there. */
+async function overrideInPnpm(project, names, tarballOf) {
+  const { parseDocument } = await import('yaml');
+  const path = join(project, 'pnpm-workspace.yaml');
+  const settings = parseDocument(existsSync(path) ? readFileSync(path, 'utf8') : '');
+  for (const name of names) {
+    settings.setIn(['overrides', `@aeron/${name}`], tarballOf(name));
+  }
+  writeFileSync(path, settings.toString());
+}
+
+function npm(cwd, args) {
+  const { command, first, shell } = npmCommand();
+  // These variables would point the inner npm at this clone.
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_(package_|config_local_prefix)/.test(name)),
+  );
+  return spawnSync(command, [...first, ...args], { cwd, env, shell, stdio: 'inherit' }).status ?? 1;
+}
