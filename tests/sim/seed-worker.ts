@@ -4,6 +4,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { type SeedOutcome, trySeed } from './run-seed.ts';
 
 const SEED_LIMIT_MS = 300_000;
+const SIGN_OF_LIFE = 'alive';
+const SIGN_INTERVAL_MS = 10_000;
+/** A process that used less in an interval waits for nothing. */
+const MIN_CPU_MS = 10;
 
 export class SeedWorker {
   #child: ChildProcess | undefined;
@@ -13,7 +17,8 @@ export class SeedWorker {
     const child = this.#child;
     const timer = setTimeout(() => child.kill(), SEED_LIMIT_MS);
     return new Promise<SeedOutcome>((resolve) => {
-      child.on('message', resolve).on('exit', (status, signal) => {
+      child.on('message', (message) => (message === SIGN_OF_LIFE ? timer.refresh() : resolve(message as SeedOutcome)));
+      child.on('exit', (status, signal) => {
         this.#child = undefined;
         resolve({
           failure: `scenario=${scenario} seed=${seed} has ended or blocked its process: status=${status ?? signal}`,
@@ -33,5 +38,22 @@ export class SeedWorker {
 
 /** The other end, in the forked process. */
 export function serveSeeds(): void {
-  process.on('message', async ([scenario, seed]: [string, number]) => process.send?.(await trySeed(scenario, seed)));
+  process.on('message', async ([scenario, seed]: [string, number]) => {
+    const timer = showLife();
+    process.send?.(await trySeed(scenario, seed));
+    clearInterval(timer);
+  });
+}
+
+/** On a busy machine a sound seed can take any time. So the limit applies to processor time while the seed goes on. */
+function showLife(): NodeJS.Timeout {
+  const start = process.cpuUsage();
+  let lastMs = 0;
+  return setInterval(() => {
+    const usedMs = process.cpuUsage(start).user / 1000;
+    if (usedMs > lastMs + MIN_CPU_MS && usedMs < SEED_LIMIT_MS) {
+      process.send?.(SIGN_OF_LIFE);
+    }
+    lastMs = usedMs;
+  }, SIGN_INTERVAL_MS);
 }

@@ -67,7 +67,8 @@ async function sim() {
   // Simulated files are large and mostly untouched. With a fixed threshold glibc maps them instead of clearing them.
   process.env['MALLOC_MMAP_THRESHOLD_'] ??= String(2 ** 20);
   const flag = args.includes('--seed') ? '--enable-source-maps' : '--max-semi-space-size=64';
-  return node(flag, [await bundleSim(root, { isBuilt }), ...args]);
+  // Each core has a worker, so helper threads of the collector only add their own cost.
+  return node(flag, ['--single-threaded-gc', await bundleSim(root, { isBuilt }), ...args]);
 }
 
 function chaos() {

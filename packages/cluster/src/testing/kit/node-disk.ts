@@ -39,7 +39,7 @@ export class NodeDisk {
 
   /** Replaces a file by a copy. */
   restore({ path, data, length }: FileCopy): void {
-    this.#note(`gets an older copy of a file: path=${path}`);
+    this.#note(`gets another copy of a file: path=${path}`);
     this.#disk.plantFile(path, data, length);
   }
 
@@ -52,6 +52,22 @@ export class NodeDisk {
     }
     this.#note(`has a flipped bit: ${where}`);
     file.flip(offset, 1 << bit);
+  }
+
+  /** Puts other bytes into a file, as a lost or misdirected write does. The file grows if needed. */
+  overwrite(path: string, offset: number, bytes: Uint8Array): void {
+    this.#note(`has an overwritten block: path=${path} offset=${offset} length=${bytes.length}`);
+    const { data, length } = this.copy(path);
+    const changed = new Uint8Array(Math.max(data.length, offset + bytes.length));
+    changed.set(data);
+    changed.set(bytes, offset);
+    this.#disk.plantFile(path, changed, Math.max(length, changed.length));
+  }
+
+  /** Lets reads of the sector with this byte fail with EIO, until it is cut off or written as a whole. */
+  spoil(path: string, offset: number): void {
+    this.#note(`has an unreadable sector: path=${path} offset=${offset}`);
+    this.#disk.file('write', path).spoil(offset);
   }
 
   /** Shortens a file to this number of bytes. 0 empties it. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The bytes of a simulated file, in consecutive pieces. A mapped piece is pinned: it keeps its ArrayBuffer, so that all mappings, reads and writes of the same bytes use the
- * same memory.
+ * same memory. The zeros behind the last piece take no memory: most of a segment file is never written.
  */
 
 interface Piece {
@@ -26,18 +26,26 @@ export class FileContent {
     return this.#length;
   }
 
+  get #capacity(): number {
+    const last = this.#pieces.at(-1);
+    return last === undefined ? 0 : last.start + last.bytes.length;
+  }
+
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     const end = Math.min(position + length, this.#length);
     this.#forEachPart(position, end, (bytes, at) => target.set(bytes, targetOffset + at - position));
+    const zerosStart = Math.max(position, this.#capacity);
+    if (zerosStart < end) {
+      target.fill(0, targetOffset + zerosStart - position, targetOffset + end - position);
+    }
     return Math.max(0, end - position);
   }
 
   /** Extends the file if needed, with zeros. */
   write(position: number, source: Uint8Array): void {
     const end = position + source.length;
-    if (end > this.#length) {
-      this.resize(end);
-    }
+    this.#length = Math.max(this.#length, end);
+    this.#reserve(end);
     this.#forEachPart(position, end, (bytes, at) => {
       bytes.set(source.subarray(at - position, at - position + bytes.length));
     });
@@ -47,8 +55,6 @@ export class FileContent {
     if (length < this.#length) {
       this.#forEachPart(length, this.#length, (bytes) => bytes.fill(0));
       this.#pieces = this.#pieces.filter((piece) => piece.start < length);
-    } else {
-      this.#reserve(length);
     }
     this.#length = length;
   }
@@ -60,6 +66,7 @@ export class FileContent {
    */
   pin(offset: number, length: number): PinnedRange | undefined {
     const end = offset + length;
+    this.#reserve(this.#length);
     const parts = this.#pieces.filter((piece) => piece.start < end && piece.start + piece.bytes.length > offset);
     let piece = parts[0];
     if (piece === undefined) {
@@ -101,8 +108,8 @@ export class FileContent {
   }
 
   #reserve(length: number): void {
-    const last = this.#pieces[this.#pieces.length - 1];
-    const capacity = last === undefined ? 0 : last.start + last.bytes.length;
+    const last = this.#pieces.at(-1);
+    const capacity = this.#capacity;
     if (length <= capacity) {
       return;
     }
@@ -111,7 +118,7 @@ export class FileContent {
       return;
     }
     // Doubling the length avoids a copy for each append.
-    const bytes = new Uint8Array(Math.max(length - last.start, this.#length === 0 ? 0 : 2 * last.bytes.length));
+    const bytes = new Uint8Array(Math.max(length - last.start, 2 * last.bytes.length));
     bytes.set(last.bytes);
     last.bytes = bytes;
   }

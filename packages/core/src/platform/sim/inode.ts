@@ -41,6 +41,8 @@ export class Inode {
   readonly #durableSectors = new Map<number, Sector>();
   /** The same for sectors that a failed sync has given up. Only another write makes a sync store them. */
   readonly #droppedSectors = new Map<number, Sector>();
+  /** Sectors that the device can't read. */
+  readonly #badSectors = new Set<number>();
   /** 1 for each sector that was written. All others are holes. */
   #writtenSectors = new Uint8Array(0);
 
@@ -88,8 +90,32 @@ export class Inode {
     this.#remember(position, length);
     this.content.write(position, source.subarray(0, length));
     this.#markWritten(position, length);
+    this.#forgetBadSectors(position, position + length);
     this.modifiedMs = nowMs;
     return length;
+  }
+
+  /** Makes the sector with this byte unreadable, until it is cut off or written as a whole. */
+  spoil(position: number): void {
+    this.#badSectors.add(Math.floor(position / SECTOR_LENGTH));
+    this.#markWritten(position, 1);
+  }
+
+  isReadable(position: number, length: number): boolean {
+    for (const sector of this.#badSectors) {
+      if (position < (sector + 1) * SECTOR_LENGTH && sector * SECTOR_LENGTH < position + length) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** To change a part of a sector, the kernel must read it. */
+  isWritable(position: number, length: number): boolean {
+    const end = position + length;
+    return (
+      this.#badSectors.size === 0 || [position, end].every((at) => at % SECTOR_LENGTH === 0 || this.isReadable(at, 1))
+    );
   }
 
   /** See `OpenFile.nextHole`. */
@@ -116,6 +142,7 @@ export class Inode {
     this.#remember(length, Math.max(0, dataEnd - length));
     this.content.resize(length);
     this.#forgetWritten(length);
+    this.#forgetBadSectors(length, Number.POSITIVE_INFINITY);
     this.allocate(Math.min(this.allocated, length));
     this.modifiedMs = nowMs;
   }
@@ -301,6 +328,14 @@ export class Inode {
   /** Sectors after the end of the file are holes if it grows again. */
   #forgetWritten(length: number): void {
     this.#writtenSectors.fill(0, Math.ceil(length / SECTOR_LENGTH));
+  }
+
+  #forgetBadSectors(start: number, end: number): void {
+    for (const sector of this.#badSectors) {
+      if (start <= sector * SECTOR_LENGTH && (sector + 1) * SECTOR_LENGTH <= end) {
+        this.#badSectors.delete(sector);
+      }
+    }
   }
 
   #freeIfUnused(): void {

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Paths of simulated disks: POSIX, without symbolic links. The working directory is `/`. */
 
+const CANONICAL = /^(\/[^./][^/]*)+$/;
+
 /** Removes `.`, `..`, and superfluous slashes. */
 export function canonicalPath(path: string): string {
+  if (CANONICAL.test(path)) {
+    return path;
+  }
   const parts: string[] = [];
   for (const part of path.split('/')) {
     if (part === '..') {

@@ -212,6 +212,9 @@ class SimulatedOpenFile implements OpenFile {
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number {
     const inode = this.#use('read');
     this.#process.host.disk.faults.strike('read', this.path);
+    if (!inode.isReadable(position, length)) {
+      throw systemError('EIO', 'read', this.path);
+    }
     return inode.content.read(position, target, targetOffset, length);
   }
 
@@ -222,6 +225,9 @@ class SimulatedOpenFile implements OpenFile {
     this.#process.host.disk.faults.strike('write', this.path, (keptLength) => {
       inode.write(position, bytes.subarray(0, keptLength), nowMs);
     });
+    if (!inode.isWritable(position, length)) {
+      throw systemError('EIO', 'write', this.path);
+    }
     if (inode.write(position, bytes, nowMs) < length) {
       throw systemError('ENOSPC', 'write', this.path);
     }

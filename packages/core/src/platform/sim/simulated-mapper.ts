@@ -27,6 +27,9 @@ export class SimulatedMapper implements FileMapper {
     try {
       const inode = disk.open(canonical, options.access === 'read-write' ? 'read-write' : 'read');
       const { offset, length } = checkedMapRange(path, options, inode.length, SIMULATED_PAGE_SIZE);
+      if (!inode.isReadable(offset, length)) {
+        throw systemError('EIO', 'mmap', path); // a real process would get SIGBUS a little later
+      }
       return this.#mapped(path, inode, { ...options, offset, length });
     } catch (error) {
       throw asFileError(error, 'map', path);
