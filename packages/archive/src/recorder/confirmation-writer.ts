@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Notes in the seal file how far a recording is durable, before anybody is told. After a kill, the note is exact.
- * It is synced only now and then, so that a commit needs one sync. After a power failure, it is a lower bound.
+ * Notes in the seal file how far a recording is on the disk. Nobody is told before this note is on the disk too.
+ * Otherwise a start could not tell a confirmed end that the disk has lost from one that was never written.
  */
 import type { FileSync, Files, OpenFile } from '@aeron/core/internal';
-import { type Confirmation, encodeSealLine } from '../storage/seal-file.ts';
+import { type Confirmation, encodeConfirmation } from '../storage/seal-file.ts';
 
 export class ConfirmationWriter {
   readonly #files: Files;
   readonly #path: string;
   readonly #origin: Omit<Confirmation, 'position'>;
-  #file: OpenFile | undefined;
 
   constructor(files: Files, path: string, origin: Omit<Confirmation, 'position'>) {
     this.#files = files;
@@ -18,21 +17,24 @@ export class ConfirmationWriter {
     this.#origin = origin;
   }
 
-  write(position: number): void {
-    const line = encodeSealLine({ position, ...this.#origin });
-    this.#file ??= this.#files.open(this.#path, 'open-or-create');
-    this.#file.write(0, line, 0, line.length);
+  start(position: number): FileSync {
+    return this.#write(position, (file) => file.startSync());
   }
 
-  /** The next write opens the file again, in case it was replaced. @returns undefined if there is nothing to sync. */
-  startSync(): FileSync | undefined {
-    const sync = this.#file?.startSync();
-    this.close();
-    return sync;
+  /** Returns when the note is on the disk. */
+  store(position: number): void {
+    this.#write(position, (file) => file.syncData());
   }
 
-  close(): void {
-    this.#file?.close();
-    this.#file = undefined;
+  /** Opens the file each time, in case it was replaced. */
+  #write<Result>(position: number, sync: (file: OpenFile) => Result): Result {
+    const bytes = encodeConfirmation({ position, ...this.#origin });
+    const file = this.#files.open(this.#path, 'open-or-create');
+    try {
+      file.write(0, bytes, 0, bytes.length);
+      return sync(file);
+    } finally {
+      file.close();
+    }
   }
 }

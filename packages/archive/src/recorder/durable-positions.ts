@@ -67,6 +67,7 @@ export class DurablePositions {
 
   /** Gives up the data that is not durable yet. */
   fail(sync: RecordingSync, error: unknown): void {
+    sync.retractConfirmation();
     if (sync.durablePosition > sync.checkpointPosition) {
       this.#report(sync);
     }
@@ -80,6 +81,5 @@ export class DurablePositions {
 
   #forget(sync: RecordingSync): void {
     this.#syncs.delete(sync.recording.recordingId);
-    sync.close();
   }
 }

@@ -2,11 +2,12 @@
 /**
  * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers
  * all that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits
- * for the interval, a request or the end of the recording.
+ * for the interval, a request or the end of the recording. A protected recording then syncs its confirmation, while
+ * the next data is synced already.
  *
  * ```
- *   durablePosition      syncEnd                 writtenPosition
- *   |---- being synced ---->|---- next time ---->|
+ *   durablePosition        syncedPosition          syncEnd              writtenPosition
+ *   |--- being confirmed --->|---- being synced ---->|---- next time ---->|
  * ```
  */
 import { type FileSync, startFileSync } from '@aeron/core/internal';
@@ -17,7 +18,7 @@ import type { SegmentStore } from '../storage/segment-store.ts';
 import { ConfirmationWriter } from './confirmation-writer.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
-/** How often at most the confirmation is synced, and the catalog is told, while commits follow each other. */
+/** How often at most the catalog is told while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
 
 export interface SyncServices {
@@ -39,6 +40,8 @@ export class RecordingSync {
   #syncLevel = 0;
   #confirmation: ConfirmationWriter | undefined;
   #confirmationSync: FileSync | undefined;
+  #confirmationEnd = 0;
+  #syncedPosition: number;
   /** Syncs go on without delay up to here. */
   #target = 0;
   #nextStartNs = Number.POSITIVE_INFINITY;
@@ -52,6 +55,7 @@ export class RecordingSync {
     this.#services = services;
     this.recording = recording;
     this.durablePosition = recording.durablePosition;
+    this.#syncedPosition = recording.durablePosition;
     this.writtenPosition = recording.durablePosition;
     this.checkpointPosition = recording.durablePosition;
   }
@@ -61,7 +65,7 @@ export class RecordingSync {
     return (
       this.isStopped &&
       this.#syncs === undefined &&
-      this.checkpointPosition >= Math.max(this.#target, this.durablePosition)
+      this.checkpointPosition >= Math.max(this.#target, this.#syncedPosition)
     );
   }
 
@@ -69,8 +73,8 @@ export class RecordingSync {
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
-      this.durablePosition = this.checkpointPosition = this.writtenPosition = durablePosition;
-      this.#syncEnd = this.#target = this.#namedEnd = 0;
+      this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition = durablePosition;
+      this.#confirmationEnd = this.#syncEnd = this.#target = this.#namedEnd = 0;
     }
     this.recording = recording;
     this.writtenPosition = Math.max(this.writtenPosition, position);
@@ -78,7 +82,6 @@ export class RecordingSync {
 
   onStarted({ syncLevel, seal }: SyncPolicy, nowNs: number): void {
     const { files, directory } = this.#services.store;
-    this.close();
     this.#confirmation =
       seal && new ConfirmationWriter(files, sealFilePath(directory, this.recording.recordingId), seal);
     this.#syncLevel = syncLevel;
@@ -90,7 +93,7 @@ export class RecordingSync {
   onStopped(): void {
     this.isStopped = true;
     if (this.#syncLevel === 0) {
-      this.close(); // the recording may be purged before its last sync ends
+      this.#confirmation = undefined; // the recording may be purged before its last sync ends
     }
     if (this.#syncLevel > 0 || this.#services.config.fileSyncIntervalNs > 0) {
       this.request();
@@ -112,6 +115,7 @@ export class RecordingSync {
       this.#finishSync();
       workCount++;
     }
+    workCount += this.#confirm();
     if (this.#syncs === undefined && this.#isDue(nowNs)) {
       workCount += this.#startSync();
     }
@@ -122,13 +126,20 @@ export class RecordingSync {
   /** Blocks until all is durable. Nobody will learn whether a running sync fails, so its data is written again. */
   finishNow(): void {
     this.#services.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
-    this.#confirmation?.write(this.writtenPosition);
-    this.durablePosition = this.checkpointPosition = this.writtenPosition;
+    this.#confirmationEnd = this.writtenPosition;
+    this.#confirmation?.store(this.writtenPosition);
+    this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
-  close(): void {
-    this.#confirmation?.close();
-    this.#confirmation = undefined;
+  /** After a failure the recording is cut at its durable position. A later confirmation would make that look like damage. */
+  retractConfirmation(): void {
+    try {
+      if (this.#confirmationEnd > this.durablePosition) {
+        this.#confirmation?.store(this.durablePosition);
+      }
+    } catch {
+      // The caller reports the first failure. The stop of the recording overrules the confirmation too.
+    }
   }
 
   #scheduleNext(nowNs: number): void {
@@ -136,19 +147,19 @@ export class RecordingSync {
   }
 
   #isDue(nowNs: number): boolean {
-    const length = this.writtenPosition - Math.max(this.durablePosition, this.#target);
+    const length = this.writtenPosition - Math.max(this.#syncedPosition, this.#target);
     const { fileSyncLength = Number.MAX_VALUE } = this.#services.config;
     if (length > 0 && (this.#syncLevel > 0 || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
       this.request();
       this.#scheduleNext(nowNs);
     }
-    return this.durablePosition < this.#target;
+    return this.#syncedPosition < this.#target;
   }
 
   #startSync(): number {
     const { store } = this.#services;
     const { recordingId, segmentFileLength } = this.recording;
-    const basePosition = segmentBasePosition(this.recording, this.durablePosition);
+    const basePosition = segmentBasePosition(this.recording, this.#syncedPosition);
     this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
     let sync: FileSync;
     try {
@@ -168,36 +179,39 @@ export class RecordingSync {
     if (isCurrent) {
       return 0; // the recorder is about to restore it
     }
-    this.durablePosition = this.#syncEnd; // purged before it was synced
+    this.#syncedPosition = this.#syncEnd; // purged before it was synced
     return 1;
   }
 
   #finishSync(): void {
     const position = this.#syncEnd;
     this.#syncs = undefined;
-    if (position <= this.durablePosition) {
-      return;
-    }
-    this.#confirmation?.write(position);
-    if (position > this.#namedEnd) {
+    if (position > this.#syncedPosition) {
+      this.#syncedPosition = position;
       this.#namedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
-      // Otherwise a segment that gets lost could not be told from one that was never written.
-      const sync = this.#confirmation?.startSync();
-      if (sync !== undefined) {
-        this.#syncs = [sync];
-        return;
+    }
+  }
+
+  /** @returns how much was done. */
+  #confirm(): number {
+    const before = this.durablePosition;
+    if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {
+      this.#confirmationSync = undefined;
+      this.durablePosition = Math.max(before, this.#confirmationEnd);
+    }
+    if (this.#confirmationSync === undefined && this.durablePosition < this.#syncedPosition) {
+      this.#confirmationEnd = this.#syncedPosition;
+      this.#confirmationSync = this.#confirmation?.start(this.#syncedPosition);
+      if (this.#confirmationSync === undefined) {
+        this.durablePosition = this.#syncedPosition;
       }
     }
-    this.durablePosition = position;
+    return this.durablePosition > before ? 1 : 0;
   }
 
   #checkpoint(nowNs: number): void {
-    if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {
-      this.#confirmationSync = undefined;
-    }
-    const isDue = this.#confirmationSync === undefined && nowNs >= this.#nextCheckpointNs;
-    if (this.checkpointPosition < this.durablePosition && (isDue || this.isStopped || this.#syncLevel === 0)) {
-      this.#confirmationSync = this.#confirmation?.startSync();
+    const isDue = nowNs >= this.#nextCheckpointNs || this.isStopped || this.#syncLevel === 0;
+    if (this.checkpointPosition < this.durablePosition && isDue) {
       this.checkpointPosition = this.durablePosition;
       this.#nextCheckpointNs = nowNs + CHECKPOINT_INTERVAL_NS;
     }

@@ -177,6 +177,7 @@ class Recovery {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
+      isConfirmationLost: found?.isConfirmationLost ?? false,
       sealGeneration: found?.record?.generation ?? 0,
     });
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });

@@ -4,7 +4,7 @@
  *
  * ```
  * 0                                  512
- * | confirmation, overwritten in place | record | record | …
+ * | confirmation twice, set in place   | record | record | …
  * ```
  *
  * The recorder writes the confirmation, and the catalog appends the records. Each is one line with a checksum and
@@ -17,7 +17,7 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 export const SEAL_RECORDS_OFFSET = 512;
 
-/** How far the recorder has synced an active recording. It is written before anybody is told. */
+/** How far the recorder has synced an active recording. It is on the disk before anybody is told. */
 export interface Confirmation {
   readonly position: number;
   readonly epoch: number;
@@ -47,6 +47,8 @@ export interface SealRecord {
 /** Parts that are missing or damaged are undefined. */
 export interface SealContent {
   readonly confirmation: Confirmation | undefined;
+  /** Whether there was a confirmation that can't be read. */
+  readonly isConfirmationLost: boolean;
   readonly record: SealRecord | undefined;
 }
 
@@ -72,12 +74,21 @@ export function encodeSealLine(value: Confirmation | SealRecord): Uint8Array {
   return Buffer.from(`\n${checkOf(json)} ${json}\n`);
 }
 
+/** Twice, so that a flipped bit does not lose it. */
+export function encodeConfirmation(confirmation: Confirmation): Uint8Array {
+  const line = encodeSealLine(confirmation);
+  return Buffer.concat([line, line]);
+}
+
 export function readSealFile(files: Files, directory: string, recordingId: number): SealContent {
   const path = sealFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
   const record = lastIntactLine<SealRecord>(content.subarray(SEAL_RECORDS_OFFSET));
+  const head = content.subarray(0, SEAL_RECORDS_OFFSET);
+  const confirmation = lastIntactLine<Confirmation>(head);
   return {
-    confirmation: lastIntactLine<Confirmation>(content.subarray(0, SEAL_RECORDS_OFFSET)),
+    confirmation,
+    isConfirmationLost: confirmation === undefined && head.some((byte) => byte !== 0),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
 }

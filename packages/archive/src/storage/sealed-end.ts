@@ -3,7 +3,7 @@
  * Finds where a protected recording ends after a restart, and tells a torn tail from damage. It changes nothing.
  *
  * Everything before the durable position was synced, so each flaw there is damage. Behind it, only what an unfinished
- * write leaves is a torn tail. Everything else is damage too, since the durable position may lag after a power failure.
+ * write leaves is a torn tail. Everything else is damage too, since the seal file may be an older copy.
  */
 import { UNSEALED } from '../checksum/epoch-spans.ts';
 import { joinDamage } from './catalog-rules.ts';
@@ -21,6 +21,8 @@ export interface RestartFacts {
   readonly mayLackBlocks: boolean;
   /** Whether nothing beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
+  /** See `SealContent`. */
+  readonly isConfirmationLost: boolean;
   /** The generation in the seal file before it was restored. */
   readonly sealGeneration: number;
 }
@@ -43,7 +45,7 @@ function endOfActive(store: SegmentStore, seal: SealRecord, facts: RestartFacts)
   const { descriptor, spans, durablePosition } = seal;
   const last = verifyFrames(store, descriptor, spans, termStartOf(descriptor, durablePosition - 1), durablePosition);
   const tail = verifyFrames(store, descriptor, spans, durablePosition, Number.POSITIVE_INFINITY);
-  const isSealLost = Math.max(last.lastEpoch, tail.lastEpoch) > facts.sealGeneration;
+  const isSealLost = facts.isConfirmationLost || Math.max(last.lastEpoch, tail.lastEpoch) > facts.sealGeneration;
   const damage = joinAll([
     damageOf(last, facts.isDurablePositionExact ? 'damaged' : 'unknown'),
     last.problem !== undefined || isTorn(store, seal, tail) ? undefined : damageOf(tail, 'unknown'),
@@ -62,7 +64,6 @@ function endOfStopped(store: SegmentStore, seal: SealRecord, { mayLackBlocks }: 
 
 function isTorn(store: SegmentStore, seal: SealRecord, { position, isUnwritten }: VerifiedRange): boolean {
   const { descriptor, durablePosition, spans } = seal;
-  // The first sync of each segment, and of each epoch, is noted on the disk before it is confirmed.
   const firstUnconfirmed = Math.max(segmentBasePosition(descriptor, position), descriptor.startPosition);
   const span = spans.at(-1);
   const epochStart = span?.minEpoch === span?.maxEpoch ? (span?.position ?? 0) : 0;

@@ -51,7 +51,8 @@ describe('group commit', () => {
       await stage.tick();
     }
     expect(await stage.settle(member.client.getRecordingPosition(0))).toBe(END);
-    await stage.settle(member.client.awaitRecorded(0, publication.position), 450);
+    // The running sync, one for all that came meanwhile, and that of the confirmation.
+    await stage.settle(member.client.awaitRecorded(0, publication.position), 3 * 200 + 50);
     stage.host.disk.faults.syncMs = 1;
     await member.restart('lost');
     expect(await member.read(0)).toHaveLength(53);
