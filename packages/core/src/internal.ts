@@ -59,6 +59,7 @@ export * from './platform/node/thread-module.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
 export * from './platform/ports.ts';
 export * from './platform/time-units.ts';
+export * from './platform/unreadable-files.ts';
 export { ignoring, polling, settledPromise, type Task, until, watchProgress, within } from './task/task.ts';
 export * from './text/hex-dump.ts';
 export * from './threads/agent-thread.ts';

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
-import { type Files, type Platform, toError } from '@aeron/core/internal';
+import { type Files, type Platform, replaceIfUnreadable, toError } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../events/archive-events.ts';
 import { Catalog } from '../storage/catalog.ts';
+import { CATALOG_FILE_NAME } from '../storage/catalog-layout.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
-import { damageText, listSealFiles } from '../storage/seal-file.ts';
+import { damageText, listSealFiles, sealFilePath } from '../storage/seal-file.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
 import { finishChange } from './segments/finish-changes.ts';
@@ -42,6 +43,7 @@ export function openStorage(
   if (config.deleteArchiveOnStart) {
     deleteRecordings(files, archiveDirectoryName);
   }
+  replaceUnreadableFiles(files, archiveDirectoryName, notice);
   const onResize = (oldCatalogLength: number, newCatalogLength: number): void => {
     if (events.isOn.CATALOG_RESIZE) {
       events.log('CATALOG_RESIZE', { oldCatalogLength, newCatalogLength });
@@ -92,6 +94,17 @@ export function openStorage(
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
   return hasNoData || listSealFiles(files, archiveDirectoryName).length > 0;
+}
+
+/** Catalog and seal files restore each other. Without seal files, an unreadable catalog is left to the operator. */
+function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
+  const sealPaths = listSealFiles(files, directory).map((recordingId) => sealFilePath(directory, recordingId));
+  for (const path of sealPaths.length === 0 ? [] : [`${directory}/${CATALOG_FILE_NAME}`, ...sealPaths]) {
+    const text = replaceIfUnreadable(files, path);
+    if (text !== undefined) {
+      notice(text);
+    }
+  }
 }
 
 function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], notice: ArchiveHooks['notice']): void {

@@ -6,7 +6,7 @@
  *
  *     first state copy ─▶ recording.log and node-state.dat ─▶ second state copy
  */
-import { AeronError, ConfigurationError, type Files, toError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type Files, replaceIfUnreadable, toError } from '@aeron/core/internal';
 import { judgeRecordingLog, lastTermId, plausibleEntries } from './judge-recording-log.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, NODE_STATE_FILE_NAME } from './node-state-file.ts';
@@ -45,6 +45,12 @@ export class MemberFiles {
   constructor(files: Files, clusterDirectory: string, options: MemberFilesOptions) {
     this.#directory = new StateDirectory(files, clusterDirectory);
     this.#onError = options.onError;
+    for (const name of [...STATE_COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME]) {
+      const text = replaceIfUnreadable(files, this.#directory.pathOf(name));
+      if (text !== undefined) {
+        this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+      }
+    }
     this.#state = this.#recover(options);
     this.#durablePosition = this.#state.durablePosition;
     const path = this.#directory.pathOf(RECORDING_LOG_NAME);

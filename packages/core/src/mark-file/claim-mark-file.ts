@@ -14,6 +14,7 @@
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/ports.ts';
+import { replaceIfUnreadable } from '../platform/unreadable-files.ts';
 import { awaitClaim, lockFile } from './last-owner.ts';
 import { deleteUnfinished, MarkFile } from './mark-file.ts';
 import { MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
@@ -58,6 +59,10 @@ export type MarkFilePorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'host'
  */
 export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptions): Promise<MarkFile> {
   const { path } = options;
+  const replacement = onFile('open', path, () => replaceIfUnreadable(ports.files, path));
+  if (replacement !== undefined) {
+    options.notice(replacement);
+  }
   const file = onFile('open', path, () => ports.files.open(path, 'open-or-create'));
   let mapped: MappedFile | undefined;
   let claimed: MarkFileHeader | undefined;

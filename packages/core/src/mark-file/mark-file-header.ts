@@ -66,7 +66,12 @@ export class MarkFileHeader {
 
   /** Claims the file if its timestamp still is `expectedMs`. Atomic among all implementations. */
   tryClaim(expectedMs: number, nowMs: number): boolean {
-    return this.#buffer.compareAndSetInt64(this.#layout.activityTimestamp, expectedMs, nowMs + START_AHEAD_MS);
+    // A damaged timestamp may have more bits than a number holds.
+    const { bigInt64 } = this.#buffer;
+    const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
+    const exact = Atomics.load(bigInt64, index);
+    const claim = BigInt(Math.floor(nowMs) + START_AHEAD_MS);
+    return this.activityTimestampMs === expectedMs && Atomics.compareExchange(bigInt64, index, exact, claim) === exact;
   }
 
   putOwner(pid: number, nowMs: number, bootId: string | undefined): void {

@@ -190,6 +190,11 @@ describe('a mark file on a simulated host', () => {
       expect((await timed(start())).seconds).toBeCloseTo(10, 0);
     });
 
+    it.each([-1n ^ (1n << 60n), 2n ** 60n + 1n])('can be claimed if damage has made its timestamp %s', async (time) => {
+      await otherOwner(time, DEAD_PID);
+      expect((await timed(start())).seconds).toBeLessThan(11);
+    });
+
     it('can be claimed if its start was interrupted, but not if it is still starting', async () => {
       await otherOwner(INT64_MAX, DEAD_PID);
       const { value, seconds } = await timed(start());

@@ -60,7 +60,8 @@ export function syncNamesAbove(files: Files, directory: string): void {
   }
 }
 
-function directoryOf(path: string): string {
+/** The directory that has this file. */
+export function directoryOf(path: string): string {
   const end = path.lastIndexOf('/');
   return end < 0 ? '.' : path.slice(0, end) || '/';
 }

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A sector that the device can't read fails each start, and ends a process that maps it. Noise in its place does neither. */
+import { directoryOf, writeReplacement } from './durable-files.ts';
+import type { Files, OpenFile } from './ports.ts';
+
+const BLOCK_LENGTH = 4096;
+const READ_LENGTH = 16 * BLOCK_LENGTH;
+/** A block that can't be read so many times in a row is lost. */
+const READ_ATTEMPTS = 3;
+/** Zeros would look like a part that was never written. */
+const NOISE = 0xff;
+
+/**
+ * Replaces a file that has unreadable blocks by a copy with noise in their place. Only for files whose readers verify and
+ * repair them. The old file stays as `<path>.unreadable`, so that its sectors are not used again. A missing file is fine.
+ *
+ * @returns a text for the operator if the file was replaced.
+ * @throws Error of the file system.
+ */
+export function replaceIfUnreadable(files: Files, path: string): string | undefined {
+  const content = files.kind(path) === 'file' ? salvage(files, path) : undefined;
+  if (content === undefined) {
+    return undefined;
+  }
+  const newPath = writeReplacement(files, path, content);
+  files.rename(path, `${path}.unreadable`);
+  files.rename(newPath, path);
+  files.syncDirectory(directoryOf(path));
+  return `a file has unreadable blocks, and counts as damaged: path=${path}`;
+}
+
+/** @returns undefined if all of the file can be read. */
+function salvage(files: Files, path: string): Uint8Array | undefined {
+  const file = files.open(path, 'read');
+  try {
+    const length = file.length();
+    if (isReadable(file, length)) {
+      return undefined;
+    }
+    const content = new Uint8Array(length);
+    let hasLoss = false;
+    for (let position = 0; position < length; position += BLOCK_LENGTH) {
+      const block = content.subarray(position, position + BLOCK_LENGTH);
+      if (!tryToRead(file, position, block)) {
+        block.fill(NOISE);
+        hasLoss = true;
+      }
+    }
+    return hasLoss ? content : undefined;
+  } finally {
+    file.close();
+  }
+}
+
+function isReadable(file: OpenFile, length: number): boolean {
+  const buffer = new Uint8Array(Math.min(length, READ_LENGTH));
+  for (let position = 0; position < length; position += READ_LENGTH) {
+    if (!tryToRead(file, position, buffer)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+function tryToRead(file: OpenFile, position: number, target: Uint8Array): boolean {
+  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+    try {
+      file.read(position, target, 0, target.length);
+      return true;
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code !== 'EIO') {
+        throw error;
+      }
+    }
+  }
+  return false;
+}
