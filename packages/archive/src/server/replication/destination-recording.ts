@@ -14,12 +14,15 @@ const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamI
 /**
  * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like its source.
  *
+ * @param keepsPosition whether an empty recording goes on where it is, instead of where its source starts. The log of a
+ * member begins at its snapshots: it must neither go back nor skip a part.
  * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its source.
  */
 export function prepareDestination(
   services: ArchiveServices,
   dstRecordingId: number,
   source: SourceDescriptor,
+  keepsPosition: boolean,
 ): RecordingDescriptor {
   const { catalog } = services;
   const { recordingId, ...facts } = source;
@@ -33,8 +36,11 @@ export function prepareDestination(
     throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
   }
   if (destination.startPosition === destination.stopPosition) {
+    const position = keepsPosition ? destination.startPosition : startPosition;
+    const changes = { ...empty, startPosition: position, stopPosition: position };
+    checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(services, destination);
-    return catalog.update(dstRecordingId, empty);
+    return catalog.update(dstRecordingId, changes);
   }
   checkContinuation(destination, source);
   return destination;

@@ -145,7 +145,12 @@ export class ReplicationSession implements Session {
     const source = yield* connectToSource(this.#services, plan);
     this.#source = source;
     const recording = yield* describeSource(source, plan);
-    const { recordingId, stopPosition } = prepareDestination(this.#services, plan.dstRecordingId, recording);
+    const { recordingId, stopPosition } = prepareDestination(
+      this.#services,
+      plan.dstRecordingId,
+      recording,
+      this.#request.session.protectsRecordings,
+    );
     this.#dstRecordingId = recordingId;
     if (plan.dstRecordingId === NONE) {
       this.#signal('REPLICATE', recording.startPosition);
