@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader. */
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, createCounter } from './counter-service.ts';
+
+type Counter = ReturnType<typeof createCounter>;
+type Cluster = SimulatedCluster<Counter>;
+type Node = SimulatedNode<Counter>;
+
+const SEGMENT = '/data/archive/0-0.rec';
+const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
+const SEAL = '/data/archive/0.seal';
+/** Longer than a restarted quorum waits for silent members. */
+const ELECTION_MS = 6000;
+/** After a shorter one, a start waits until its mark files are stale. */
+const REBOOT_MS = 10_500;
+
+function run(
+  script: (cluster: Cluster, roles: [Node, Node, Node]) => Promise<void>,
+  properties = {},
+): Promise<unknown> {
+  return simulate({ service: createCounter, properties, stepMs: 2 }, (cluster) => {
+    const leader = cluster.leader as Node;
+    return script(cluster, [leader, ...(cluster.nodes.filter((node) => node !== leader) as [Node, Node])]);
+  });
+}
+
+async function expectCount(cluster: Cluster, expected: number): Promise<void> {
+  await cluster.recover();
+  await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === expected));
+}
+
+it.each<[string, (disk: Node['disk']) => void]>([
+  ['nothing else', () => undefined],
+  ['a flipped bit in its seal file', (disk) => disk.flip(SEAL, 20)],
+  ['a block of noise in its seal file', (disk) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
+])('a member notices the loss of its very last commit, with a power cut and %s', (_, damage) =>
+  run(async (cluster, [leader, witness, lagging]) => {
+    const client = await cluster.connect();
+    await count(client);
+    lagging.kill();
+    await cluster.advance(500);
+    await count(client);
+    const older = witness.disk.copy(SEGMENT);
+    const answered = await count(client);
+    leader.kill();
+    witness.losePower('lost');
+    witness.disk.restore(older);
+    damage(witness.disk);
+    await cluster.advance(REBOOT_MS);
+    witness.start();
+    lagging.start();
+    await cluster.advance(ELECTION_MS);
+    expect(cluster.leader).toBeUndefined();
+    await expectCount(cluster, answered);
+  }),
+);
+
+it('a member with an empty disk founds no new cluster with one that has only seen the first election', () =>
+  run(
+    async (cluster, [leader, witness, lagging]) => {
+      // The kit starts a script after the first entry, so the cluster begins again here.
+      cluster.permitLoss();
+      for (const node of cluster.nodes) {
+        node.wipeDisk();
+      }
+      lagging.crashOnElectionState('FOLLOWER_BALLOT', 'kill');
+      for (const node of cluster.nodes) {
+        node.properties[APPOINTED_LEADER] = String(leader.id);
+        node.start();
+      }
+      await cluster.until(() => !lagging.isRunning);
+      await count(await cluster.connect());
+      leader.kill();
+      witness.wipeDisk();
+      for (const node of [witness, lagging]) {
+        delete node.properties[APPOINTED_LEADER];
+        node.start();
+      }
+      await cluster.advance(2 * ELECTION_MS);
+      expect(cluster.leader).toBeUndefined();
+      delete leader.properties[APPOINTED_LEADER];
+      await expectCount(cluster, 1);
+    },
+    { 'aeron.cluster.startup.canvass.timeout': '4s', 'aeron.cluster.leader.heartbeat.timeout': '2s' },
+  ));
+
+it('a member that has copied snapshots copies the rest of their term, and not the log before them', () =>
+  run(async (cluster, [leader, node]) => {
+    const client = await cluster.connect();
+    await client.request('before', () => true);
+    await cluster.snapshot();
+    await client.request('after', () => true);
+    await leader.stop();
+    await expectCount(cluster, 2);
+    node.wipeDisk();
+    await expectCount(cluster, 2);
+    const segments = node.disk.files().filter((path) => path.endsWith('.rec'));
+    const content = Buffer.concat(segments.map((path) => node.disk.copy(path).data));
+    expect([content.includes('before'), content.includes('after')]).toEqual([false, true]);
+  }));
+
+it('a member gets over an unreadable sector in each of its files', () =>
+  run(async (cluster, [, node]) => {
+    const answered = await count(await cluster.connect());
+    await cluster.snapshot();
+    // The log comes last, because its repair replaces the other recordings.
+    for (const path of [...node.disk.files().filter((each) => each !== SEGMENT), SEGMENT]) {
+      await node.stop();
+      if (node.disk.files().includes(path)) {
+        node.disk.spoil(path, 0);
+      }
+      await expectCount(cluster, answered);
+    }
+  }));
