@@ -43,6 +43,7 @@ const NIGHTLY_STEPS = [
   step('archive-differential', 'env AERON_DIFFERENTIAL_SEEDS=1-500 npm run test:interop -- -i differential', 60),
   step('chaos', 'npm run chaos -- --minutes 30', 40),
   step('search', 'npx tsx tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0', 20),
+  step('sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm', 60),
   step('elections', 'npm run sim -- --scenario elections --minutes 5', 10),
   step('platforms', 'npx tsx tests/platforms/main.ts', 30),
   step('chaos-five', 'npm run chaos -- --minutes 10 --members 5', 20),

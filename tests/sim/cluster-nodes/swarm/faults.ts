@@ -28,6 +28,8 @@ const CRASHES = ['kill', 'power'] as const;
 const PARTS = ['driver', 'archive', 'module', 'service'] as const;
 /** Calls for the log far outnumber those for the other files. */
 const PATHS = ['/data', '/data', '/data/cluster', 'catalog'];
+/** One at a time, because no member can notice that several files have gone back together. */
+const ROLLBACKS = ['restore', 'loseWrite'];
 
 const ofKit = (name: FaultName): Fault => ({ begin: ({ cluster, node }) => cluster.inject(name, node) });
 
@@ -96,6 +98,10 @@ export const FAULTS = {
   cut: whileDown('cut'),
   delete: whileDown('delete'),
   'older-copy': whileDown('restore'),
+  overwrite: whileDown('overwrite'),
+  'lost-write': whileDown('loseWrite'),
+  swap: whileDown('swap'),
+  'bad-sector': whileDown('spoil'),
 } satisfies Record<string, Fault>;
 
 export type FaultKind = keyof typeof FAULTS;
@@ -107,13 +113,15 @@ export function skewed(random: SeededRandom, bound: number): number {
   return Math.floor((bound + 1) ** random.nextFloat()) - 1;
 }
 
-function whileDown(damage: 'flip' | 'cut' | 'delete' | 'restore'): Fault {
+function whileDown(damage: Exclude<keyof Vandal, 'remember'>): Fault {
   return {
     isDamage: true,
     cutsPower: true,
     async begin({ cluster, random, vandal, node }) {
       await cluster.inject(random.pick(['kill', 'stop', 'power'] as const), node);
-      vandal[damage](node);
+      do {
+        vandal[damage](node);
+      } while (!ROLLBACKS.includes(damage) && random.chance(0.3));
     },
   };
 }

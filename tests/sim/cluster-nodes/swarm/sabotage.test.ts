@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Random runs must notice faults that the cluster once had. Each test undoes a fix, and searches a range of seeds. */
+/**
+ * Random runs must notice faults that the cluster once had. Each test undoes a fix, and searches a range of seeds.
+ * To stay short, it chooses a part of the plan. With AERON_UNGUIDED=1 the seed chooses all, as in `npm run sim`.
+ */
 import { FOLLOWER_CATCHUP } from '@aeron/cluster/consensus/election/follower-states';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { choosePlan, type Plan, SYNC_LEVEL } from './plan.ts';
 import { SwarmRun } from './swarm-run.ts';
 
-const MAX_SEED = 20;
+const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
+const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
 const CHEAP: Partial<Plan> = { nodes: 3, serviceCount: 1, clientCount: 1, stepMs: 8, uptimeMs: 0, properties: {} };
 
-jest.setTimeout(300_000); // the results do not depend on real time, but a busy machine needs long
+jest.setTimeout(IS_UNGUIDED ? 7_200_000 : 300_000); // the results do not depend on real time, but a busy machine needs long
 
 let wrongDefaults = {};
 let skipsLogSync = false;
@@ -35,17 +39,30 @@ function endSabotage(): void {
 afterEach(endSabotage);
 
 function run(seed: number, choices: Partial<Plan>): Promise<unknown> {
-  return new SwarmRun(seed, { ...choosePlan(seed), ...CHEAP, ...choices }).run();
+  return new SwarmRun(seed, { ...choosePlan(seed), ...(!IS_UNGUIDED && { ...CHEAP, ...choices }) }).run();
 }
 
-/** @returns the first seed with that finding. */
-async function expectFinding(choices: Partial<Plan>, finding: RegExp): Promise<number> {
+/**
+ * @param isAffected saves the time of the seeds whose plan can't show the fault. They count all the same.
+ * @returns the first seed with that finding.
+ */
+async function expectFinding(
+  choices: Partial<Plan>,
+  finding: RegExp,
+  isAffected: (plan: Plan) => boolean,
+): Promise<number> {
   let failures = '';
   let seed = 0;
   while (seed < MAX_SEED && !finding.test(failures)) {
-    await run(++seed, choices).catch((error) => {
-      failures += `${error.message}\n`;
-    });
+    seed++;
+    if (!IS_UNGUIDED || isAffected(choosePlan(seed))) {
+      await run(seed, choices).catch((error) => {
+        failures += `seed=${seed}: ${error.message}\n`;
+      });
+    }
+  }
+  if (IS_UNGUIDED) {
+    process.stderr.write(`${expect.getState().currentTestName}:\n${failures}`);
   }
   expect(failures).toMatch(finding);
   return seed;
@@ -56,15 +73,18 @@ it('notices answers that are given before the log is on disk', () => {
   return expectFinding(
     { faults: ['power', 'isolate'], snapshotRate: 0 },
     /has lost a part of its log|lacks committed entries/,
+    ({ properties }) => !(SYNC_LEVEL in properties),
   );
 });
 
 it('notices a follower that catches up only when the load pauses', () => {
   jest.spyOn(FOLLOWER_CATCHUP as { localStatus(): void }, 'localStatus').mockReturnValue();
-  return expectFinding({ faults: ['kill'], delayMs: 25, roundCount: 1 }, /to be ready: .*FOLLOWER_CATCHUP/);
+  const choices: Partial<Plan> = { faults: ['kill'], delayMs: 25, roundCount: 1 };
+  return expectFinding(choices, /to be ready: .*FOLLOWER_CATCHUP/, ({ nodes }) => nodes > 1);
 });
 
 describe('at sync level 0', () => {
+  const isUnsynced = ({ properties }: Plan): boolean => properties[SYNC_LEVEL] === '0';
   // A single member is the cheapest cluster, and no repair hides what it has lost.
   const blackout: Partial<Plan> = {
     nodes: 1,
@@ -79,7 +99,7 @@ describe('at sync level 0', () => {
     const choices = { ...blackout, messagesPerStep: 1, messageLengths: [16], properties: { [SYNC_LEVEL]: '0' } };
     skipsLogSync = true;
     jest.spyOn(RecordingLog.prototype, 'invalidate').mockReturnValue();
-    const seed = await expectFinding(choices, /members have diverged/);
+    const seed = await expectFinding(choices, /members have diverged/, isUnsynced);
     endSabotage();
     await run(seed, choices);
   });
@@ -94,7 +114,11 @@ describe('at sync level 0', () => {
     };
     const choices = { ...blackout, messagesPerStep: 4, messageLengths: [7000], properties };
     skipsLogSync = true;
-    const seed = await expectFinding(choices, /has no intact set of snapshots/);
+    const seed = await expectFinding(
+      choices,
+      /has no intact set of snapshots/,
+      (plan) => isUnsynced(plan) && 'aeron.cluster.retention.snapshots' in plan.properties,
+    );
     endSabotage();
     await run(seed, choices);
   });

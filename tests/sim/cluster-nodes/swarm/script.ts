@@ -15,6 +15,10 @@ const LIVENESS_LIMIT_MS = 45_000;
 const POLL_MS = 100;
 /** Some end before anybody notices them, some cause elections, and some outlast all timeouts. */
 const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
+/** Enough for a restart, and for an election without the silent members. */
+const WITNESS_MS = 7000;
+/** After a shorter one, a start waits until its mark files are stale. */
+const REBOOT_MS = 10_500;
 
 export class Script {
   readonly load: Load;
@@ -77,9 +81,7 @@ export class Script {
   async #runRound(isHealthy: boolean): Promise<void> {
     const cluster = this.#cluster;
     const { random, nodes } = cluster;
-    for (const node of this.#plan.faults.includes('older-copy') ? nodes : []) {
-      this.#vandal.remember(node);
-    }
+    this.#rememberFiles();
     await cluster.advance(this.load.burst());
     const faultCount = random.nextBetween(1, 3);
     for (let i = 0; i < faultCount; i++) {
@@ -112,7 +114,7 @@ export class Script {
     const fault: Fault = FAULTS[kind];
     this.#highestPosition = Math.max(this.#highestPosition, this.#commitPosition);
     if (fault.isDamage) {
-      if (this.#damaged.has(node) || 2 * (this.#damaged.size + 1) >= cluster.nodes.length) {
+      if (!this.#damaged.has(node) && 2 * (this.#damaged.size + 1) >= cluster.nodes.length) {
         return this.#begin('power', node);
       }
       this.#damaged.set(node, node.service);
@@ -128,7 +130,42 @@ export class Script {
       this.#supervisor.held.add(node);
     }
     this.#count(kind);
-    await fault.begin({ cluster, node, random: cluster.random, vandal: this.#vandal });
+    const begin = (): unknown => fault.begin({ cluster, node, random: cluster.random, vandal: this.#vandal });
+    await (fault.isDamage && cluster.random.chance(0.4) ? this.#asLastWitness(node, begin) : begin());
+  }
+
+  /** Damage loses an entry only if the member then forms a quorum with members that lack the entry. Chance seldom does that. */
+  async #asLastWitness(node: SimulatedNode, damage: () => unknown): Promise<void> {
+    const cluster = this.#cluster;
+    const { held } = this.#supervisor;
+    const witnesses = cluster.random.shuffle(cluster.nodes.filter((other) => other !== node));
+    const lagging = witnesses.splice(0, witnesses.length / 2);
+    const holdDown = (other: SimulatedNode): void => {
+      held.add(other);
+      other.kill();
+    };
+    lagging.forEach(holdDown);
+    const { sentCount } = this.load;
+    const endMs = cluster.nowMs + WITNESS_MS;
+    await cluster.until(() => this.load.answeredIndex >= sentCount || cluster.nowMs > endMs);
+    this.#rememberFiles();
+    await cluster.advance(this.load.burst());
+    witnesses.forEach(holdDown);
+    await damage();
+    await cluster.advance(REBOOT_MS);
+    for (const other of [node, ...lagging]) {
+      held.delete(other);
+    }
+    this.#damaged.set(node, node.service);
+    this.#count('last witness');
+    await cluster.advance(WITNESS_MS);
+  }
+
+  #rememberFiles(): void {
+    const { faults } = this.#plan;
+    for (const node of faults.includes('older-copy') || faults.includes('lost-write') ? this.#cluster.nodes : []) {
+      this.#vandal.remember(node);
+    }
   }
 
   /** Ends the faults of the network and of each node with this probability. Timed crashes stay, so they hit the recovery. */
