@@ -10,6 +10,7 @@ export default defineConfig(
     'driver-thread': 'src/bin/driver-thread.ts',
     'agent-thread': 'src/bin/agent-thread.ts',
     'bin/aeronmd': 'src/bin/aeronmd.ts',
+    'bin/aeron-key': 'src/bin/aeron-key.ts',
     'bin/aeron-stat': 'src/bin/aeron-stat.ts',
     'bin/backlog-stat': 'src/bin/backlog-stat.ts',
     'bin/driver-tool': 'src/bin/driver-tool.ts',

@@ -21,7 +21,7 @@ const USAGE = `usage: npm run sim -- [--scenario NAME] [--minutes N | --seeds N]
        npm run sim -- --fuzz-minutes N | --fuzz N [--first S]
 
   --scenario NAME    ${Object.keys(SCENARIOS).join(', ')} or all (default)
-  --except NAME      leave out this scenario
+  --except NAMES     leave out these scenarios, separated by commas
   --minutes N        run new seeds for this time, divided among the scenarios (default: ${DEFAULT_MINUTES})
   --seeds N          run this number of seeds for each scenario
   --first S          first seed, or 'random' (default: 1)
@@ -80,11 +80,9 @@ function parse(args: string[]): Options | undefined {
       },
     });
     const chosen = values.scenario === 'all' ? Object.keys(SCENARIOS) : [values.scenario];
-    const scenarios = chosen.filter((name) => name !== values.except);
-    if (
-      scenarios.length === 0 ||
-      ![chosen, values.except ?? []].flat().every((name) => Object.hasOwn(SCENARIOS, name))
-    ) {
+    const except = values.except?.split(',') ?? [];
+    const scenarios = chosen.filter((name) => !except.includes(name));
+    if (scenarios.length === 0 || ![chosen, except].flat().every((name) => Object.hasOwn(SCENARIOS, name))) {
       return undefined;
     }
     const first = values.first === 'random' ? Date.now() : wholeNumber(values.seed ?? values.first ?? '1');

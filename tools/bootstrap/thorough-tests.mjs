@@ -22,6 +22,7 @@ const QUICK_NODE_TESTS = ['tests/sim/cluster-nodes/sessions.test.ts'];
 const LONG_TESTS = [
   'tests/sim/wake/cluster-wake-ups',
   'tests/sim/wake/wake-ups',
+  'tests/sim/udp/secure',
   'packages/archive/src/client/archive-client',
   'packages/archive/src/client/consuming/consumer',
   'packages/archive/src/client/following/live',

@@ -20,7 +20,7 @@ const CI_STEPS = [
   step('readme', 'npm test -- --selectProjects readme', 10),
   step('docs', 'npm run docs', 5),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
-  step('simulation', 'npm run sim -- --except cluster-nodes --seeds 50 --workers 2', 8),
+  step('simulation', 'npm run sim -- --except cluster-nodes,cluster-secure,udp-secure --seeds 50 --workers 2', 8),
   step('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 14 --workers 2', 6),
   step('fuzz', 'npm run sim -- --fuzz-minutes 1', 3),
   step('interop', 'npm run test:interop', 50),

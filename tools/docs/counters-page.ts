@@ -19,6 +19,7 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
   TRANSPORT_COUNTER_TYPE_RANGES,
 } from '../../packages/codecs/src/status/driver-counters.ts';
+import { SECURITY_COUNTER_TYPE_ID, SECURITY_COUNTERS } from '../../packages/codecs/src/status/security-counters.ts';
 import { SYSTEM_COUNTERS, type SystemCounterRow } from '../../packages/codecs/src/status/system-counters.ts';
 import { NAME_ENTRY_COUNTER } from '../../packages/driver/src/naming/resolver-counters.ts';
 import { DATAGRAM_TRANSPORT_COUNTER } from '../../packages/driver/src/status/datagram-transport-counter.ts';
@@ -111,6 +112,11 @@ export function countersPage(): string {
         'driver',
         doc,
       ]),
+    ),
+    `A driver with [transport security](guides/security.md) has these counters, all with the type id ${SECURITY_COUNTER_TYPE_ID}.`,
+    markdownTable(
+      ['label', 'meaning'],
+      Object.values(SECURITY_COUNTERS).map(({ label, doc }) => [`\`${label}\``, doc]),
     ),
     ARCHIVE,
     markdownTable(

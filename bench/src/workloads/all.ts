@@ -13,6 +13,7 @@ import { ipcThroughput } from './ipc-throughput.ts';
 import { load } from './load.ts';
 import { loss } from './loss.ts';
 import { presets } from './presets.ts';
+import { security } from './security.ts';
 import { streams } from './streams.ts';
 import { threads } from './threads.ts';
 import { udp } from './udp.ts';
@@ -23,6 +24,7 @@ export const WORKLOADS: readonly Workload[] = [
   ...ipcCosts,
   ...ipcRoundTrips,
   ...udp,
+  ...security,
   ...groups,
   ...loss,
   ...streams,

@@ -68,6 +68,7 @@ export * from './status/counter-identity.ts';
 export * from './status/generated/index.ts';
 export * from './status/heartbeat-timestamp.ts';
 export * from './status/local-socket-address.ts';
+export * from './status/security-counters.ts';
 export * from './uri/parameter-kinds.ts';
 export * from './uri/uri-error.ts';
 export * from './uri/uri-values.ts';

@@ -38,6 +38,7 @@ import type { DriverSuppliers } from './driver-suppliers.ts';
 import { findDriverEvents, logStart } from './events/driver-events.ts';
 import { allocateResolverCounters } from './naming/resolver-counters.ts';
 import { createLossReportFile, LossReport } from './reports/loss-report.ts';
+import { createSharedSecurity } from './security/driver-security.ts';
 import { createStateMemory } from './shared-state/state-table.ts';
 import { allocateDatagramTransportCounter } from './status/datagram-transport-counter.ts';
 import { SystemCounters } from './status/system-counters.ts';
@@ -99,6 +100,7 @@ export class AssembledDriver {
         counters,
         systemCounters,
         resolverCounterIds: allocateResolverCounters(counters, config),
+        security: createSharedSecurity(platform, config, counters),
         wakeFile: files.wakeFile,
         stateMemory: createStateMemory(),
         lossReport: new LossReport(lossReport),

@@ -12,6 +12,7 @@ import type { AgentResources, DriverResources } from './driver-resources.ts';
 import { receiveEndpointLoss, sendEndpointLoss } from './loss/endpoint-loss.ts';
 import { Receiver } from './receiver/receiver.ts';
 import { createNativeResourceAgent } from './resources/create-native-resource-agent.ts';
+import { createAgentSecurity } from './security/driver-security.ts';
 import { Sender } from './sender/sender.ts';
 
 /** The agents beside the conductor. */
@@ -45,6 +46,7 @@ function createSender(resources: AgentResources, queues: DriverQueues): Sender {
     {
       ...networkPorts(resources),
       endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, () => platform.host.randomInt32()),
+      security: createAgentSecurity(resources),
       flowControlSupplier: suppliers.flowControl,
       inbox: queues.inbox('to-sender'),
       conductor: queues.proxy('from-sender'),
@@ -60,6 +62,7 @@ function createReceiver(resources: AgentResources, queues: DriverQueues): Receiv
     {
       ...networkPorts(resources),
       endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, () => platform.host.randomInt32()),
+      security: createAgentSecurity(resources),
       inbox: queues.inbox('to-receiver'),
       conductor: queues.proxy('from-receiver'),
       config: receiverConfig(config),

@@ -20,6 +20,7 @@ import type { DriverSuppliers } from './driver-suppliers.ts';
 import type { DriverEvents } from './events/driver-events.ts';
 import type { CounterMemory, ResolverCounterIds } from './naming/resolver-counters.ts';
 import type { LossReport } from './reports/loss-report.ts';
+import type { SharedSecurity } from './security/driver-security.ts';
 import type { SystemCounters } from './status/system-counters.ts';
 
 /** Decides whether a client may terminate the driver. @param token sent by the client. */
@@ -35,6 +36,8 @@ export interface AgentResources {
   /** The counters in the mapped CnC file. Only the conductor allocates counters. */
   readonly counters: CounterMemory;
   readonly resolverCounterIds: ResolverCounterIds;
+  /** Undefined for a driver without keys. */
+  readonly security?: SharedSecurity | undefined;
   /** One slot for each publication and image; see shared-state/. */
   readonly stateMemory: SharedArrayBuffer;
   /** Undefined if nobody can be woken on this platform. */

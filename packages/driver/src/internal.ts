@@ -4,3 +4,4 @@
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/platform-options.ts';
 export * from './index.ts';
+export { inspectKeys, type KeyInspection } from './security/inspect-keys.ts';

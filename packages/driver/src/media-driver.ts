@@ -19,6 +19,7 @@ import { probeSocketBuffers } from './config/socket-buffer-limits.ts';
 import { DriverDiagnostics } from './diagnostics/driver-diagnostics.ts';
 import { loadSuppliers } from './driver-suppliers.ts';
 import { hooksOf, type MediaDriverOptions, planLaunch } from './media-driver-options.ts';
+import { checkKeyFiles } from './security/driver-security.ts';
 import { type RunningDriver, startDriver } from './threads/start-driver.ts';
 
 /** A media driver that this process has launched. */
@@ -65,6 +66,7 @@ export class MediaDriver implements AsyncDisposable {
     for (const warning of plan.warnings) {
       warn(`WARNING: ${warning}`);
     }
+    checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.wiring.suppliers };
     // Only after all settings were checked: invalid settings must neither delete a directory nor create one.

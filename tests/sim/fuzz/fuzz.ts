@@ -8,6 +8,7 @@ import { runInNewContext } from 'node:vm';
 import { expectThat } from '../model/expect.ts';
 import { fuzzCommands } from './command-fuzz.ts';
 import { fuzzGossip } from './gossip-fuzz.ts';
+import { fuzzHandshake } from './handshake-fuzz.ts';
 import { fuzzReceiver } from './receiver-fuzz.ts';
 import { fuzzSender } from './sender-fuzz.ts';
 
@@ -16,8 +17,9 @@ const ROUND_LENGTH = 200_000;
 /** A command takes hundreds of times as long as a frame, because it creates files, counters and timeouts. */
 const SHARES = [
   { name: 'receiver', share: 0.6, fuzz: fuzzReceiver },
-  { name: 'sender', share: 0.345, fuzz: fuzzSender },
+  { name: 'sender', share: 0.335, fuzz: fuzzSender },
   { name: 'gossip', share: 0.05, fuzz: fuzzGossip },
+  { name: 'handshake', share: 0.01, fuzz: fuzzHandshake },
   { name: 'commands', share: 0.005, fuzz: fuzzCommands },
 ] as const;
 /** The first rounds allocate what stays: code, tables, and caches of the engine. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings of a simulated driver on a network: short timeouts, small windows, and random values for the rest. */
 import type { SeededRandom } from '@aeron/core/testing';
+import { KEY_OPTIONS } from '@aeron/driver/testing/security-harness';
+import { ATTACK_REPORTS } from '../attacker.ts';
 import type { DriverNodeOptions } from '../nodes/driver-node.ts';
 
 export const DRIVER_TIMEOUT_MS = 3000;
@@ -18,14 +20,19 @@ const TOLERATED_ERRORS: readonly RegExp[] = [
   /Unable to resolve image for correlationId/, // it ended before it was rejected
 ];
 
-export function driverOptions(hostName: string, random: SeededRandom): Omit<DriverNodeOptions, 'onProblem'> {
+export function driverOptions(
+  hostName: string,
+  random: SeededRandom,
+  isSecure = false,
+): Omit<DriverNodeOptions, 'onProblem'> {
   return {
     hostName,
     directory: `/dev/shm/aeron-${hostName}`,
     timerIntervalMs: TIMER_INTERVAL_MS,
     driverTimeoutMs: DRIVER_TIMEOUT_MS,
-    toleratedErrors: TOLERATED_ERRORS,
+    toleratedErrors: isSecure ? [...TOLERATED_ERRORS, ATTACK_REPORTS] : TOLERATED_ERRORS,
     settings: {
+      ...(isSecure && KEY_OPTIONS),
       dirDeleteOnShutdown: true,
       counterValuesBufferLength: '1m',
       lowStorageWarningThreshold: '0',

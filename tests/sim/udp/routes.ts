@@ -297,6 +297,6 @@ const MAKERS: readonly ((ground: RouteGround) => Route)[] = [
   responses,
 ];
 
-export function randomRoute(ground: RouteGround): Route {
-  return ground.random.pick(MAKERS)(ground);
+export function randomRoute(ground: RouteGround, allowsMulticast = true): Route {
+  return ground.random.pick(MAKERS.filter((maker) => allowsMulticast || maker !== multicast))(ground);
 }

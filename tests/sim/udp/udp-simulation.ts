@@ -8,6 +8,8 @@
  *     end        all close; no counter, log file or socket may remain
  */
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
 import { type StreamFacts, StreamLedger } from '../model/stream-ledger.ts';
 import { DriverNode } from '../nodes/driver-node.ts';
@@ -47,10 +49,12 @@ export class UdpSimulation {
   readonly #interleaving: SeededRandom | undefined;
   readonly #phases: number;
   readonly #stepsPerPhase: number;
+  readonly #attacker: Attacker | undefined;
   #fingerprint = 0;
   #stepCount = 0;
 
-  constructor(seed: number) {
+  /** @param isSecure whether the drivers have keys, and the network has an attacker. */
+  constructor(seed: number, isSecure = false) {
     this.world = new SimulatedWorld(seed);
     const { random } = this.world;
     const hosts = HOST_NAMES.slice(0, random.nextBetween(2, 3)).map((name) => ({
@@ -60,11 +64,18 @@ export class UdpSimulation {
     const onProblem = (problem: Error): void => {
       this.#problems.push(problem);
     };
+    if (isSecure) {
+      const keys = hosts.map(({ name }) => testKey(this.world.platform(name).cryptography, name));
+      for (const key of keys) {
+        writeKeys(this.world, key.name, key, keys);
+      }
+      this.#attacker = new Attacker(this.world);
+    }
     this.#interleaving = random.chance(0.5) ? random.fork() : undefined;
     this.drivers = hosts.map(
       ({ name }) =>
         new DriverNode(this.world, {
-          ...driverOptions(name, random),
+          ...driverOptions(name, random, isSecure),
           onProblem,
           interleaving: this.#interleaving,
         }),
@@ -80,7 +91,10 @@ export class UdpSimulation {
         }),
     );
     this.routes = Array.from({ length: random.nextBetween(1, 3) }, (_, index) =>
-      randomRoute({ random, hosts, port: FIRST_PORT + index * PORTS_PER_ROUTE, streamId: 1001 + index * 10 }),
+      randomRoute(
+        { random, hosts, port: FIRST_PORT + index * PORTS_PER_ROUTE, streamId: 1001 + index * 10 },
+        !isSecure,
+      ),
     );
     for (const route of this.routes) {
       this.#addEnds(route);
@@ -104,6 +118,10 @@ export class UdpSimulation {
     }
     await endAll(this);
     this.throwProblem();
+    if (this.#attacker !== undefined) {
+      this.#attacker.check();
+      this.#actionCounts.set('attack', this.#attacker.attackCount);
+    }
     return {
       steps: this.#stepCount,
       virtualMs: this.world.nowNs / NS_PER_MS,

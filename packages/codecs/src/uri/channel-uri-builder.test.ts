@@ -48,6 +48,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   streamId: [-1001, '-1001'],
   publicationWindowLength: [65536, '64k'],
   transportSecurity: [false, 'false'],
+  security: ['clients', 'clients'],
 };
 
 const ALL = Object.fromEntries(URI_PARAMETER_KEYS.map((key) => [key, EXAMPLES[key][0]])) as Partial<ChannelUriOptions>;

@@ -241,7 +241,13 @@ export const URI_PARAMETERS = {
     name: 'ats',
     kind: boolean(),
     sides: 'PS',
-    doc: 'Transport security. Not supported by open-source drivers.',
+    doc: 'The transport security of the vendor (ATS). Not supported: see `security`.',
+  },
+  security: {
+    name: 'security',
+    kind: choice('members', 'clients', 'replies', 'off'),
+    sides: 'PSD',
+    doc: 'Who may be at the other end, if the driver has keys. members (default): keys of members. clients: keys of clients, too. replies: members, also if they publish with clients. off: anybody, without encryption.',
   },
 } as const satisfies Record<string, ParameterRow>;
 

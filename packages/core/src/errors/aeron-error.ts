@@ -51,6 +51,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'A command or reply is invalid, or the driver is too old for the command.',
   },
+  SECURITY: {
+    category: 'WARN',
+    doc: 'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
+  },
   ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver uses this directory.' },
   ACTIVE_MARK_FILE: {
     category: 'ERROR',

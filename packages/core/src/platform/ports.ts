@@ -97,6 +97,8 @@ export interface Files {
   length(path: string): number;
   /** Modification time, ms since 1970. */
   modifiedMs(path: string): number;
+  /** The mode bits, such as 0o600. Undefined where the operating system has none. */
+  permissions(path: string): number | undefined;
   /** Creates the directory and its missing parents. A no-op if it exists. */
   createDirectories(path: string): void;
   /** Names in the directory, sorted. */
@@ -465,6 +467,46 @@ export interface Doorbells {
   readonly wait: ((doorbell: Doorbell | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 
+/** Bytes that authenticate a sealed message. */
+export const AEAD_TAG_LENGTH = 16;
+
+/** AES-256-GCM with one key, for many messages. The nonce is 8 zero bytes and the 32-bit `counter`, big-endian. */
+export interface Aead {
+  /** Writes `length + AEAD_TAG_LENGTH` bytes to `target` at `at`. Never use a counter twice. */
+  seal(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void;
+  /** Writes `length - AEAD_TAG_LENGTH` bytes to the start of `target`. @returns whether they are authentic. Otherwise do not read them. */
+  open(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
+  /** Erases the key. Idempotent. */
+  close(): void;
+}
+
+/** An X25519 key pair. */
+export interface KeyPair {
+  readonly publicKey: Uint8Array;
+  /** @returns the shared secret; undefined if the other key is malformed or of low order. */
+  agree(publicKey: Uint8Array): Uint8Array | undefined;
+}
+
+/** Cryptographic primitives. Keys have 32 bytes. */
+export interface Cryptography {
+  /** Whether `aead` has a faster way than the portable one. */
+  readonly hasFastAead: boolean;
+  /** Unpredictable, except in simulation. */
+  randomBytes(length: number): Uint8Array;
+  sha256(data: Uint8Array): Uint8Array;
+  /** HMAC-SHA256. */
+  hmac(key: Uint8Array, data: Uint8Array): Uint8Array;
+  /** Compares in constant time. */
+  isEqual(a: Uint8Array, b: Uint8Array): boolean;
+  keyPair(privateKey: Uint8Array): KeyPair;
+  /** As `Aead.seal`, for one message with associated data. */
+  encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array;
+  /** @returns undefined if the message is not authentic. */
+  decrypt(key: Uint8Array, counter: number, associated: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
+  /** Copies the key. Both ways give the same bytes. */
+  aead(key: Uint8Array, isPortable: boolean): Aead;
+}
+
 /** The ports of one thread. */
 export interface Platform {
   readonly clock: Clock;
@@ -476,6 +518,7 @@ export interface Platform {
   readonly host: Host;
   readonly scheduler: Scheduler;
   readonly diagnostics: Diagnostics;
+  readonly cryptography: Cryptography;
   /** Undefined where the operating system has none. Everybody polls then. */
   readonly doorbells: Doorbells | undefined;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the sender and the receiver send events and errors to the conductor. */
-import { AgentOutbox, type AgentProxy, type AtomicCounter, errorToData } from '@aeron/core/internal';
+import { AgentOutbox, type AgentProxy, type AtomicCounter, errorToData, NS_PER_MS } from '@aeron/core/internal';
+import { Explanations } from '../security/explanations.ts';
+import { isInitiation } from '../security/wire.ts';
 import type { ConductorCommand } from './agent-commands.ts';
 
 /** Minimum interval between two reports of an error that can recur in each pass. */
@@ -9,6 +11,7 @@ export const ERROR_INTERVAL_NS = 1_000_000_000;
 /** @source aeron-driver/DriverConductorProxy */
 export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
+  #explanations: Explanations | undefined;
 
   /** @param role of the sending agent, for error messages. */
   constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string) {
@@ -25,6 +28,14 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
       this.offer(command);
     } else {
       this.send(command);
+    }
+  }
+
+  /** Explains the packet if it comes from a driver with transport security. */
+  onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
+    if (isInitiation(bytes, offset, length)) {
+      this.#explanations ??= new Explanations((error) => this.onError(error, true));
+      this.#explanations.explain('sealed', nowNs / NS_PER_MS, `address=${address}`);
     }
   }
 }

@@ -19,11 +19,14 @@ import type { DriverEvents } from '../events/driver-events.ts';
 import type { FlowControlSupplier } from '../flow-control/create-flow-control.ts';
 import type { EndpointLoss } from '../loss/loss-generator.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
+import type { TransportSecurity } from '../security/transport-security.ts';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
 
 interface NetworkResources<Command, Config> {
   readonly clock: Clock;
   readonly datagrams: Datagrams;
+  /** Undefined for a driver without keys. */
+  readonly security?: TransportSecurity | undefined;
   readonly mapper: FileMapper;
   readonly inbox: AgentInbox<Command>;
   readonly conductor: AgentProxy<ConductorCommand>;

@@ -23,8 +23,9 @@ export function readPublicationParams(
   streamId: number,
   medium: StreamList<Publication>,
   { config, ipcPublications, networkPublications }: ConductorServices,
+  settings = config,
 ): PublicationParams {
-  return publicationParams(uri, config, {
+  return publicationParams(uri, settings, {
     streamId,
     findByTag: (tag) => findByTag(ipcPublications, tag) ?? findByTag(networkPublications, tag),
     findByTagInMedium: (tag) => findByTag(medium, tag),

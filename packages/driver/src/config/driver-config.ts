@@ -27,6 +27,7 @@ import { lossSettings } from './loss-settings.ts';
 import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
 import { publicationSettings } from './publication-settings.ts';
+import { keyFilesProblem, securitySettings } from './security-settings.ts';
 import { fittedDefaults, valueText } from './small-space.ts';
 import { socketSettings } from './socket-settings.ts';
 import { strategySettings } from './strategy-settings.ts';
@@ -42,6 +43,7 @@ export const driverSettings = joinSettings(
   strategySettings,
   socketSettings,
   namingSettings,
+  securitySettings,
   threadSettings,
   lossSettings,
 );
@@ -94,6 +96,7 @@ const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
   ['reserved session ids', reservedSessionIds],
   ['CnC file length', (c) => fitsInt32(cncFileLength(c))],
   ...NETWORK_RULES,
+  ['transport security', keyFilesProblem],
   ['loss report length', (c) => fitsInt32(pageAligned(c.lossReportBufferLength, c.filePageSize))],
 ];
 

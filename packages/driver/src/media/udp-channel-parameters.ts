@@ -34,6 +34,7 @@ export function udpChannelParameters(text: string) {
     endpointText,
     controlText,
     tag,
+    security: uriParameter(uri, 'security'),
     interfaceText: uri.get('interface'),
     socketReceiveBufferLength: uriParameter(uri, 'socketRcvbufLength') ?? 0,
     socketSendBufferLength: uriParameter(uri, 'socketSndbufLength') ?? 0,
@@ -49,7 +50,10 @@ export function udpChannelParameters(text: string) {
 function refuseTransportSecurity(uri: ChannelUri): void {
   const text = uri.get('ats') ?? 'false';
   if (text !== 'false') {
-    refuseChannel(uri, `ats=${text} is not supported by this driver, which has no transport security`);
+    refuseChannel(
+      uri,
+      `ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
+    );
   }
 }
 

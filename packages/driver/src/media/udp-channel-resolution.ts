@@ -33,6 +33,8 @@ export interface UdpChannelContext {
   readonly interfaces: () => readonly NetworkInterface[];
   /** For multicast channels without `ttl`. 0: default of the operating system. */
   readonly multicastTtl: number;
+  /** Whether the driver has transport security. */
+  readonly hasKeys?: boolean;
   /** Distinguishes channels that are equal but must not share an endpoint. */
   readonly nextUniqueNumber: () => number;
 }
@@ -55,6 +57,10 @@ export class UdpChannelResolution {
     this.#context = context;
     this.#isDestination = isDestination;
     this.#parameters = udpChannelParameters(uri);
+    const { security = 'off' } = this.#parameters;
+    if (security !== 'off' && context.hasKeys !== true) {
+      refuseChannel(uri, `security=${security} needs a driver with aeron.security.key.file`);
+    }
     this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
     this.#control = this.#startAddress(this.#parameters.controlText, 'control');
   }

@@ -8,6 +8,9 @@ export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 /** How the endpoint gets its destinations. @source aeron-driver/ControlMode */
 export type ControlMode = 'none' | 'manual' | 'dynamic' | 'response';
 
+/** The parameter `security`. */
+export type ChannelSecurity = 'members' | 'clients' | 'replies' | 'off';
+
 /** The addresses and parameters of a UDP channel, after its names were resolved. @source aeron-driver/UdpChannel */
 export interface UdpChannel {
   /** The URI from the client. */
@@ -21,6 +24,8 @@ export interface UdpChannel {
   /** The `endpoint` and `control` parameters, which can be resolved again. */
   readonly endpointText: string | undefined;
   readonly controlText: string | undefined;
+  /** Undefined: not in the URI. */
+  readonly security?: ChannelSecurity | undefined;
   /** The first of `tags`. */
   readonly tag: bigint | undefined;
   /** Publications send to this address. Subscriptions bind to it. */

@@ -32,7 +32,7 @@ export interface NameResolverConfig
 export interface NameResolverServices {
   readonly clock: Clock;
   readonly names: Names;
-  readonly datagrams: Datagrams;
+  readonly datagrams: Pick<Datagrams, 'open'>;
   readonly counters: CounterMemory;
   readonly events: DriverEvents;
   readonly onError: ErrorHandler;

@@ -306,6 +306,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
     const { counters } = this.#services;
     if (!isFrameValid(buffer, offset, length)) {
       counters.invalidPackets.increment();
+      this.#services.outbox.onInvalidPacket(buffer.bytes, offset, length, datagram.sourceAddress, this.now.ns);
       return;
     }
     const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);

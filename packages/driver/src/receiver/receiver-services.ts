@@ -6,6 +6,7 @@ import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
+import type { TransportSecurity } from '../security/transport-security.ts';
 import type { ReceiverCounters } from './receiver-counters.ts';
 
 export interface ReceiverServices {
@@ -14,6 +15,7 @@ export interface ReceiverServices {
   /** The real clock, for exact timestamps. */
   readonly clock: Clock;
   readonly datagrams: Datagrams;
+  readonly security?: TransportSecurity | undefined;
   readonly ports: WildcardPortManager;
   readonly config: ReceiverConfig;
   readonly counters: ReceiverCounters;

@@ -38,6 +38,7 @@ export class Receiver implements Agent {
       time: this.#time,
       clock,
       datagrams,
+      security: resources.security,
       config,
       counters,
       events,
@@ -76,6 +77,7 @@ export class Receiver implements Agent {
   doWork(): number {
     const now = this.#time.startCycle(this.#resources.clock, this.#dutyCycle);
     this.#services.events.refresh();
+    this.#services.security?.onDutyCycle();
     let workCount = this.#services.outbox.flush();
     workCount += this.#resources.inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     workCount += this.#poll();

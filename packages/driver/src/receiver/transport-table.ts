@@ -62,11 +62,12 @@ export class TransportTable implements TransportSlots {
     if (index >= MAX_RECEIVE_DESTINATIONS) {
       throw new AeronError('INSUFFICIENT_CAPACITY', `too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
     }
-    const { datagrams, time } = this.#services;
+    const { datagrams, security, time } = this.#services;
+    const sockets = security?.sockets(channel.security ?? this.#command.channel.security, false) ?? datagrams;
     const options = this.#options(destinationId, channel);
     let socket: DatagramSocket;
     try {
-      socket = datagrams.open(transportSocketOptions(options));
+      socket = sockets.open(transportSocketOptions(options));
     } catch (error) {
       this.#services.ports.release(options.bindAddress);
       throw error;

@@ -3,19 +3,30 @@
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
+import { securedMtuLength } from '../conductor/rules/channel-security.ts';
 import type { AgentResources } from '../driver-resources.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/default-name-resolver.ts';
+import { createAgentSecurity, keyReloader } from '../security/driver-security.ts';
+import type { TransportSecurity } from '../security/transport-security.ts';
 import { LogFileStore } from './log-file-store.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
 
 export function createNativeResourceAgent(resources: AgentResources, queues: DriverQueues): NativeResourceAgent {
   const freeFails = new AtomicCounter(resources.counters.valuesBuffer, SystemCounterId.FREE_FAILS);
+  const security = createAgentSecurity(resources);
+  const reloadKeys = resources.security && keyReloader(resources, resources.security);
   const ports = {
     commands: queues.inbox('to-native'),
     answers: queues.proxy('from-native'),
     store: new LogFileStore(resources.platform, resources.config, resources.onError),
-    channels: createChannelContext(resources),
+    channels: createChannelContext(resources, security),
+    onDutyCycle:
+      security &&
+      (() => {
+        reloadKeys?.();
+        security.onDutyCycle();
+      }),
     onFreeFail: () => {
       freeFails.incrementRelease();
     },
@@ -25,19 +36,20 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
   return new NativeResourceAgent(ports, resources.config.resourceFreeLimit, 'aeron-md-nra');
 }
 
-function createChannelContext(resources: AgentResources) {
+function createChannelContext(resources: AgentResources, security: TransportSecurity | undefined) {
   const { platform, config, counters, resolverCounterIds, suppliers, events, onError } = resources;
   const { clock, names, datagrams } = platform;
   let uniqueNumber = 0;
   return {
     resolver: createNameResolver(
-      config,
+      security === undefined ? config : { ...config, mtuLength: securedMtuLength(config.mtuLength) },
       resolverCounterIds,
-      { clock, names, datagrams, counters, events, onError },
+      { clock, names, datagrams: security?.sockets('members', false) ?? datagrams, counters, events, onError },
       suppliers.nameResolver,
     ),
     hostResolver: new DefaultNameResolver(platform),
     interfaces: () => datagrams.interfaces(),
+    hasKeys: security !== undefined,
     multicastTtl: config.socketMulticastTtl,
     nextUniqueNumber: () => ++uniqueNumber,
   };

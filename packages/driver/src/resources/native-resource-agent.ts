@@ -30,6 +30,8 @@ export interface NativeResourceServices {
   /** Counts failed deletions. */
   readonly onFreeFail: () => void;
   readonly onError: ErrorHandler;
+  /** The timers of transport security. */
+  readonly onDutyCycle?: (() => void) | undefined;
 }
 
 interface Resolution {
@@ -61,8 +63,8 @@ export class NativeResourceAgent implements Agent {
   }
 
   hasPendingWork(): boolean {
-    const { commands, channels } = this.#services;
-    return !commands.isEmpty || channels.resolver.hasOwnWork !== false;
+    const { commands, channels, onDutyCycle } = this.#services;
+    return !commands.isEmpty || onDutyCycle !== undefined || channels.resolver.hasOwnWork !== false;
   }
 
   onStart(): void {
@@ -70,6 +72,7 @@ export class NativeResourceAgent implements Agent {
   }
 
   doWork(): number {
+    this.#services.onDutyCycle?.();
     this.#answers.flush();
     const commandCount = this.#services.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     return commandCount + this.#services.channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();

@@ -92,6 +92,7 @@ export class ControlTransportPoller {
     }
     if (!isFrameValid(buffer, offset, length)) {
       this.#counters.onInvalidPacket();
+      this.#outbox.onInvalidPacket(bytes, offset, length, this.#sourceAddress, this.#nowNs);
       return;
     }
     switch (buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET)) {

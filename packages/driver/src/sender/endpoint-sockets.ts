@@ -6,9 +6,10 @@
  *     multi-destination one socket, bound to the control address, not connected
  *     multicast        one socket that joins the control group and receives control frames, and one that sends to the data group
  */
-import type { DatagramOptions, DatagramSocket, Datagrams, SocketAddress } from '@aeron/core/internal';
+import type { DatagramOptions, DatagramSocket, SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
+import type { SocketSource } from '../security/transport-security.ts';
 
 export interface EndpointSocketOptions {
   readonly channel: UdpChannel;
@@ -34,7 +35,7 @@ export class EndpointSockets {
   #release: () => void = () => undefined;
 
   /** @throws Error of the operating system if it refuses at once; AeronError if no port is free. */
-  constructor(datagrams: Datagrams, options: EndpointSocketOptions) {
+  constructor(datagrams: SocketSource, options: EndpointSocketOptions) {
     const { channel, ports } = options;
     if (channel.isMulticast) {
       this.control = datagrams.open(controlOptions(options));
@@ -72,7 +73,7 @@ export class EndpointSockets {
     this.#giveUpPort();
   }
 
-  #open(datagrams: Datagrams, options: DatagramOptions): DatagramSocket {
+  #open(datagrams: SocketSource, options: DatagramOptions): DatagramSocket {
     try {
       return datagrams.open(options);
     } catch (error) {

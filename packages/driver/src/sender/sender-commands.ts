@@ -140,7 +140,7 @@ export class SenderCommands {
   }
 
   #createEndpoint({ endpointId, channel, destinationsCounterId, ...lengths }: OpenCommand): SendChannelEndpoint {
-    const { datagrams, config, clock, counterValues, endpointLoss } = this.#resources;
+    const { datagrams, security, config, clock, counterValues, endpointLoss } = this.#resources;
     const multicastTtl = channel.isMulticast ? channel.multicastTtl || config.socketMulticastTtl : 0;
     const { controlMode, sendTimestampOffset } = channel;
     const isMultiDestination = controlMode === 'manual' || controlMode === 'dynamic';
@@ -150,7 +150,7 @@ export class SenderCommands {
     return new SendChannelEndpoint({
       endpointId,
       channel,
-      sockets: new EndpointSockets(datagrams, {
+      sockets: new EndpointSockets(security?.sockets(channel.security, true) ?? datagrams, {
         channel,
         multicastTtl,
         sendBufferLength: lengths.socketSendBufferLength,

@@ -49,6 +49,7 @@ export class Sender implements Agent {
   readonly #pollRatio: number;
   readonly #reResolutionIntervalNs: number;
   readonly #conductorTopic: Topic | undefined;
+  readonly #security: SenderResources['security'];
   #hadShortSend = false;
   #startIndex = 0;
   #passesSincePoll = 0;
@@ -76,6 +77,7 @@ export class Sender implements Agent {
     this.#endpoints = commands.endpoints;
     this.#controlPoller = new ControlTransportPoller(counters, outbox, events);
     this.#events = events;
+    this.#security = resources.security;
     this.#conductorTopic = resources.conductorTopic;
     this.#onCommand = (command) => commands.onCommand(command);
     this.#pollIntervalNs = config.statusMessageTimeoutNs / 2;
@@ -110,6 +112,7 @@ export class Sender implements Agent {
   doWork(): number {
     const now = this.#clock.startCycle(this.#realClock, this.#dutyCycle);
     this.#events.refresh();
+    this.#security?.onDutyCycle();
     let workCount = this.#outbox.flush();
     workCount += this.#inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     workCount += this.#commands.checkSockets();

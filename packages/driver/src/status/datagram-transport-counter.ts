@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A counter that shows how the driver sends and receives datagrams. The reference has no such counter. */
 import { type CountersManager, DATAGRAM_TRANSPORTS } from '@aeron/core/internal';
+import { NO_OWNER } from './system-counters.ts';
 
 export const DATAGRAM_TRANSPORT_COUNTER = {
   typeId: 10_001,
@@ -9,7 +10,6 @@ export const DATAGRAM_TRANSPORT_COUNTER = {
   doc: 'How the driver sends and receives datagrams: 0 dgram, 1 batch, 2 offload.',
 } as const;
 
-const NO_OWNER = -1;
 /** Slowest first. The index is the value of the counter. */
 const BY_SPEED: readonly string[] = [...DATAGRAM_TRANSPORTS].reverse();
 

@@ -26,7 +26,7 @@ import {
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
-const NO_OWNER = -1;
+export const NO_OWNER = -1;
 
 /** The settings in the labels. */
 export type SystemCounterConfig = Pick<

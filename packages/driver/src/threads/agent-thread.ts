@@ -27,6 +27,7 @@ import type { AgentResources } from '../driver-resources.ts';
 import type { DriverSuppliers } from '../driver-suppliers.ts';
 import { findDriverEvents } from '../events/driver-events.ts';
 import type { ResolverCounterIds } from '../naming/resolver-counters.ts';
+import type { SharedSecurity } from '../security/driver-security.ts';
 import { agentThreadModule } from './driver-thread-module.ts';
 
 /** What all agent threads of a driver share. */
@@ -35,6 +36,7 @@ export interface SharedThreadData {
   readonly queues: DriverQueueMemory;
   readonly stateMemory: SharedArrayBuffer;
   readonly resolverCounterIds: ResolverCounterIds;
+  readonly security?: SharedSecurity | undefined;
 }
 
 /** The data that one thread is started with. */
@@ -110,6 +112,7 @@ export function startThreadAgents(
     suppliers,
     counters,
     resolverCounterIds,
+    security: data.security,
     stateMemory,
     onError,
     wakeFile: WakeFile.open(platform, config.aeronDirectoryName),

@@ -22,8 +22,8 @@ export async function assembleDriverServer(setup: DriverSetup): Promise<Server> 
     setup,
     (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
   );
-  const { config, stateMemory, resolverCounterIds, onError } = driver.resources;
-  const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds });
+  const { config, stateMemory, resolverCounterIds, security, onError } = driver.resources;
+  const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds, security });
   try {
     return openServer(driver, await AgentThreads.start(setup.platform, plans, onError));
   } catch (error) {

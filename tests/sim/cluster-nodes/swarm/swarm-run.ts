@@ -3,9 +3,12 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { Attacker } from '../../attacker.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { createTally } from '../tally-service.ts';
+import { giveKeys } from './keys.ts';
 import { choosePlan, type Plan } from './plan.ts';
 import { Script } from './script.ts';
 
@@ -14,8 +17,11 @@ export class SwarmRun implements SimulatedRun {
   readonly trace: string[];
   readonly #seed: number;
   readonly #plan: Plan;
+  /** Whether the drivers have keys, and the network has an attacker. */
+  readonly #isSecure: boolean;
 
-  constructor(seed: number, plan = choosePlan(seed)) {
+  constructor(seed: number, plan = choosePlan(seed), isSecure = false) {
+    this.#isSecure = isSecure;
     this.#seed = seed;
     this.#plan = plan;
     this.trace = [JSON.stringify(plan)];
@@ -29,21 +35,28 @@ export class SwarmRun implements SimulatedRun {
       seed: this.#seed,
       nodes,
       stepMs,
-      properties,
+      properties: { ...properties, ...(this.#isSecure && KEY_PROPERTIES) },
+      prepare: this.#isSecure ? giveKeys : undefined,
       service,
       log,
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
     let script!: Script;
+    let attacker: Attacker | undefined;
     const { virtualMs, entryCount } = await simulate(options, (cluster) => {
       this.world = cluster.world;
+      attacker = this.#isSecure ? new Attacker(cluster.world) : undefined;
       script = new Script(cluster, this.#plan);
       return script.run();
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
     const { load, actions } = script;
+    if (attacker !== undefined) {
+      attacker.check();
+      actions.set('attack', attacker.attackCount);
+    }
     return {
       steps: entryCount,
       virtualMs,

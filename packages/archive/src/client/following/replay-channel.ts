@@ -11,9 +11,10 @@ export function chooseReplayChannel({ response }: ControlChannels): string {
   }
   const endpoint = ChannelUri.replacePortWithWildcard(uri.get('endpoint')) ?? '';
   const control = uri.get('control');
+  const security = uri.containsKey('security') ? `|security=${uri.get('security')}` : '';
   return uri.hasControlModeResponse
-    ? `aeron:udp?control-mode=response|control=${control}`
-    : `aeron:udp?endpoint=${endpoint}`;
+    ? `aeron:udp?control-mode=response|control=${control}${security}`
+    : `aeron:udp?endpoint=${endpoint}${security}`;
 }
 
 /** @throws AeronError INVALID_ARGUMENT if the archive could not replay to such a channel; INVALID_URI. */

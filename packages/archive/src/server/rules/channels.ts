@@ -34,6 +34,7 @@ const KEPT_PARAMETERS = [
   'responseEndpoint',
   'ttl',
   'streamId',
+  'security',
 ] as const satisfies readonly UriParameterKey[];
 
 /** An eighth of the shortest term, without the other fields of a RecordingDescriptor. */

@@ -22,6 +22,7 @@ import { addSubscription } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { withSecurity } from '../../client-security.ts';
 import type { SessionName } from '../../state/replaced-session.ts';
 import { newSessionSecret } from '../../state/session-secret.ts';
 import { loopbackAdvice } from '../config/cluster-channels.ts';
@@ -162,7 +163,7 @@ export class AsyncConnect {
 
   *#subscribe(): Task<Subscription, ConnectStep> {
     const { clock } = this.#config.platform;
-    const { egress } = this.#config.channels;
+    const egress = withSecurity(this.#aeron, this.#config.channels.egress, 'replies');
     const pending = addSubscription(this.#aeron, egress, this.#config.settings.egressStreamId, NO_HANDLERS);
     this.#cancelSubscription.push(() => pending.cancel());
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));

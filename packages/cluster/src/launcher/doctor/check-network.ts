@@ -2,6 +2,7 @@
 /** Checks the endpoints of the members from this machine's point of view. It sends nothing to them. */
 import type { Platform, SocketAddress } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { MemberAddress } from './check-security.ts';
 import type { Finding } from './finding.ts';
 
 const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
@@ -17,7 +18,13 @@ interface Endpoint {
 
 type ResolvedEndpoint = Endpoint & SocketAddress;
 
-export async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): Promise<Finding[]> {
+export interface NetworkFindings {
+  readonly findings: readonly Finding[];
+  /** The consensus endpoints of the other members, as far as they resolve. */
+  readonly others: readonly MemberAddress[];
+}
+
+export async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): Promise<NetworkFindings> {
   const endpoints = endpointsOf(config);
   const hosts = new Set(endpoints.map(({ host }) => host));
   const lookups = new Map([...hosts].map((host) => [host, platform.names.lookup(host)]));
@@ -37,11 +44,15 @@ export async function checkNetwork(config: ConsensusModuleConfig, platform: Plat
   const isOneMachine = resolved.length === endpoints.length && resolved.every(isLocal);
   const ports = checkPortNumbers(resolved);
   const own = resolved.filter((each) => each.isOwn && isLocal(each));
-  return [
+  const findings = [
     ...names,
     checkLoopback(resolved, isOneMachine),
     ...(ports.length > 0 ? ports : await checkBinding(own, platform)),
   ];
+  const others = resolved
+    .filter(({ isOwn, purpose, port }) => !isOwn && purpose === 'consensus' && port > 0 && port <= MAX_PORT)
+    .map(({ memberId, family, address, port }) => ({ memberId, address: { family, address, port } }));
+  return { findings, others };
 }
 
 function endpointsOf({ members, clusterMemberId }: ConsensusModuleConfig): Endpoint[] {

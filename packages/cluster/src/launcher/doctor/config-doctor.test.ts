@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+import { KEY_OPTIONS, KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { planMembers } from '../port-plan.ts';
 import { examineConfig, formatFinding } from './config-doctor.ts';
@@ -66,3 +68,45 @@ it.each([
   );
   expect(found).toEqual([expect.stringMatching(expected)]);
 });
+
+it('explains keys: a member that trusts this node, one that does not, and what the own driver has refused', async () => {
+  const world = new SimulatedWorld(1);
+  const platform = world.platform('a');
+  const key = (name: string) => testKey(platform.cryptography, name);
+  writeKeys(world, 'a', key('a'), ['a', 'b', 'c'].map(key));
+  const ends = [
+    new SecureEnd(world.platform('b'), '10.0.0.2', [key('b'), key('a')], { port: 9103 }),
+    new SecureEnd(world.platform('c'), '10.0.0.3', [key('c')], { port: 9203 }),
+  ];
+  const resolver = { resolverName: 'a', resolverInterface: '10.0.0.1:8050' };
+  const options = { ...KEY_OPTIONS, ...resolver, platform, environment: {}, errorHandler: () => undefined };
+  const driver = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER' });
+  const plain = { content: new Uint8Array(32), sourceAddress: '10.0.0.9', sourcePort: 1 };
+  const pass = (): void => {
+    world.step(10e6);
+    world.network.inject({ ...plain, targetAddress: '10.0.0.1', targetPort: 8050 });
+    driver.invoker.invoke();
+    for (const end of ends) {
+      end.pass();
+    }
+  };
+  Array.from({ length: 10 }, pass);
+  const examine = async (properties: Record<string, string>): Promise<string[]> => {
+    const timer = setInterval(pass);
+    const sources = { properties: { 'aeron.cluster.members': GOOD, ...properties }, environment: {} };
+    const findings = await examineConfig(sources, platform).finally(() => clearInterval(timer));
+    return findings.filter(({ check }) => check === 'security').map(formatFinding);
+  };
+  const logged = expect.stringMatching(/^warning .* has logged: a peer sends without security.*address=10.0.0.9/);
+  expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
+    expect.stringMatching(/^ok .* It trusts members=3 clients=0/),
+    expect.stringMatching(/^warning .* logChannel has security=off/),
+    expect.stringMatching(/^ok .* member 1 answers with the key b /),
+    expect.stringMatching(/^warning .* member 2 does not answer/),
+    logged,
+  ]);
+  expect(await examine({})).toEqual([expect.stringMatching(/^ok .* no keys/), logged]);
+  expect(await examine({ ...KEY_PROPERTIES, 'aeron.security.key.file': '/keys/peers.txt' })).toEqual([
+    expect.stringMatching(/^error .* this is no private key/),
+  ]);
+}, 60_000);

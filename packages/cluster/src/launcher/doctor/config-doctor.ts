@@ -4,6 +4,7 @@ import { isAeronError, type Platform } from '@aeron/core/internal';
 import { resolveDriverConfig } from '@aeron/driver/internal';
 import { type ConsensusModuleConfig, resolveConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { checkNetwork } from './check-network.ts';
+import { checkSecurity } from './check-security.ts';
 import { checkSharedMemory } from './check-shared-memory.ts';
 import type { Finding } from './finding.ts';
 
@@ -16,9 +17,11 @@ export async function examineConfig(
   try {
     const config = resolveConsensusModuleConfig(sources, platform);
     const driver = resolveDriverConfig(sources, platform);
+    const { findings, others } = await checkNetwork(config, platform);
     return [
       checkMemberCount(config),
-      ...(await checkNetwork(config, platform)),
+      ...findings,
+      ...(await checkSecurity({ config, driver }, others, platform)),
       checkSharedMemory(config, driver, platform.files.usableSpace(driver.aeronDirectoryName)),
     ];
   } catch (error) {

@@ -109,7 +109,7 @@ export class BackupRequests {
     const client = new ConnectingClient(
       this.#context,
       { ...fields, clusterSessionId: this.#nextSessionId--, imageId, clientInfo: name },
-      new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId),
+      new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId, 'member'),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );
     this.#pending.push({ name, client, serve });

@@ -79,7 +79,7 @@ export function followerChannel(
   uri.put('group', 'true');
   uri.put('rejoin', 'false');
   const log = ChannelUri.parse(logChannel);
-  for (const key of ['so-rcvbuf', 'rcv-wnd']) {
+  for (const key of ['so-rcvbuf', 'rcv-wnd', 'security']) {
     const value = log.get(key);
     if (value !== undefined) {
       uri.put(key, value);

@@ -9,6 +9,7 @@ import { ControlledFragmentAssembler, type Image, type Subscription } from '@aer
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
+import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ModuleServices } from '../module-services.ts';
 import type { ClientRequests } from './client-requests.ts';
@@ -46,7 +47,8 @@ export class Ingress {
         this.#requests.onIngressLost(correlationId);
       };
       const handlers = { availableImageHandler: null, unavailableImageHandler };
-      const add = () => addSubscription(aeron, channel, config.ingressStreamId, handlers);
+      const add = () =>
+        addSubscription(aeron, withSecurity(aeron, channel, 'clients'), config.ingressStreamId, handlers);
       this.#streams.push({
         add,
         pending: add(),

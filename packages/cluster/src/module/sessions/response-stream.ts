@@ -8,7 +8,8 @@
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
+import { AeronError, toError } from '@aeron/core/internal';
+import { isSecure, withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
@@ -28,12 +29,15 @@ export class ResponseStream {
   #hasFailed = false;
   #joinedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(services: ModuleServices, channel: string, streamId: number) {
+  /** @param asker `member` for a request that has come by the consensus channel. */
+  constructor(services: ModuleServices, channel: string, streamId: number, asker: 'client' | 'member' = 'client') {
+    const { aeron, config } = services;
     this.#services = services;
     this.channel = channel;
     try {
-      this.channel = responseChannel(services.config, channel);
-      this.#pending = addConcurrentPublication(services.aeron, this.channel, streamId);
+      this.channel = responseChannel(config, requestedChannel(services, channel));
+      const secured = asker === 'client' ? withSecurity(aeron, this.channel, 'clients') : this.channel;
+      this.#pending = addConcurrentPublication(aeron, secured, streamId);
     } catch (error) {
       this.#fail(error); // a channel that is no URI
     }
@@ -97,6 +101,24 @@ export class ResponseStream {
     this.#hasFailed = true;
     this.#services.onError(toError(error));
   }
+}
+
+/**
+ * The channel without what a client must not decide: the security of its replies and, if the driver has keys, a socket of the members.
+ *
+ * @throws AeronError SECURITY if it would have this member write to the local streams of its node.
+ */
+function requestedChannel({ aeron, config }: ModuleServices, channel: string): string {
+  const uri = ChannelUri.parse(channel);
+  const hasLocalClients = config.isIpcIngressAllowed || ChannelUri.parse(config.ingressChannel).isIpc;
+  if (isSecure(aeron) && uri.isIpc && !hasLocalClients && config.egressChannel === undefined) {
+    throw new AeronError(
+      'SECURITY',
+      'a client asks for replies over IPC, and aeron.cluster.ingress.ipc.allowed is off',
+    );
+  }
+  const removed = [uri.remove('security'), isSecure(aeron) ? uri.remove('tags') : undefined];
+  return removed.every((value) => value === undefined) ? channel : uri.toString();
 }
 
 /** The client's channel, with the parameters of the egress channel on top. */

@@ -11,6 +11,7 @@ import {
 } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
+import { withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
@@ -67,7 +68,12 @@ export class SessionEgress {
   /** This member leads now. */
   connect(): void {
     const { responseChannel, responseStreamId } = this.#facts;
-    this.#pending ??= addConcurrentPublication(this.#services.aeron, responseChannel, responseStreamId);
+    const { aeron } = this.#services;
+    this.#pending ??= addConcurrentPublication(
+      aeron,
+      withSecurity(aeron, responseChannel, 'clients'),
+      responseStreamId,
+    );
     this.#services.busy.add(this);
   }
 

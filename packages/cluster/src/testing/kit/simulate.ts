@@ -72,6 +72,7 @@ export async function simulate(
     trace: timeline.trace,
   });
   try {
+    options.prepare?.(cluster);
     for (const node of cluster.nodes) {
       node.start();
     }

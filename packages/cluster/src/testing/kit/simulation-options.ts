@@ -3,6 +3,7 @@
 
 import type { ConsensusModuleWiring } from '../../module/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
 
 /** Creates a service with its initial state. It is called for each start of each node. */
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;
@@ -33,6 +34,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly timeLimitMs?: number;
   /** Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load cheaper. */
   readonly stepMs?: number;
+  /** Called before the nodes start, for example to put key files on their hosts. */
+  readonly prepare?: ((cluster: SimulatedCluster) => void) | undefined;
   /** Receives each line of the trace when it is written. */
   readonly log?: (line: string) => void;
 }

@@ -45,6 +45,11 @@ export class NodeFiles implements Files {
     return Math.floor(fs.statSync(name).mtimeMs);
   }
 
+  permissions(name: string): number | undefined {
+    const { mode } = fs.statSync(name);
+    return process.platform === 'win32' ? undefined : mode & 0o777;
+  }
+
   // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);

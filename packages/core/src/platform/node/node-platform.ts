@@ -2,6 +2,7 @@
 /** The ports of this thread, over Node and the operating system. */
 import type { Platform } from '../ports.ts';
 import { NodeClock } from './clock.ts';
+import { NodeCryptography } from './crypto/node-cryptography.ts';
 import { BatchTransport } from './datagram/batch/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
 import { NodeDiagnostics } from './diagnostics.ts';
@@ -35,5 +36,6 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     host: new NodeHost(),
     scheduler: new NodeScheduler(),
     diagnostics: new NodeDiagnostics(),
+    cryptography: new NodeCryptography(),
   };
 }

@@ -151,6 +151,15 @@ export class SimulatedNetwork {
     return content.length;
   }
 
+  /** Delivers a datagram that no socket has sent, as an attacker can. It arrives at once. */
+  inject(datagram: Omit<DatagramInFlight, 'targetHost'>): void {
+    const host = this.#hosts.get(datagram.targetAddress);
+    const receivers = host && this.sockets.unicastReceiver(host, { ...datagram, targetHost: host.name });
+    for (const receiver of receivers ?? []) {
+      receiver.accept(datagram.content, datagram.sourceAddress, datagram.sourcePort);
+    }
+  }
+
   #carry(socket: SimulatedSocket, host: SimulatedHost, datagram: DatagramInFlight): void {
     const isLocal = host === socket.host;
     const remoteAddress = isMulticast(datagram.targetAddress) ? addressLike(host, datagram) : datagram.targetAddress;

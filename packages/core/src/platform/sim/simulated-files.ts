@@ -50,6 +50,12 @@ export class SimulatedFiles implements Files {
     return this.#stat(path) === 'directory' ? 0 : this.#disk.file('stat', canonicalPath(path)).modifiedMs;
   }
 
+  /** A simulated host has one user. */
+  permissions(path: string): number {
+    this.length(path); // throws if there is no such file
+    return 0o600;
+  }
+
   createDirectories(path: string): void {
     this.#disk.createDirectories(canonicalPath(path));
   }

@@ -4,6 +4,7 @@
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type {
   Clock,
+  Cryptography,
   DatagramOptions,
   DatagramSocket,
   Datagrams,
@@ -20,6 +21,7 @@ import type {
 import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
+import { type NonceLedger, SimulatedCryptography } from './simulated-cryptography.ts';
 import { SimulatedDiagnostics } from './simulated-diagnostics.ts';
 import { SimulatedDoorbells } from './simulated-doorbells.ts';
 import { SimulatedFiles } from './simulated-files.ts';
@@ -34,6 +36,7 @@ export interface SharedParts {
   readonly events: EventQueue;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
+  readonly nonces: NonceLedger;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
   readonly socketBuffers: BufferBounds;
   /** Virtual duration of one turn of the event loop, and of opening a socket. */
@@ -56,6 +59,7 @@ export class SimulatedPlatform implements Platform {
   readonly names: Names;
   readonly threads: SimulatedThreads;
   readonly host: Host;
+  readonly cryptography: Cryptography;
   readonly scheduler: Scheduler;
   readonly doorbells: SimulatedDoorbells;
   readonly diagnostics: Diagnostics = new SimulatedDiagnostics();
@@ -66,6 +70,7 @@ export class SimulatedPlatform implements Platform {
       epochMs: () => owner.host.epochMs(),
       nanoTime: () => shared.events.nowNs - owner.startedNs, // each process has its own zero, as real ones do
     };
+    this.cryptography = new SimulatedCryptography(random, shared.nonces);
     this.mapper = new SimulatedMapper(owner);
     this.datagrams = new SimulatedDatagrams(owner, shared);
     this.names = { lookup: (host) => shared.names.lookup(host) };

@@ -12,6 +12,7 @@ import { NS_PER_MS } from '../time-units.ts';
 import { SimulatedDisk, type UnsyncedFate } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 import { SimulatedNetwork } from './network.ts';
+import { NonceLedger } from './simulated-cryptography.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { SimulatedNameService } from './simulated-names.ts';
 import { type SharedParts, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
@@ -48,6 +49,7 @@ export class SimulatedWorld {
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
+  readonly nonces = new NonceLedger();
   readonly #events = new EventQueue();
   readonly #shared: SharedParts;
   readonly #portRandom: SeededRandom;
@@ -67,6 +69,7 @@ export class SimulatedWorld {
       events: this.#events,
       network: this.network,
       names: this.names,
+      nonces: this.nonces,
       threadFunctions: this.#threadFunctions,
       socketBuffers: options.socketBuffers ?? DEFAULT_SOCKET_BUFFERS,
       loopTurnNs: options.loopTurnNs ?? DEFAULT_LOOP_TURN_NS,

@@ -13,6 +13,7 @@ import {
 import type { AddPublicationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
+import { checkSecuredMtu, securedMtuLength, securityOf } from '../rules/channel-security.ts';
 import {
   checkPublicationChannel,
   checkResponseSubscription,
@@ -39,7 +40,9 @@ export function* addNetworkPublication(request: AddPublicationRequest, services:
   const { natives, networkPublications, resources, sendEndpoints } = services;
   const channel = yield* resultOf(natives.resolveChannel(request.channel, false));
   const uri = parseChannel(request.channel, 'udp');
-  const stated = readPublicationParams(uri, streamId, networkPublications, services);
+  const { config } = services;
+  const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
+  const stated = readPublicationParams(uri, streamId, networkPublications, services, { ...config, mtuLength });
   checkPublicationChannel(channel);
   checkResponseSubscription(stated, (id) => services.subscriptionLinks.find((link) => link.registrationId === id));
   const flowControl = flowControlParameter(uri, channel);
@@ -111,6 +114,7 @@ function checkMtu(
 ): void {
   const lengths = bufferLengthsOf(endpoint?.channel ?? channel, services);
   const channels = { channel, existing: endpoint?.channel };
+  checkSecuredMtu(endpoint?.channel ?? channel, mtuLength, services.config);
   checkMtuFitsSendBuffer(mtuLength, lengths, services.resources.socketBufferLimits, channels);
 }
 

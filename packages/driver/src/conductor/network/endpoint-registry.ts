@@ -9,6 +9,7 @@ import type { UdpChannel } from '../../media/udp-channel.ts';
 import { closeEach } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
+import { checkSameSecurity } from '../rules/channel-security.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
@@ -40,6 +41,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     const found = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
     if (found !== undefined) {
       this.refuseIfClosing(found);
+      checkSameSecurity(channel, found.channel, this.services.config);
     }
     return found;
   }
@@ -99,6 +101,11 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
+  /** Whether a channel gets a further endpoint although one with the same addresses exists. */
+  protected needsOwnSocket(_channel: UdpChannel, _existing: UdpChannel): boolean {
+    return false;
+  }
+
   protected add(endpoint: Endpoint): void {
     this.#endpoints.push(endpoint);
   }
@@ -108,11 +115,13 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   }
 
   /** Endpoints with different tags are different, even if their addresses are the same. */
-  #byCanonicalForm({ canonicalForm, tag }: UdpChannel): Endpoint | undefined {
+  #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
+    const { canonicalForm, tag } = wanted;
     return this.#endpoints.find(
       ({ channel, status }) =>
         channel.canonicalForm === canonicalForm &&
         status.state !== 'ERRORED' &&
+        !this.needsOwnSocket(wanted, channel) &&
         (channel.tag === undefined || tag === undefined || channel.tag === tag),
     );
   }

@@ -5,6 +5,7 @@ import type { DestinationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
+import { checkDestinationSecurity } from '../rules/channel-security.ts';
 import { checkAllowsManualControl, sendDestinationEndpoint } from '../rules/destination-rules.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
@@ -15,7 +16,8 @@ export function* addSendDestination(request: DestinationRequest, services: Condu
   const endpointText = sendDestinationEndpoint(uri);
   findManualEndpoint(registrationId, services);
   const { address } = yield* resultOf(services.natives.resolveAddress(endpointText, 'endpoint', false));
-  const { endpointId } = findManualEndpoint(registrationId, services);
+  const { endpointId, channel } = findManualEndpoint(registrationId, services);
+  checkDestinationSecurity({ uri, address }, channel, services.config);
   services.sender.send({ kind: 'add-send-destination', endpointId, destinationId: correlationId, uri, address });
   services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }

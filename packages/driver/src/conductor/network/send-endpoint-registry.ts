@@ -8,6 +8,7 @@ import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-cou
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
+import { securityOf } from '../rules/channel-security.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { SendEndpointRecord } from './send-endpoint-record.ts';
 
@@ -54,6 +55,12 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
       endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
     }
+  }
+
+  /** A client can name any address for its replies. That must not keep the members from publishing to it. */
+  protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
+    const { config } = this.services;
+    return securityOf(channel, config) !== securityOf(existing, config);
   }
 
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {

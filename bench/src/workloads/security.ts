@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** UDP with transport security. The driver talks to itself, so it seals and opens each datagram. The reference runs without encryption. */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type DriverProperties, OURS } from '../contenders/contender.ts';
+import { udpRate, udpRoundTrips } from './udp-runs.ts';
+import { namedValue, type Workload } from './workload.ts';
+
+const GROUP = 'UDP with transport security; the reference has none';
+const NS_PER_US = 1_000;
+
+export const security: readonly Workload[] = [
+  {
+    group: GROUP,
+    metrics: [
+      {
+        id: 'secure.rate.1344',
+        name: 'rate, 1344 bytes',
+        unit: 'k msg/s',
+        isMoreBetter: true,
+        targets: { '': { ratio: 1 } },
+      },
+    ],
+    run: (stage) =>
+      withKeys(async (keys) => ({
+        'secure.rate.1344': await udpRate(stage, 1344, stage.contender.name === OURS ? keys : {}),
+      })),
+  },
+  {
+    group: GROUP,
+    isOursOnly: true,
+    metrics: [
+      { id: 'secure.ping.plain', name: 'round trip without keys, p50', unit: 'µs', isMoreBetter: false },
+      { id: 'secure.ping.secure', name: 'round trip with keys, p50', unit: 'µs', isMoreBetter: false },
+      {
+        id: 'secure.ping.ratio',
+        name: '  with keys by without',
+        unit: '×',
+        isMoreBetter: false,
+        targets: { '': { atMost: 1.25 } },
+      },
+    ],
+    run: (stage) =>
+      withKeys(async (keys) => {
+        const plain = namedValue(await udpRoundTrips(stage, 0, {}), 'p50') / NS_PER_US;
+        const secure = namedValue(await udpRoundTrips(stage, 0, keys), 'p50') / NS_PER_US;
+        return { 'secure.ping.plain': plain, 'secure.ping.secure': secure, 'secure.ping.ratio': secure / plain };
+      }),
+  },
+];
+
+async function withKeys<T>(use: (properties: DriverProperties) => Promise<T>): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-keys-'));
+  const [key, peers] = [join(folder, 'own.key'), join(folder, 'peers.txt')];
+  writeFileSync(key, `aeron-private-key:${randomBytes(32).toString('base64')}`, { mode: 0o600 });
+  writeFileSync(peers, '', { mode: 0o600 });
+  try {
+    return await use({ 'aeron.security.key.file': key, 'aeron.security.peers.file': peers });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

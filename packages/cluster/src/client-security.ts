@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A driver with keys admits only members to a channel, unless the channel says otherwise. Ingress and egress are the only channels of a
+ * cluster that do so. On a driver without keys nothing changes. See ADR 120.
+ */
+import type { Aeron } from '@aeron/client';
+import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';
+
+/** A driver has keys from its start, or never. */
+const secureClients = new WeakMap<Aeron, boolean>();
+
+export function isSecure(aeron: Aeron): boolean {
+  const known = secureClients.get(aeron) ?? hasTransportSecurity(aeron.countersReader);
+  secureClients.set(aeron, known);
+  return known;
+}
+
+/** Sets `security` in a UDP channel that has none, if the driver has keys. */
+export function withSecurity(aeron: Aeron, channel: string, security: 'clients' | 'replies'): string {
+  if (!isSecure(aeron)) {
+    return channel;
+  }
+  const uri = ChannelUri.parse(channel);
+  if (uri.isUdp && !uri.containsKey('security')) {
+    uri.put('security', security);
+  }
+  return uri.toString();
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The real primitives with seeded random bytes. All processes of a world report the nonces that they use. */
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { NodeCryptography } from '../node/crypto/node-cryptography.ts';
+import { encrypt } from '../node/crypto/portable-aead.ts';
+import type { Aead } from '../ports.ts';
+
+/** Finds a nonce that is used twice with one key. The counter of a key must rise. */
+export class NonceLedger {
+  usedCount = 0;
+  /** Also counted, because an agent catches what is thrown. */
+  reusedCount = 0;
+  readonly #lastCounters = new Map<string, number>();
+
+  use(keyText: string, counter: number): void {
+    this.usedCount++;
+    if (counter <= (this.#lastCounters.get(keyText) ?? -1)) {
+      this.reusedCount++;
+      throw new Error(`a nonce is used twice with one key: counter=${counter}`);
+    }
+    this.#lastCounters.set(keyText, counter);
+  }
+}
+
+export class SimulatedCryptography extends NodeCryptography {
+  readonly #random: SeededRandom;
+  readonly #nonces: NonceLedger;
+
+  constructor(random: SeededRandom, nonces: NonceLedger) {
+    super();
+    this.#random = random;
+    this.#nonces = nonces;
+  }
+
+  override readonly encrypt: typeof encrypt = (key, counter, associated, plain) => {
+    this.#nonces.use(key.join(), counter);
+    return encrypt(key, counter, associated, plain);
+  };
+
+  override randomBytes(length: number): Uint8Array {
+    return Uint8Array.from({ length }, () => this.#random.nextInt32());
+  }
+
+  override aead(key: Uint8Array, isPortable: boolean): Aead {
+    const aead = super.aead(key, isPortable);
+    const keyText = key.join();
+    return {
+      seal: (counter, source, offset, length, target, at) => {
+        this.#nonces.use(keyText, counter);
+        aead.seal(counter, source, offset, length, target, at);
+      },
+      open: (counter, source, offset, length, target) => aead.open(counter, source, offset, length, target),
+      close: () => aead.close(),
+    };
+  }
+}

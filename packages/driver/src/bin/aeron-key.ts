@@ -1,0 +1,147 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: Apache-2.0
+/** The program aeron-key: makes the keys of transport security, and edits the peers file. */
+import * as fs from 'node:fs';
+import { basename } from 'node:path';
+import { boolean, ConfigurationError, list, nodePlatform, settingsTable, text } from '@aeron/core/internal';
+import { type ProgramCall, runProgram } from '@aeron/core/program';
+import { readPrivateKey } from '../security/key-files.ts';
+import {
+  decodeKey,
+  encodeKey,
+  fingerprintOf,
+  formatPeer,
+  formatPrivateKey,
+  type PeerEntry,
+  parsePeer,
+  parsePeers,
+} from '../security/key-text.ts';
+import { KEY_LENGTH } from '../security/noise.ts';
+
+const settings = settingsTable({
+  peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
+  isClient: boolean({ default: false, doc: 'The keys are those of clients, not of members.' }),
+  addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
+});
+
+type Options = ReturnType<ProgramCall<typeof settings>['resolve']>;
+
+const COMMANDS = { new: createKeys, show: showKeys, list: listPeers, revoke: revokePeers };
+
+void runProgram({
+  name: 'aeron-key',
+  description: 'Makes keys for encrypted and authenticated UDP, and edits the file of trusted peers',
+  arguments: [
+    {
+      usage: '<command>',
+      choices: Object.keys(COMMANDS),
+      doc: 'new: make key files; show: print their lines for the peers file; list: names and fingerprints of the peers; revoke: remove peers',
+    },
+    { usage: '[names...]', doc: 'key files, or for revoke the names or fingerprints of peers' },
+  ],
+  settings,
+  options: { peersFile: '--peers <file>', isClient: '--client', addresses: '--addresses <list>' },
+  examples: [
+    'aeron-key new node0.key node1.key node2.key --peers peers.txt',
+    'aeron-key new shop.key --client --peers peers.txt',
+    'aeron-key revoke shop --peers peers.txt',
+  ],
+  run: async ({ arguments: [command, ...names], resolve }) => {
+    if (names.length === 0 && command !== 'list') {
+      throw new ConfigurationError(`aeron-key ${command} needs at least one name`);
+    }
+    for (const line of COMMANDS[command as keyof typeof COMMANDS](names, resolve())) {
+      console.log(line);
+    }
+    return undefined;
+  },
+});
+
+function createKeys(paths: readonly string[], options: Options): string[] {
+  const { cryptography } = nodePlatform();
+  const { peersFile } = options;
+  const before = peersFile !== undefined && fs.existsSync(peersFile) ? fs.readFileSync(peersFile, 'utf8') : '';
+  const keys = paths.map((path) => {
+    if (fs.existsSync(path)) {
+      throw new ConfigurationError(`the file exists, and a key is never overwritten: file=${path}`);
+    }
+    const key = cryptography.randomBytes(KEY_LENGTH);
+    return { path, key, entry: entryOf(path, key, options) };
+  });
+  for (const { path, key } of keys) {
+    fs.writeFileSync(path, formatPrivateKey(key), { flag: 'wx', mode: 0o600 });
+  }
+  const lines = keys.map(({ entry }) => formatPeer(entry));
+  if (peersFile === undefined) {
+    return lines;
+  }
+  replaceFile(peersFile, `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`);
+  return keys.map(({ entry }) => `added ${describe(entry)}`);
+}
+
+function showKeys(paths: readonly string[], options: Options): string[] {
+  const { files } = nodePlatform();
+  return paths.map((path) => formatPeer(entryOf(path, decodeKey(readPrivateKey(files, path)), options)));
+}
+
+function listPeers(_names: readonly string[], options: Options): string[] {
+  const path = peersFileOf(options);
+  const { peers, problems } = parsePeers(fs.readFileSync(path, 'utf8'));
+  if (problems.length > 0) {
+    throw new ConfigurationError(`${path}: ${problems.join('; ')}`);
+  }
+  return peers.map(describe);
+}
+
+function revokePeers(names: readonly string[], options: Options): string[] {
+  const path = peersFileOf(options);
+  const lines = fs.readFileSync(path, 'utf8').split('\n');
+  const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
+  const revoked = names.flatMap((name) => {
+    const found = entries.filter((each) => each !== undefined).filter((each) => [each.name, idOf(each)].includes(name));
+    if (found.length === 0) {
+      throw new ConfigurationError(`no peer has this name or fingerprint: name=${name} file=${path}`);
+    }
+    return found;
+  });
+  replaceFile(path, lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n'));
+  return revoked.map((entry) => `revoked ${describe(entry)}`);
+}
+
+function entryOf(path: string, privateKey: Uint8Array, { isClient, addresses }: Options): PeerEntry {
+  const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
+  const name = basename(path, '.key').replace(/[^\w.@-]/g, '_');
+  const entry: PeerEntry = { role: isClient ? 'client' : 'member', key, name, addresses };
+  const parsed = parsePeer(formatPeer(entry));
+  if (typeof parsed === 'string') {
+    throw new ConfigurationError(`no valid line for the peers file: name=${name} addresses=${addresses}: ${parsed}`);
+  }
+  return entry;
+}
+
+function idOf({ key }: PeerEntry): string {
+  return fingerprintOf(nodePlatform().cryptography, decodeKey(key));
+}
+
+function describe(entry: PeerEntry): string {
+  return [entry.role, idOf(entry), entry.name, ...entry.addresses].join(' ');
+}
+
+function peersFileOf({ peersFile }: Options): string {
+  if (peersFile === undefined) {
+    throw new ConfigurationError('name the peers file with --peers');
+  }
+  return peersFile;
+}
+
+/** Running drivers read the file. They must never see half of it. */
+function replaceFile(path: string, content: string): void {
+  const exists = fs.existsSync(path);
+  const target = exists ? fs.realpathSync(path) : path;
+  const temporary = `${target}.${process.pid}.tmp`;
+  fs.writeFileSync(temporary, content, { flag: 'wx', mode: 0o644 });
+  if (exists) {
+    fs.chmodSync(temporary, fs.statSync(target).mode);
+  }
+  fs.renameSync(temporary, target);
+}

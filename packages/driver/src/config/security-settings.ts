@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Settings for transport security. They name files, so that printed settings contain no key. */
+import { choice, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+
+export const securitySettings = settingsTable(
+  {
+    securityKeyFile: text({
+      property: 'aeron.security.key.file',
+      doc: 'File with the private key of this driver, from `aeron-key new`. With it, all UDP channels are encrypted and authenticated, except those with `security=off`.',
+    }),
+    securityPeersFile: text({
+      property: 'aeron.security.peers.file',
+      doc: 'File with the public keys that this driver trusts. The driver reads both files again every second.',
+    }),
+    securitySealing: choice(['auto', 'portable'], {
+      property: 'aeron.security.sealing',
+      default: 'auto',
+      doc: 'How datagrams are encrypted. `auto` calls the OpenSSL in Node directly where that works. `portable` uses `node:crypto`, which is slower. The wire format is the same.',
+    }),
+  },
+  'Transport security',
+);
+
+/** One file without the other must not leave the driver without security. */
+export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
+  return (config.securityKeyFile === undefined) === (config.securityPeersFile === undefined)
+    ? undefined
+    : 'aeron.security.key.file and aeron.security.peers.file must both be set, or neither';
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate are bounded. */
+import { AeronError } from '@aeron/core/internal';
+
+/** Less than the time for which aeron-view shows an error. */
+const REPEAT_MS = 20_000;
+const PAUSE_MS = 1000;
+/** Different texts for each topic. The error log keeps each text for ever. */
+const TEXTS_MAX = 16;
+const SUSPECTS_MAX = 64;
+const SUSPICION_MS = 3000;
+
+const TOPICS = {
+  plain: 'a peer sends without security. Give it keys, or add security=off to the channel',
+  sealed:
+    'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
+    'or add security=off to the channel on both sides',
+  otherKey:
+    'a peer does not expect the key of this driver. Add it to the peers file there, as a member unless this is a client',
+  unknownKey: 'the key of a peer is not in the peers file',
+  refused: 'a peer may not use the channel',
+  misdirected:
+    'a handshake was sent to another address. If the network translates addresses, ' +
+    'add that address to the line of this driver in its peers file',
+  tooOld: 'the handshakes of a peer are older than earlier ones. They are replayed, or its clock was set back',
+  unanswered:
+    'a peer does not answer handshakes. Its channel is not open, it has no keys, or a peers file lacks a key. Read its error log',
+  unsent: "can't send a handshake or a keepalive",
+} as const;
+
+export type Topic = keyof typeof TOPICS;
+
+interface Suspect {
+  readonly address: string;
+  readonly firstMs: number;
+  lastMs: number;
+  isCleared: boolean;
+}
+
+export class Explanations {
+  readonly #onError: (error: Error) => void;
+  readonly #topics = new Map<Topic, { lastMs: number; readonly texts: Map<string, number> }>();
+  readonly #suspects = new Map<string, Suspect>();
+
+  constructor(onError: (error: Error) => void) {
+    this.#onError = onError;
+  }
+
+  /** @param details `name=value` pairs, without the ports of peers, which change. */
+  explain(topic: Topic, nowMs: number, details: string): void {
+    const state = this.#topics.get(topic) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
+    this.#topics.set(topic, state);
+    const text = state.texts.has(details) || state.texts.size < TEXTS_MAX ? details : 'further peers';
+    const lastMs = state.texts.get(text);
+    if (lastMs === undefined || (nowMs - lastMs >= REPEAT_MS && nowMs - state.lastMs >= PAUSE_MS)) {
+      state.lastMs = nowMs;
+      state.texts.set(text, nowMs);
+      this.#onError(new AeronError('SECURITY', `${TOPICS[topic]}: ${text}`));
+    }
+  }
+
+  /** A peer tries all keys that it trusts. So handshakes for other keys are a problem only if they go on, and none is for this driver. */
+  noteInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
+    const name = `${address} ${port}`;
+    const suspect = this.#suspects.get(name);
+    if (suspect !== undefined) {
+      suspect.lastMs = nowMs;
+      suspect.isCleared ||= isForOwnKey;
+    } else if (this.#suspects.size < SUSPECTS_MAX) {
+      this.#suspects.set(name, { address, firstMs: nowMs, lastMs: nowMs, isCleared: isForOwnKey });
+    }
+  }
+
+  onTick(nowMs: number, own: object): void {
+    if (this.#suspects.size === 0) {
+      return;
+    }
+    for (const [name, { address, firstMs, lastMs, isCleared }] of this.#suspects) {
+      if (nowMs - firstMs >= SUSPICION_MS) {
+        this.#suspects.delete(name);
+        if (!isCleared && lastMs - firstMs >= SUSPICION_MS / 2) {
+          this.explain('otherKey', nowMs, `address=${address} ownKey=${own}`);
+        }
+      }
+    }
+  }
+}

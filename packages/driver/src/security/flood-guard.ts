@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Bounds the work for handshakes, as WireGuard does. mac1 shows that the sender knows the receiver's public key. Under load, mac2 must also
+ * show that the sender receives at its address: it is made with a cookie that was sent there. Neither check creates state.
+ */
+import type { Cryptography } from '@aeron/core/internal';
+import type { Peer } from './keyring.ts';
+import { ADDRESS_RATE, COOKIE_LIFETIME_MS, COOKIE_RATE, HANDSHAKE_BURST, OPEN_RATE } from './limits.ts';
+import { KEY_LENGTH } from './noise.ts';
+import {
+  bytesOf,
+  COOKIE_SALT_LENGTH,
+  getInt32,
+  HEADER_LENGTH,
+  header,
+  hostOf,
+  INITIATION_MAC1_OFFSET,
+  INITIATION_MAC2_OFFSET,
+  IPV4_HOST,
+  joined,
+  Kind,
+  MAC_LENGTH,
+} from './wire.ts';
+
+export class TokenBucket {
+  readonly #perMs: number;
+  #tokens = HANDSHAKE_BURST;
+  #lastMs = 0;
+
+  constructor(perSecond: number) {
+    this.#perMs = perSecond / 1000;
+  }
+
+  take(nowMs: number): boolean {
+    this.#tokens = Math.min(HANDSHAKE_BURST, this.#tokens + (nowMs - this.#lastMs) * this.#perMs);
+    this.#lastMs = nowMs;
+    if (this.#tokens < 1) {
+      return false;
+    }
+    this.#tokens--;
+    return true;
+  }
+}
+
+/** Writes the MAC of all bytes before `offset` to `offset`. */
+export function putMac(crypto: Cryptography, key: Uint8Array, message: Uint8Array, offset: number): void {
+  message.set(macOf(crypto, key, message.subarray(0, offset)), offset);
+}
+
+export function hasMac(crypto: Cryptography, key: Uint8Array, message: Uint8Array, offset: number): boolean {
+  const expected = macOf(crypto, key, message.subarray(0, offset));
+  return crypto.isEqual(expected, message.subarray(offset, offset + MAC_LENGTH));
+}
+
+/** @returns undefined unless the peer has made the reply for this initiation. */
+export function readCookie(
+  crypto: Cryptography,
+  peer: Peer,
+  initiation: Uint8Array,
+  reply: Uint8Array,
+): Uint8Array | undefined {
+  const saltEnd = HEADER_LENGTH + COOKIE_SALT_LENGTH;
+  const key = crypto.hmac(peer.cookieKey, reply.subarray(HEADER_LENGTH, saltEnd));
+  return crypto.decrypt(key, 0, mac1Of(initiation), reply.subarray(saltEnd));
+}
+
+export class FloodGuard {
+  readonly #crypto: Cryptography;
+  readonly #open = new TokenBucket(OPEN_RATE);
+  readonly #withCookie = new TokenBucket(COOKIE_RATE);
+  /** Handshakes in this second. An entry needs a token, which bounds their number. */
+  readonly #countsByHost = new Map<string, number>();
+  #second = 0;
+  #secret: Uint8Array | undefined;
+  #secretMs = 0;
+
+  constructor(crypto: Cryptography) {
+    this.#crypto = crypto;
+  }
+
+  /** @param initiation has a valid mac1. */
+  admit(initiation: Uint8Array, address: string, port: number, nowMs: number): 'read' | 'send-cookie' | 'drop' {
+    if (this.#open.take(nowMs)) {
+      return 'read';
+    }
+    if (!hasMac(this.#crypto, this.#cookieFor(address, port, nowMs), initiation, INITIATION_MAC2_OFFSET)) {
+      return 'send-cookie';
+    }
+    if (this.#second !== Math.floor(nowMs / 1000)) {
+      this.#second = Math.floor(nowMs / 1000);
+      this.#countsByHost.clear();
+    }
+    const host = hostOf(address);
+    // One machine can have all addresses of an IPv6 network.
+    const owner = host.startsWith(IPV4_HOST) ? host : host.slice(0, 16);
+    const count = this.#countsByHost.get(owner) ?? 0;
+    if (count >= ADDRESS_RATE || !this.#withCookie.take(nowMs)) {
+      return 'drop';
+    }
+    this.#countsByHost.set(owner, count + 1);
+    return 'read';
+  }
+
+  /** The reply is shorter than the initiation. The salt gives each reply its own key, in place of WireGuard's long random nonce. */
+  cookieReply(own: Peer, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
+    const crypto = this.#crypto;
+    const salt = crypto.randomBytes(COOKIE_SALT_LENGTH);
+    const cookie = this.#cookieFor(address, port, nowMs);
+    const sealed = crypto.encrypt(crypto.hmac(own.cookieKey, salt), 0, mac1Of(initiation), cookie);
+    return joined(header(Kind.COOKIE, getInt32(initiation, 0)), salt, sealed);
+  }
+
+  #cookieFor(address: string, port: number, nowMs: number): Uint8Array {
+    if (this.#secret === undefined || nowMs - this.#secretMs >= COOKIE_LIFETIME_MS) {
+      this.#secret = this.#crypto.randomBytes(KEY_LENGTH);
+      this.#secretMs = nowMs;
+    }
+    return macOf(this.#crypto, this.#secret, bytesOf(`${address} ${port}`));
+  }
+}
+
+function macOf(crypto: Cryptography, key: Uint8Array, data: Uint8Array): Uint8Array {
+  return crypto.hmac(key, data).subarray(0, MAC_LENGTH);
+}
+
+function mac1Of(initiation: Uint8Array): Uint8Array {
+  return initiation.subarray(INITIATION_MAC1_OFFSET, INITIATION_MAC2_OFFSET);
+}

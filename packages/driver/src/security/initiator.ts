@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for each key that may
+ * be there, the likeliest first. The receiver drops those for other keys by their mac1.
+ */
+import { hasMac, putMac, readCookie } from './flood-guard.ts';
+import type { OwnKey, Peer } from './keyring.ts';
+import {
+  HANDSHAKE_TIMEOUT_MS,
+  INITIATIONS_PER_TICK,
+  RETRY_MAX_MS,
+  RETRY_MIN_MS,
+  UNANSWERED_REPORT_MS,
+} from './limits.ts';
+import { type Link, socketAddress } from './link.ts';
+import type { LinkTable } from './link-table.ts';
+import { type Initiation, initiate } from './noise.ts';
+import { prologueOf } from './security-context.ts';
+import {
+  decodeAnswer,
+  encodeOffer,
+  getInt32,
+  HEADER_LENGTH,
+  header,
+  hostOf,
+  INITIATION_MAC1_OFFSET,
+  INITIATION_MAC2_OFFSET,
+  joined,
+  Kind,
+  MAC_LENGTH,
+  RESPONSE_MAC1_OFFSET,
+} from './wire.ts';
+
+/** While the key of a peer is known, only one in so many attempts tries the others. */
+const FULL_ATTEMPT_INTERVAL = 3;
+/** Responses and cookies that are examined for one initiation. It bounds the work for forged ones. */
+const REPLIES_MAX = 8;
+
+interface Pending {
+  readonly link: Link;
+  readonly own: OwnKey;
+  readonly peer: Peer;
+  readonly noise: Initiation;
+  readonly datagram: Uint8Array;
+  readonly sentMs: number;
+  replyCount: number;
+}
+
+export class Initiator {
+  /** By the index in the initiation. */
+  readonly pending = new Map<number, Pending>();
+  readonly #table: LinkTable;
+
+  constructor(table: LinkTable) {
+    this.#table = table;
+  }
+
+  onTick(nowMs: number): void {
+    for (const [index, { sentMs }] of this.pending) {
+      if (nowMs - sentMs >= HANDSHAKE_TIMEOUT_MS) {
+        this.pending.delete(index);
+      }
+    }
+    for (const link of this.#table.links.values()) {
+      this.advance(link);
+    }
+  }
+
+  /** Sends the initiations that are due. */
+  advance(link: Link): void {
+    const { keyring, nowMs, guesses } = this.#table.context;
+    const { own } = keyring;
+    if (own === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, own)) {
+      return;
+    }
+    let isFirst = link.candidates.length === 0;
+    if (isFirst) {
+      this.#beginAttempt(link, nowMs);
+    }
+    for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
+      const peer = link.candidates.at(-1);
+      // There can be thousands of clients. Guessing at their keys must not delay the members.
+      if (peer === undefined || (peer.role === 'client' && !isFirst && !guesses.take(nowMs))) {
+        break;
+      }
+      link.candidates.pop();
+      this.#initiate(link, own, peer);
+    }
+    const pauseMs = Math.min(RETRY_MAX_MS, RETRY_MIN_MS * 2 ** (link.attemptCount - 1));
+    link.nextAttemptMs = nowMs + (link.candidates.length > 0 ? 1 : pauseMs);
+  }
+
+  onResponse(datagram: Uint8Array, address: string, port: number): void {
+    const table = this.#table;
+    const { context } = table;
+    const pending = this.#pendingFor(datagram);
+    if (pending === undefined) {
+      return;
+    }
+    const { link, own, peer, noise } = pending;
+    const response = hasMac(context.crypto, own.peer.macKey, datagram, RESPONSE_MAC1_OFFSET)
+      ? noise.readResponse(datagram.subarray(HEADER_LENGTH, RESPONSE_MAC1_OFFSET))
+      : undefined;
+    if (response === undefined) {
+      context.counters.forged.increment();
+      return;
+    }
+    for (const [index, each] of this.pending) {
+      if (each.link === link) {
+        this.pending.delete(index);
+      }
+    }
+    const answer = decodeAnswer(response.payload);
+    const refusal = context.keyring.refusal(peer, table.policy.audience, link.host, answer.sendsForClients);
+    if (refusal !== undefined) {
+      context.refuse('refused', `${refusal}: key=${peer} address=${link.name.address}`);
+      return;
+    }
+    const facts = {
+      index: getInt32(datagram, 0),
+      remoteIndex: answer.index,
+      own,
+      peer,
+      peerSendsForClients: answer.sendsForClients,
+      isInitiator: true,
+      address: socketAddress(address, port),
+      renews: link,
+      createdMs: context.nowMs,
+    };
+    table.establish(table.addSession(facts, response.keys));
+  }
+
+  onCookie(datagram: Uint8Array): void {
+    const { crypto, counters } = this.#table.context;
+    const pending = this.#pendingFor(datagram);
+    if (pending === undefined) {
+      return;
+    }
+    const cookie = readCookie(crypto, pending.peer, pending.datagram, datagram);
+    if (cookie === undefined) {
+      counters.forged.increment();
+      return;
+    }
+    pending.link.cookie = cookie;
+    this.#send(pending);
+  }
+
+  #pendingFor(reply: Uint8Array): Pending | undefined {
+    const pending = this.pending.get(getInt32(reply, 0));
+    if (pending === undefined || pending.link.isClosed || ++pending.replyCount > REPLIES_MAX) {
+      this.#table.context.counters.sessionless.increment();
+      return undefined;
+    }
+    return pending;
+  }
+
+  #beginAttempt(link: Link, nowMs: number): void {
+    const { context, policy } = this.#table;
+    const { lastPeer, name } = link;
+    if (link.attemptCount++ === 0) {
+      link.firstAttemptMs = nowMs;
+    }
+    const all = context.keyring.candidates(policy.audience, link.host);
+    const hint = context.sharedKeys.hintAt(link.host);
+    const rank = (peer: Peer): number =>
+      peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
+    const isKnown = lastPeer !== undefined && all.includes(lastPeer);
+    // A peer that came by itself comes again by itself if it has another key.
+    const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
+    link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
+    if (lastPeer === undefined && !link.wasReported && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
+      link.wasReported = true;
+      context.explain('unanswered', `address=${name.address} port=${name.port}`);
+    }
+  }
+
+  #initiate(link: Link, own: OwnKey, peer: Peer): void {
+    const table = this.#table;
+    const { context } = table;
+    const index = table.newIndex(this.pending);
+    const start = header(Kind.INITIATION, index);
+    const offer = encodeOffer({
+      timestamp: context.nextTimestamp(),
+      previousIndex: link.current?.facts.remoteIndex ?? 0,
+      sendsForClients: table.sendsForClients(peer),
+      targetHost: hostOf(link.name.address),
+      targetPort: link.name.port,
+    });
+    const noise = initiate(context.crypto, own.pair, peer.publicKey, prologueOf(start), offer);
+    if (noise === undefined) {
+      context.explain('refused', `its line in the peers file has no usable key: key=${peer}`);
+      return;
+    }
+    const datagram = joined(start, noise.message, new Uint8Array(2 * MAC_LENGTH));
+    putMac(context.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
+    const pending = { link, own, peer, noise, datagram, sentMs: context.nowMs, replyCount: 0 };
+    this.pending.set(index, pending);
+    this.#send(pending);
+  }
+
+  #send({ link, datagram }: Pending): void {
+    if (link.cookie !== undefined) {
+      putMac(this.#table.context.crypto, link.cookie, datagram, INITIATION_MAC2_OFFSET);
+    }
+    this.#table.send(datagram, datagram.length, link.handshakeAddress);
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { nodePlatform } from '@aeron/core/internal';
+import { testKey } from '../testing/security-harness.ts';
+import { KeyFileWatch, readKeys } from './key-files.ts';
+import { encodeKey, formatPeer, formatPrivateKey } from './key-text.ts';
+
+const { files, cryptography } = nodePlatform();
+const [own, other] = [testKey(cryptography, 'own'), testKey(cryptography, 'other', 'client', ['10.0.0.1', '::1'])];
+const directory = fs.mkdtempSync(join(tmpdir(), 'aeron-keys-'));
+const paths = { securityKeyFile: join(directory, 'own.key'), securityPeersFile: join(directory, 'peers.txt') };
+
+function write(path: string, text: string, mode: number): void {
+  fs.writeFileSync(path, text);
+  fs.chmodSync(path, mode);
+}
+
+beforeEach(() => {
+  write(paths.securityKeyFile, formatPrivateKey(own.privateKey), 0o600);
+  write(paths.securityPeersFile, `# comment\r\n${formatPeer(own)}\r\n\n  ${formatPeer(other)} # more\n`, 0o644);
+});
+afterAll(() => fs.rmSync(directory, { recursive: true }));
+
+it('reads both files', () => {
+  const { privateKey, peers } = readKeys(files, paths);
+  expect([privateKey, ...peers.map(formatPeer)]).toEqual([
+    encodeKey(own.privateKey),
+    formatPeer(own),
+    formatPeer(other),
+  ]);
+});
+
+it.each([
+  ['securityKeyFile', 0o640, /mode=640: other users have access/],
+  ['securityKeyFile', 0o604, /mode=604: other users have access/],
+  ['securityPeersFile', 0o666, /mode=666: all users can add keys/],
+] as const)('refuses %s with the mode %i', (name, mode, message) => {
+  fs.chmodSync(paths[name], mode);
+  expect(() => readKeys(files, paths)).toThrow(message);
+});
+
+it.each([
+  [formatPrivateKey(own.privateKey), /line 1: the first word/],
+  [`member ${formatPrivateKey(own.privateKey)}`, /line 1: the second word/],
+  [`member ${own.key} 10.0.0.1`, /line 1: the third word/],
+  [`member ${own.key} own node0:9000`, /line 1: the words after the name/],
+  [`${formatPeer(own)}\nclient ${own.key} again`, /line 2: an earlier line has the same key/],
+])('names a wrong line, and does not repeat it: %#', (text, message) => {
+  write(paths.securityPeersFile, text, 0o644);
+  expect(() => readKeys(files, paths)).toThrow(message);
+  expect(() => readKeys(files, paths)).not.toThrow(encodeKey(own.privateKey));
+});
+
+it('revokes a key although the key file and another line are broken', () => {
+  const problems: string[] = [];
+  const watch = new KeyFileWatch(files, paths, readKeys(files, paths), ({ message }) => problems.push(message));
+  watch.check();
+  expect(watch.check()).toBeUndefined();
+  fs.rmSync(paths.securityKeyFile);
+  write(paths.securityPeersFile, `${formatPeer(own)}\nmistake`, 0o644);
+  const keys = watch.check();
+  expect([keys?.privateKey, keys?.peers.map(({ name }) => name)]).toEqual([encodeKey(own.privateKey), ['own']]);
+  expect(watch.check()).toBeUndefined();
+  expect(problems).toEqual([expect.stringContaining('no such file'), expect.stringContaining('line 2')]);
+});

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private key.
+ *
+ *     key file      aeron-private-key:<base64>
+ *     peers file    <member|client> <base64 of the public key> <name> [<address> …]      # comment
+ */
+import { parseIpAddress } from '@aeron/codecs/internal';
+import type { Cryptography } from '@aeron/core/internal';
+import { hexOf } from './wire.ts';
+
+const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
+/** 32 bytes. The last digit has two unused bits, so each key has one text. */
+const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
+const NAME = /^[\w.@-]{1,40}$/;
+
+/** A member may use all channels. A client may use only those with `security=clients`. */
+export type Role = 'member' | 'client';
+
+/** One line of the peers file. */
+export interface PeerEntry {
+  readonly role: Role;
+  /** The public key in base64. */
+  readonly key: string;
+  readonly name: string;
+  /** Numeric. If there are any, the key is valid only there. */
+  readonly addresses: readonly string[];
+}
+
+export function encodeKey(key: Uint8Array): string {
+  return btoa(String.fromCharCode(...key));
+}
+
+export function decodeKey(text: string): Uint8Array {
+  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+}
+
+/** Names a public key in messages. */
+export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): string {
+  return hexOf(crypto.sha256(publicKey).subarray(0, 6));
+}
+
+export function formatPrivateKey(key: Uint8Array): string {
+  return `${PRIVATE_KEY_PREFIX}${encodeKey(key)}\n`;
+}
+
+/** @returns the key in base64; undefined if the text is no key file. */
+export function parsePrivateKey(text: string): string | undefined {
+  const key = text.trim().slice(PRIVATE_KEY_PREFIX.length);
+  return text.trim().startsWith(PRIVATE_KEY_PREFIX) && KEY_TEXT.test(key) ? key : undefined;
+}
+
+export function formatPeer({ role, key, name, addresses }: PeerEntry): string {
+  return [role, key, name, ...addresses].join(' ');
+}
+
+/** Leaves out the lines with problems. If a key has several lines, all of them are left out. */
+export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
+  const byKey = new Map<string, PeerEntry | undefined>();
+  const problems: string[] = [];
+  for (const [index, line] of text.split('\n').entries()) {
+    const entry = parsePeer(line);
+    if (typeof entry === 'string') {
+      problems.push(`line ${index + 1}: ${entry}`);
+    } else if (entry !== undefined && byKey.has(entry.key)) {
+      problems.push(`line ${index + 1}: an earlier line has the same key`);
+      byKey.set(entry.key, undefined);
+    } else if (entry !== undefined) {
+      byKey.set(entry.key, entry);
+    }
+  }
+  return { peers: [...byKey.values()].filter((entry) => entry !== undefined), problems };
+}
+
+/** @returns the entry, or its problem, or undefined for an empty line. */
+export function parsePeer(line: string): PeerEntry | string | undefined {
+  const [role = '', key = '', name = '', ...addresses] = (line.split('#')[0] ?? '').trim().split(/\s+/);
+  if (role === '') {
+    return undefined;
+  }
+  if (role !== 'member' && role !== 'client') {
+    return 'the first word must be member or client';
+  }
+  if (!KEY_TEXT.test(key)) {
+    return 'the second word must be a public key, as `aeron-key show` prints it';
+  }
+  if (!NAME.test(name) || parseIpAddress(name) !== undefined) {
+    return 'the third word must be a name of 1 to 40 letters, digits and . _ @ -';
+  }
+  return addresses.every((address) => parseIpAddress(address) !== undefined)
+    ? { role, key, name, addresses }
+    : 'the words after the name must be numeric IP addresses without a port';
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The keys that one agent works with, and the rules for who may use a channel. */
+import type { Cryptography, KeyPair } from '@aeron/core/internal';
+import type { Keys } from './key-files.ts';
+import { decodeKey, encodeKey, fingerprintOf, type PeerEntry, type Role } from './key-text.ts';
+import { TimestampWindow } from './timestamp-window.ts';
+import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
+
+/** Who may be at the other end of a socket: the parameter `security` of its channel. */
+export type Audience = 'members' | 'clients' | 'replies';
+
+/** A trusted public key. The object lives as long as the key is trusted. */
+export class Peer {
+  readonly publicKey: Uint8Array;
+  /** For hints. Not unique. */
+  readonly id: number;
+  readonly timestamps = new TimestampWindow();
+  name = '';
+  role: Role = 'client';
+  /** Empty if the key is valid at all hosts. */
+  hosts: readonly string[] = [];
+  isRevoked = false;
+  sessionCount = 0;
+  readonly #crypto: Cryptography;
+  #macKey: Uint8Array | undefined;
+
+  constructor(crypto: Cryptography, key: string) {
+    this.#crypto = crypto;
+    this.publicKey = decodeKey(key);
+    this.id = getInt32(this.publicKey, 0);
+  }
+
+  /** The key of mac1 in handshakes to this peer. */
+  get macKey(): Uint8Array {
+    this.#macKey ??= this.#crypto.sha256(joined(bytesOf('mac1----'), this.publicKey));
+    return this.#macKey;
+  }
+
+  /** The key behind the cookie replies of this peer. */
+  get cookieKey(): Uint8Array {
+    return this.#crypto.sha256(joined(bytesOf('cookie--'), this.publicKey));
+  }
+
+  toString(): string {
+    return `${this.name} (${fingerprintOf(this.#crypto, this.publicKey)})`;
+  }
+}
+
+export interface OwnKey {
+  readonly pair: KeyPair;
+  readonly peer: Peer;
+}
+
+export class Keyring {
+  /** Undefined before the first `update`. */
+  own: OwnKey | undefined;
+  readonly #crypto: Cryptography;
+  #peers = new Map<string, Peer>();
+  #members: readonly Peer[] = [];
+  #listedHosts = new Set<string>();
+
+  constructor(crypto: Cryptography) {
+    this.#crypto = crypto;
+  }
+
+  get size(): number {
+    return this.#peers.size;
+  }
+
+  update({ privateKey, peers }: Keys): void {
+    const pair = this.#crypto.keyPair(decodeKey(privateKey));
+    const ownKey = encodeKey(pair.publicKey);
+    const before = this.#peers;
+    // A driver can always talk to itself.
+    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this driver', addresses: [] };
+    this.#peers = new Map();
+    for (const { role, key, name, addresses } of [unlisted, ...peers]) {
+      const peer = this.#peers.get(key) ?? before.get(key) ?? new Peer(this.#crypto, key);
+      peer.name = name;
+      peer.role = key === ownKey ? 'member' : role;
+      peer.hosts = addresses.map(hostOf);
+      this.#peers.set(key, peer);
+    }
+    for (const [key, peer] of before) {
+      peer.isRevoked = !this.#peers.has(key);
+    }
+    const all = [...this.#peers.values()];
+    this.#members = all.filter(({ role }) => role === 'member');
+    this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
+    const peer = this.#peers.get(ownKey) as Peer;
+    this.own = this.own?.peer === peer ? this.own : { pair, peer };
+  }
+
+  find(publicKey: Uint8Array): Peer | undefined {
+    return this.#peers.get(encodeKey(publicKey));
+  }
+
+  /** The keys that may answer at a host. */
+  candidates(audience: Audience, host: string): Peer[] {
+    const peers = audience === 'clients' ? [...this.#peers.values()] : this.#members;
+    return peers.filter((peer) => this.#isValidAt(peer, host));
+  }
+
+  /** @returns why the peer may not use a socket; undefined if it may. */
+  refusal(peer: Peer, audience: Audience, host: string, sendsForClients: boolean): string | undefined {
+    if (peer.isRevoked) {
+      return 'its key is revoked';
+    }
+    if (peer.role === 'client' && audience !== 'clients') {
+      return 'it is a client, and the channel is for members. A channel for clients has security=clients';
+    }
+    if (sendsForClients && audience === 'members') {
+      // Otherwise a client could name a channel of the members for its replies, and have a member write there.
+      return 'it publishes with security=clients. A member receives that with security=replies';
+    }
+    return this.#isValidAt(peer, host) ? undefined : 'the peers file does not list its key for this address';
+  }
+
+  /** A key with addresses is valid only there. At a listed address, only the keys that list it are valid. */
+  #isValidAt(peer: Peer, host: string): boolean {
+    return (
+      peer === this.own?.peer || peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host))
+    );
+  }
+}

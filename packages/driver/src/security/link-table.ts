@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The links and sessions of one socket: how they begin, and when they end. */
+import { type DatagramSocket, type SocketAddress, toError } from '@aeron/core/internal';
+import type { Audience } from './keyring.ts';
+import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
+import { Link, linkName, NEVER } from './link.ts';
+import type { TransportKeys } from './noise.ts';
+import type { SecurityContext } from './security-context.ts';
+import { Session, type SessionFacts } from './session.ts';
+import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
+
+export interface SocketPolicy {
+  readonly audience: Audience;
+  /** Whether it is the socket of publications. */
+  readonly isPublisher: boolean;
+}
+
+export class LinkTable {
+  readonly context: SecurityContext;
+  readonly socket: DatagramSocket;
+  readonly policy: SocketPolicy;
+  readonly links = new Map<string, Link>();
+  /** By their index at this socket. */
+  readonly sessions = new Map<number, Session>();
+  /** The peer of a connected socket. */
+  connected: SocketAddress | undefined;
+
+  constructor(context: SecurityContext, socket: DatagramSocket, policy: SocketPolicy, connected?: SocketAddress) {
+    this.context = context;
+    this.socket = socket;
+    this.policy = policy;
+    this.connected = connected;
+  }
+
+  /** Whether a handshake with this peer must warn it: see `Keyring.refusal`. */
+  sendsForClients({ role }: SessionFacts['peer']): boolean {
+    return this.policy.isPublisher && this.policy.audience === 'clients' && role === 'member';
+  }
+
+  linkTo(address: SocketAddress, isOutbound: boolean): Link {
+    const name = linkName(hostOf(address.address), address.port);
+    const link = this.links.get(name) ?? new Link(address, isOutbound, this.context.nowMs);
+    this.links.set(name, link);
+    return link;
+  }
+
+  /** A positive index that neither a session nor `taken` has. */
+  newIndex(taken: ReadonlyMap<number, unknown>): number {
+    for (;;) {
+      const index = getInt32(this.context.crypto.randomBytes(4), 0) >>> 2;
+      if (index !== 0 && !this.sessions.has(index) && !taken.has(index)) {
+        return index;
+      }
+    }
+  }
+
+  addSession(facts: SessionFacts, keys: TransportKeys): Session {
+    const session = new Session(facts, keys, this.context.createAead);
+    this.sessions.set(facts.index, session);
+    return session;
+  }
+
+  /** Makes a session the one that sends. Call it when the peer has proved that it has the keys. */
+  establish(session: Session): Link {
+    const { context } = this;
+    const { renews, address, peer, isInitiator } = session.facts;
+    const link = renews === undefined || renews.isClosed ? this.linkTo(address, false) : renews;
+    session.link = link;
+    link.sessions.push(session);
+    link.current = session;
+    link.lastPeer = peer;
+    link.address = address;
+    link.unansweredSinceMs = NEVER;
+    link.attemptCount = 0;
+    link.nextAttemptMs = 0;
+    link.candidates = [];
+    if (link.sessions.length > SESSIONS_PER_LINK) {
+      this.endSession(link.sessions[0] as Session);
+    }
+    context.sharedKeys.putHint(link.host, peer.id);
+    context.counters.handshakes.increment();
+    const staged = link.staged.splice(0).filter(({ atMs }) => context.nowMs - atMs < SILENCE_MS);
+    for (const { bytes } of staged) {
+      this.#sendSealed(link, session, bytes);
+    }
+    if (isInitiator && staged.length === 0) {
+      this.#sendSealed(link, session, new Uint8Array(0)); // the responder waits for it
+    }
+    return link;
+  }
+
+  endSession(session: Session): void {
+    const { link } = session;
+    this.sessions.delete(session.facts.index);
+    session.close();
+    if (link !== undefined) {
+      link.sessions = link.sessions.filter((each) => each !== session);
+      link.current = link.current === session ? undefined : link.current;
+    }
+  }
+
+  /** Ends the sessions that the keys no longer allow. */
+  onKeysChanged(): void {
+    for (const session of this.sessions.values()) {
+      const { peer, address, renews, peerSendsForClients } = session.facts;
+      const host = (session.link ?? renews)?.host ?? hostOf(address.address);
+      if (this.context.keyring.refusal(peer, this.policy.audience, host, peerSendsForClients) !== undefined) {
+        this.endSession(session);
+      }
+    }
+  }
+
+  onTick(nowMs: number): void {
+    for (const session of this.sessions.values()) {
+      if (nowMs - session.facts.createdMs >= (session.link === undefined ? HANDSHAKE_TIMEOUT_MS : REJECT_AFTER_MS)) {
+        this.endSession(session);
+      }
+    }
+    for (const [name, link] of this.links) {
+      if (link.sessions.length === 0 && !link.isInUse(nowMs)) {
+        link.isClosed = true;
+        this.links.delete(name);
+      } else if (link.current !== undefined && link.owedSinceMs !== NEVER && nowMs - link.owedSinceMs >= KEEPALIVE_MS) {
+        this.#sendSealed(link, link.current, new Uint8Array(0));
+      }
+    }
+  }
+
+  /** Tells the peers, so that they need no timeout to find the next socket at this address. */
+  close(): void {
+    const { sealed } = this.context;
+    for (const link of this.links.values()) {
+      link.isClosed = true;
+      if (link.current !== undefined) {
+        link.current.sealLast(sealed);
+        this.send(sealed, SECURITY_OVERHEAD, link.address);
+      }
+    }
+    for (const session of this.sessions.values()) {
+      this.endSession(session);
+    }
+    this.links.clear();
+  }
+
+  /** Sends a datagram of the security layer. Timers repeat what is lost. */
+  send(bytes: Uint8Array, length: number, target: SocketAddress): void {
+    try {
+      // A connected socket refuses one datagram after each one that has met a closed port.
+      if (this.socket.send(bytes, 0, length, target) === 0) {
+        this.socket.send(bytes, 0, length, target);
+      }
+    } catch (error) {
+      const { code = toError(error).message } = error as { code?: string };
+      this.context.explain('unsent', `address=${target.address} cause=${code}`);
+    }
+  }
+
+  #sendSealed(link: Link, session: Session, bytes: Uint8Array): void {
+    const { sealed } = this.context;
+    link.owedSinceMs = NEVER;
+    if (session.canSeal(1)) {
+      session.seal(bytes, 0, bytes.length, sealed, 0);
+      this.send(sealed, bytes.length + SECURITY_OVERHEAD, link.address);
+    }
+  }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a socket knows about one remote socket. The rules for when it needs a handshake are here, too. */
+import type { SocketAddress } from '@aeron/core/internal';
+import type { OwnKey, Peer } from './keyring.ts';
+import {
+  DEMAND_MS,
+  REKEY_AFTER_DATAGRAMS,
+  REKEY_AFTER_MS,
+  RESPONDER_REKEY_AFTER_MS,
+  SILENCE_MS,
+  STAGED_MAX,
+} from './limits.ts';
+import type { Session } from './session.ts';
+import { hostOf } from './wire.ts';
+
+/** For times that are not set. */
+export const NEVER = -1;
+
+export class Link {
+  /** The address by which the rest of the driver knows the peer. It never changes. */
+  readonly name: SocketAddress;
+  readonly host: string;
+  /** Whether the driver has named the address. Otherwise the peer came from there. */
+  readonly isOutbound: boolean;
+  /** Where the latest authentic datagram came from. */
+  address: SocketAddress;
+  /** All of them receive. The newest is last. */
+  sessions: Session[] = [];
+  /** The session that sends. */
+  current: Session | undefined = undefined;
+  /** The key that was there last. */
+  lastPeer: Peer | undefined = undefined;
+  isClosed = false;
+
+  /** When the driver has last sent or received a datagram. */
+  lastUseMs: number;
+  /** When the first datagram was sent that the peer has not answered yet. */
+  unansweredSinceMs = NEVER;
+  /** When the first datagram arrived that this socket has not answered yet. */
+  owedSinceMs = NEVER;
+
+  /** Attempts at a handshake since the last one that was completed. */
+  attemptCount = 0;
+  firstAttemptMs = NEVER;
+  nextAttemptMs = 0;
+  /** The keys that this attempt still has to try. The next one is last. */
+  candidates: Peer[] = [];
+  cookie: Uint8Array | undefined = undefined;
+  wasReported = false;
+  staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
+
+  constructor(name: SocketAddress, isOutbound: boolean, nowMs: number) {
+    this.name = name;
+    this.host = hostOf(name.address);
+    this.address = name;
+    this.isOutbound = isOutbound;
+    this.lastUseMs = nowMs;
+  }
+
+  /** A forged change of address must not mislead the handshakes that repair it. */
+  get handshakeAddress(): SocketAddress {
+    return this.isOutbound ? this.name : this.address;
+  }
+
+  isInUse(nowMs: number): boolean {
+    return nowMs - this.lastUseMs < DEMAND_MS;
+  }
+
+  needsHandshake(nowMs: number, own: OwnKey): boolean {
+    const { current, unansweredSinceMs } = this;
+    if (!this.isInUse(nowMs)) {
+      return false;
+    }
+    if (current === undefined) {
+      return unansweredSinceMs !== NEVER;
+    }
+    const { createdMs, isInitiator } = current.facts;
+    return (
+      (unansweredSinceMs !== NEVER && nowMs - unansweredSinceMs >= SILENCE_MS) ||
+      nowMs - createdMs >= (isInitiator ? REKEY_AFTER_MS : RESPONDER_REKEY_AFTER_MS) ||
+      current.counter >= REKEY_AFTER_DATAGRAMS ||
+      current.facts.own !== own
+    );
+  }
+
+  /** Keeps a copy of a datagram until there is a session. */
+  stage(source: Uint8Array, offset: number, length: number, nowMs: number): void {
+    this.staged.push({ bytes: Uint8Array.from(source.subarray(offset, offset + length)), atMs: nowMs });
+    if (this.staged.length > STAGED_MAX) {
+      this.staged.shift();
+    }
+  }
+}
+
+export function linkName(host: string, port: number): string {
+  return `${host} ${port}`;
+}
+
+export function socketAddress(address: string, port: number): SocketAddress {
+  return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The handshake Noise_IK_25519_AESGCM_SHA256, as in revision 34 of the Noise Protocol Framework. The names are those of the specification.
+ *
+ *     <- s
+ *     ...
+ *     -> e, es, s, ss
+ *     <- e, ee, se
+ *
+ * A function returns undefined if a message is not authentic, or a key is a point of low order.
+ */
+import { AEAD_TAG_LENGTH, type Cryptography, type KeyPair } from '@aeron/core/internal';
+import { bytesOf, joined } from './wire.ts';
+
+const PROTOCOL_NAME = 'Noise_IK_25519_AESGCM_SHA256';
+export const KEY_LENGTH = 32;
+const SEALED_KEY_END = 2 * KEY_LENGTH + AEAD_TAG_LENGTH;
+
+/** The keys of one end of a session. */
+export interface TransportKeys {
+  readonly send: Uint8Array;
+  readonly receive: Uint8Array;
+}
+
+export interface Initiation {
+  readonly message: Uint8Array;
+  /** Can be called again after a forged response. */
+  readResponse(message: Uint8Array): { readonly payload: Uint8Array; readonly keys: TransportKeys } | undefined;
+}
+
+export interface ReceivedInitiation {
+  readonly remoteKey: Uint8Array;
+  readonly payload: Uint8Array;
+  respond(payload: Uint8Array): { readonly message: Uint8Array; readonly keys: TransportKeys } | undefined;
+}
+
+export function initiate(
+  crypto: Cryptography,
+  own: KeyPair,
+  remoteKey: Uint8Array,
+  prologue: Uint8Array,
+  payload: Uint8Array,
+): Initiation | undefined {
+  const state = SymmetricState.start(crypto, prologue, remoteKey);
+  const ephemeral = newKeyPair(crypto);
+  state.mixHash(ephemeral.publicKey);
+  const sealedKey = state.mixKey(ephemeral.agree(remoteKey))?.encryptAndHash(own.publicKey);
+  const sealedPayload = sealedKey && state.mixKey(own.agree(remoteKey))?.encryptAndHash(payload);
+  if (sealedKey === undefined || sealedPayload === undefined) {
+    return undefined;
+  }
+  return {
+    message: joined(ephemeral.publicKey, sealedKey, sealedPayload),
+    readResponse: (message) => {
+      const remoteEphemeral = message.subarray(0, KEY_LENGTH);
+      const next = state.copy().mixHash(remoteEphemeral);
+      const answer = next
+        .mixKey(ephemeral.agree(remoteEphemeral))
+        ?.mixKey(own.agree(remoteEphemeral))
+        ?.decryptAndHash(message.subarray(KEY_LENGTH));
+      const [send, receive] = next.split();
+      return answer && { payload: answer, keys: { send, receive } };
+    },
+  };
+}
+
+export function readInitiation(
+  crypto: Cryptography,
+  own: KeyPair,
+  prologue: Uint8Array,
+  message: Uint8Array,
+): ReceivedInitiation | undefined {
+  const remoteEphemeral = joined(message.subarray(0, KEY_LENGTH));
+  const state = SymmetricState.start(crypto, prologue, own.publicKey).mixHash(remoteEphemeral);
+  const sealedKey = message.subarray(KEY_LENGTH, SEALED_KEY_END);
+  const remoteKey = state.mixKey(own.agree(remoteEphemeral))?.decryptAndHash(sealedKey);
+  const payload = remoteKey && state.mixKey(own.agree(remoteKey))?.decryptAndHash(message.subarray(SEALED_KEY_END));
+  if (remoteKey === undefined || payload === undefined) {
+    return undefined;
+  }
+  return {
+    remoteKey,
+    payload,
+    respond: (answer) => {
+      const ephemeral = newKeyPair(crypto);
+      const next = state.copy().mixHash(ephemeral.publicKey);
+      const sealed = next
+        .mixKey(ephemeral.agree(remoteEphemeral))
+        ?.mixKey(ephemeral.agree(remoteKey))
+        ?.encryptAndHash(answer);
+      const [receive, send] = next.split();
+      return sealed && { message: joined(ephemeral.publicKey, sealed), keys: { send, receive } };
+    },
+  };
+}
+
+function newKeyPair(crypto: Cryptography): KeyPair {
+  const privateKey = crypto.randomBytes(KEY_LENGTH);
+  const pair = crypto.keyPair(privateKey);
+  privateKey.fill(0);
+  return pair;
+}
+
+/** In IK each cipher key encrypts one message, so the nonce is always 0. */
+class SymmetricState {
+  readonly #crypto: Cryptography;
+  #chainingKey: Uint8Array;
+  #hash: Uint8Array;
+  #key: Uint8Array = new Uint8Array(0);
+
+  constructor(crypto: Cryptography, chainingKey: Uint8Array, hash: Uint8Array) {
+    this.#crypto = crypto;
+    this.#chainingKey = chainingKey;
+    this.#hash = hash;
+  }
+
+  static start(crypto: Cryptography, prologue: Uint8Array, responderKey: Uint8Array): SymmetricState {
+    const name = bytesOf(PROTOCOL_NAME.padEnd(KEY_LENGTH, '\0'));
+    return new SymmetricState(crypto, name, name).mixHash(prologue).mixHash(responderKey);
+  }
+
+  /** The copy has no cipher key before its first `mixKey`. */
+  copy(): SymmetricState {
+    return new SymmetricState(this.#crypto, this.#chainingKey, this.#hash);
+  }
+
+  mixHash(data: Uint8Array): this {
+    this.#hash = this.#crypto.sha256(joined(this.#hash, data));
+    return this;
+  }
+
+  mixKey(secret: Uint8Array | undefined): this | undefined {
+    if (secret === undefined) {
+      return undefined;
+    }
+    [this.#chainingKey, this.#key] = this.#hkdf(secret);
+    secret.fill(0);
+    return this;
+  }
+
+  encryptAndHash(plain: Uint8Array): Uint8Array {
+    const sealed = this.#crypto.encrypt(this.#key, 0, this.#hash, plain);
+    this.mixHash(sealed);
+    return sealed;
+  }
+
+  decryptAndHash(sealed: Uint8Array): Uint8Array | undefined {
+    const plain = this.#crypto.decrypt(this.#key, 0, this.#hash, sealed);
+    this.mixHash(sealed);
+    return plain;
+  }
+
+  split(): [Uint8Array, Uint8Array] {
+    return this.#hkdf(new Uint8Array(0));
+  }
+
+  #hkdf(input: Uint8Array): [Uint8Array, Uint8Array] {
+    const crypto = this.#crypto;
+    const key = crypto.hmac(this.#chainingKey, input);
+    const first = crypto.hmac(key, Uint8Array.of(1));
+    const second = crypto.hmac(key, joined(first, Uint8Array.of(2)));
+    key.fill(0);
+    return [first, second];
+  }
+}

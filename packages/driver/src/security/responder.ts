@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer. */
+import { hasMac, putMac } from './flood-guard.ts';
+import type { Initiator } from './initiator.ts';
+import { fingerprintOf } from './key-text.ts';
+import type { OwnKey } from './keyring.ts';
+import { SESSIONS_PER_KEY } from './limits.ts';
+import { type Link, socketAddress } from './link.ts';
+import type { LinkTable } from './link-table.ts';
+import { type ReceivedInitiation, readInitiation } from './noise.ts';
+import { prologueOf } from './security-context.ts';
+import type { SessionFacts } from './session.ts';
+import {
+  decodeOffer,
+  encodeAnswer,
+  getInt32,
+  HEADER_LENGTH,
+  header,
+  hostOf,
+  hostText,
+  INITIATION_MAC1_OFFSET,
+  IPV4_HOST,
+  joined,
+  Kind,
+  MAC_LENGTH,
+  type Offer,
+  RESPONSE_MAC1_OFFSET,
+} from './wire.ts';
+
+/** 0.0.0.0 and `::`. */
+const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
+const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
+
+export class Responder {
+  readonly #table: LinkTable;
+  readonly #initiator: Initiator;
+
+  constructor(table: LinkTable, initiator: Initiator) {
+    this.#table = table;
+    this.#initiator = initiator;
+  }
+
+  onInitiation(datagram: Uint8Array, address: string, port: number): void {
+    const { context } = this.#table;
+    const { own } = context.keyring;
+    if (own === undefined || !this.#mayRead(datagram, own, address, port)) {
+      return;
+    }
+    const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH));
+    const message = datagram.subarray(HEADER_LENGTH, INITIATION_MAC1_OFFSET);
+    const initiation = readInitiation(context.crypto, own.pair, prologue, message);
+    if (initiation === undefined) {
+      context.counters.forged.increment();
+      return;
+    }
+    const peer = context.keyring.find(initiation.remoteKey);
+    if (peer === undefined) {
+      context.refuse('unknownKey', `key=${fingerprintOf(context.crypto, initiation.remoteKey)} address=${address}`);
+      return;
+    }
+    this.#answer(initiation, { own, peer, remoteIndex: getInt32(datagram, 0), address: socketAddress(address, port) });
+  }
+
+  #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
+    const { crypto, counters, explanations, guard, nowMs } = this.#table.context;
+    if (this.#initiator.pending.has(getInt32(datagram, 0))) {
+      counters.replayed.increment(); // reflected
+      return false;
+    }
+    const isForOwnKey = hasMac(crypto, own.peer.macKey, datagram, INITIATION_MAC1_OFFSET);
+    explanations.noteInitiation(address, port, isForOwnKey, nowMs);
+    if (!isForOwnKey) {
+      counters.otherKey.increment();
+      return false;
+    }
+    const verdict = guard.admit(datagram, address, port, nowMs);
+    if (verdict === 'send-cookie') {
+      const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
+      this.#table.send(reply, reply.length, socketAddress(address, port));
+    }
+    if (verdict !== 'read') {
+      counters.throttled.increment();
+    }
+    return verdict === 'read';
+  }
+
+  #answer(initiation: ReceivedInitiation, origin: Origin): void {
+    const table = this.#table;
+    const { context } = table;
+    const { peer, address, remoteIndex } = origin;
+    const offer = decodeOffer(initiation.payload);
+    const renews = this.#renewedLink(offer, origin);
+    if (!this.#isAcceptable(offer, origin, renews)) {
+      return;
+    }
+    const index = table.newIndex(this.#initiator.pending);
+    const response = initiation.respond(encodeAnswer({ index, sendsForClients: table.sendsForClients(peer) }));
+    if (response === undefined) {
+      context.counters.forged.increment();
+      return;
+    }
+    const peerSendsForClients = offer.sendsForClients;
+    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, renews, createdMs: context.nowMs };
+    table.addSession(facts, response.keys);
+    const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
+    putMac(context.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
+    table.send(datagram, datagram.length, address);
+  }
+
+  #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {
+    const { context, policy } = this.#table;
+    const who = `key=${peer} address=${address.address}`;
+    const host = renews?.host ?? hostOf(address.address);
+    const refusal =
+      peer.sessionCount >= SESSIONS_PER_KEY
+        ? `its key has ${SESSIONS_PER_KEY} sessions`
+        : context.keyring.refusal(peer, policy.audience, host, offer.sendsForClients);
+    if (refusal !== undefined) {
+      context.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
+      return false;
+    }
+    if (renews === undefined && !this.#isTarget(offer, own)) {
+      context.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
+      return false;
+    }
+    const age = peer.timestamps.accept(offer.timestamp);
+    if (age !== 'fresh') {
+      context.counters.replayed.increment();
+    }
+    if (age === 'too-old') {
+      context.explain('tooOld', who);
+    }
+    return age === 'fresh';
+  }
+
+  /** Indexes are no secret. So a peer must have the key of the session or, after it has changed its key, the address. */
+  #renewedLink({ previousIndex }: Offer, { peer, address }: Origin): Link | undefined {
+    const previous = this.#table.sessions.get(previousIndex);
+    const link = previous?.link;
+    const isThere = link?.address.address === address.address && link.address.port === address.port;
+    return previous?.facts.peer === peer || isThere ? link : undefined;
+  }
+
+  /**
+   * Whether the initiator means this socket. Otherwise somebody on the network could connect it to another member than the one it has
+   * addressed, without having any key.
+   */
+  #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
+    const { socket, context } = this.#table;
+    const boundHost = hostOf(socket.localAddress?.address ?? '');
+    const isLocal = LOOPBACK_HOST.test(targetHost) || ANY_HOST.test(targetHost) || context.hasInterface(targetHost);
+    if (!isLocal && targetHost !== boundHost) {
+      return own.peer.hosts.includes(targetHost); // translated, perhaps with its port
+    }
+    const isBoundThere = targetHost === boundHost || ANY_HOST.test(boundHost) || ANY_HOST.test(targetHost);
+    return isBoundThere && targetPort === socket.localAddress?.port;
+  }
+}
+
+type Origin = Pick<SessionFacts, 'own' | 'peer' | 'remoteIndex' | 'address'>;

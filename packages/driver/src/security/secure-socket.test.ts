@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Secure sockets on a simulated network, with an attacker who sees, drops and forges datagrams. */
+import type { SocketAddress } from '@aeron/core/internal';
+import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
+import { putMac } from './flood-guard.ts';
+import { Peer } from './keyring.ts';
+import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
+import { Session } from './session.ts';
+import { bytesOf, header, INITIATION_LENGTH, INITIATION_MAC1_OFFSET, joined, Kind, kindOf } from './wire.ts';
+
+const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.9.9.9', port: 999 };
+
+function pair(seed = 1, aOptions?: EndOptions, bOptions?: EndOptions) {
+  const scene = new SecureScene(seed);
+  const keys = { a: scene.key('a'), b: scene.key('b') };
+  const a = scene.open('a', [keys.a, keys.b], aOptions);
+  const b = scene.open('b', [keys.b, keys.a], bOptions);
+  return { scene, tap: scene.tap, keys, a, b };
+}
+
+function connected(seed = 1) {
+  const parts = pair(seed);
+  parts.a.send('hello', parts.b.address);
+  parts.scene.elapse(5);
+  expect(parts.b.received.splice(0)).toEqual(['hello']);
+  return parts;
+}
+
+const kind = ({ content }: SeenDatagram): number => kindOf(content, 0, content.length);
+const sentBy = ({ tap }: SecureScene, { address }: SocketAddress) =>
+  tap.seen.filter(({ source }) => source.address === address);
+
+describe('a session', () => {
+  it('carries datagrams in both directions, 32 bytes longer and unreadable', () => {
+    const { scene, tap, a, b } = connected();
+    b.send('a secret answer', a.address);
+    scene.elapse(2);
+    expect([a.received, a.sources]).toEqual([['a secret answer'], ['10.0.0.2:4000']]);
+    expect(tap.seen.at(-1)?.content.length).toBe('a secret answer'.length + 32);
+    expect(tap.seen.filter(({ content }) => /hello|secret/.test(Buffer.from(content).toString('latin1')))).toEqual([]);
+  });
+
+  it('sends a run that is longer than its buffer', () => {
+    const { scene, a, b } = connected();
+    const texts = ['p', 'q', 'r'].map((letter) => letter.repeat(60_000));
+    const lengths = Int32Array.from(texts, ({ length }) => length);
+    expect(a.socket.sendRun(bytesOf(`-${texts.join('')}`), 1, lengths, 3, b.address)).toBe(3);
+    scene.elapse(10);
+    expect(b.received.map((text, i) => text === texts[i])).toEqual([true, true, true]);
+  });
+
+  it('is renewed every two minutes without a loss, and old keys are erased', () => {
+    const { scene, a, b } = connected();
+    scene.elapse(400_000, () => a.send('x', b.address), 100);
+    expect(b.received.length).toBe(4000);
+    expect([a.counts.handshakes, a.sessionCount, b.sessionCount]).toEqual([4, 2, 2]);
+    scene.elapse(181_000, undefined, 1000);
+    expect([a.counts.handshakes, a.sessionCount, b.sessionCount]).toEqual([4, 0, 0]);
+  });
+
+  it('is renewed after its share of datagrams, and never wraps its counter', () => {
+    const seal = jest.spyOn(Session.prototype, 'seal');
+    const { scene, tap, a, b } = connected();
+    const sessionOfA = (): Session => {
+      a.send('x', b.address);
+      return seal.mock.contexts.at(-1) as Session;
+    };
+    sessionOfA().counter = REKEY_AFTER_DATAGRAMS;
+    scene.elapse(20);
+    expect(a.counts.handshakes).toBe(2);
+    sessionOfA().counter = LAST_COUNTER;
+    const before = tap.seen.length;
+    a.send('waits', b.address);
+    expect(tap.seen.slice(before).map(kind)).toEqual([Kind.INITIATION]);
+    scene.elapse(5);
+    expect(b.received).toEqual(['x', 'x', 'waits']);
+    seal.mockRestore();
+  });
+
+  it.each([
+    ['is killed', 1200],
+    ['closes its socket', 20],
+  ])('comes back after the peer %s', (how, limitMs) => {
+    const { scene, keys, a, b } = connected();
+    if (how !== 'is killed') {
+      b.socket.close();
+    }
+    scene.kill(b);
+    const again = scene.open('b', [keys.b, keys.a]);
+    scene.elapse(limitMs, () => a.send('x', b.address), 10);
+    scene.elapse(5);
+    expect(again.received.length).toBeGreaterThan(0);
+  });
+
+  it('comes back after a restart with a clock that was set back', () => {
+    const { scene, keys, a, b } = connected();
+    scene.kill(a);
+    scene.world.host('a').setClockBy(-3_600_000);
+    scene.open('a', [keys.a, keys.b]).send('again', b.address);
+    scene.elapse(5);
+    expect(b.received).toEqual(['again']);
+  });
+
+  it('works if both ends begin at once, on a bad network', () => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const { scene, a, b } = pair(seed);
+      scene.world.network.setDefaultLink({ lossRate: 0.3, duplicateRate: 0.3, reorderRate: 0.3, delayNs: 40e6 });
+      let count = 0;
+      scene.elapse(5000, () => [a.send(`${++count}`, b.address), b.send(`${count}`, a.address)], 20);
+      for (const { received } of [a, b]) {
+        expect(received.length).toBeGreaterThan(50);
+        expect(new Set(received).size).toBe(received.length);
+      }
+    }
+  });
+
+  it('follows the peer only on its latest authentic datagram', () => {
+    const { scene, tap, a, b } = connected();
+    const targetOfB = (): SocketAddress | undefined => {
+      scene.elapse(2);
+      b.send('x', a.address);
+      return tap.seen.at(-1)?.target;
+    };
+    const elsewhere = { ...ELSEWHERE, address: scene.world.host('c').addresses[0] ?? '' };
+    tap.onDatagram = () => 'drop';
+    const [older, newer] = ['1', '2'].map((text) => {
+      a.send(text, b.address);
+      return tap.seen.at(-1);
+    }) as [SeenDatagram, SeenDatagram];
+    tap.inject({ ...newer, source: elsewhere, content: newer.content.map((byte, i) => (i === 16 ? ~byte : byte)) });
+    expect(targetOfB()).toEqual(a.address);
+    tap.inject({ ...newer, source: elsewhere });
+    expect(targetOfB()).toEqual(elsewhere);
+    tap.inject(newer);
+    tap.inject(older);
+    expect(targetOfB()).toEqual(elsewhere);
+    tap.onDatagram = () => 'pass';
+    a.send('3', b.address);
+    expect(targetOfB()).toEqual(a.address);
+    expect([b.received, [...new Set(b.sources)]]).toEqual([['2', '1', '3'], ['10.0.0.1:4000']]);
+  });
+});
+
+describe('bad datagrams', () => {
+  it('are counted, and get no answer', () => {
+    const { scene, tap, a, b } = connected();
+    scene.elapse(300);
+    const [initiation, data] = [Kind.INITIATION, Kind.DATA].map((wanted) =>
+      sentBy(scene, a.address).find((each) => kind(each) === wanted),
+    ) as [SeenDatagram, SeenDatagram];
+    const before = { ...b.counts };
+    const seenCount = tap.seen.length;
+    const contents = [
+      initiation.content,
+      data.content,
+      data.content.map((byte, i) => (i === 8 ? 9 : byte)),
+      data.content.subarray(0, 31),
+      data.content.map((byte, i) => (i === 0 ? ~byte : byte)),
+      new Uint8Array(40),
+    ];
+    for (const content of contents) {
+      tap.inject({ ...data, content });
+    }
+    scene.elapse(1000);
+    expect(b.counts).toEqual({ ...before, replayed: 2, forged: 2, sessionless: 1, plain: 1 });
+    expect([b.received, b.sessionCount, tap.seen.length]).toEqual([[], 1, seenCount]);
+    expect(b.errors).toEqual([
+      expect.stringMatching(/^a peer sends without security.*address=10.0.0.1 localPort=4000/),
+    ]);
+  });
+
+  it('do not make a socket talk to itself', () => {
+    const { scene, tap, a, b } = pair();
+    tap.onDatagram = ({ content, source, target }) => {
+      tap.inject({ content, source: target, target: source });
+      return 'drop';
+    };
+    scene.elapse(2000, () => a.send('x', b.address), 10);
+    expect([a.received, a.sessionCount, a.counts.replayed > 0]).toEqual([[], 0, true]);
+  });
+
+  it('from a capture deliver nothing after a restart', () => {
+    const { scene, tap, keys, a, b } = connected();
+    scene.kill(a);
+    scene.kill(b);
+    const ends = [scene.open('a', [keys.a, keys.b]), scene.open('b', [keys.b, keys.a])];
+    for (const datagram of [...tap.seen, ...tap.seen]) {
+      tap.inject(datagram);
+      scene.elapse(2);
+    }
+    scene.elapse(3100);
+    expect(
+      ends.map(({ received, sessionCount, counts }) => [received.length, sessionCount, counts.handshakes]),
+    ).toEqual([
+      [0, 0, 0],
+      [0, 0, 0],
+    ]);
+  });
+
+  it.each(['host', 'port'])('do not connect a socket to another %s than it has named', (other) => {
+    const scene = new SecureScene();
+    const [ka, kb, kc] = ['a', 'b', 'c'].map((name) => scene.key(name)) as [never, never, never];
+    const a = scene.open('a', [ka, kb, kc]);
+    const b = scene.open('b', [kb, ka]);
+    const c = other === 'host' ? scene.open('c', [kc, ka]) : scene.open('b', [kb, ka], { port: 4001 });
+    scene.tap.onDatagram = (datagram) => {
+      scene.tap.inject(datagram.source.address === a.address.address ? { ...datagram, target: c.address } : datagram);
+      return 'drop';
+    };
+    scene.elapse(500, () => a.send('x', b.address), 10);
+    expect([c.received, c.sessionCount]).toEqual([[], 0]);
+    expect(c.errors[0]).toMatch(/sent to another address.*sentTo=10.0.0.2 port=4000/);
+  });
+
+  it('in a flood take bounded work, and neither stop a session nor a new peer', () => {
+    const { scene, tap, keys, a, b } = connected();
+    const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
+    const { crypto, keyring } = b.security.context;
+    const agree = jest.spyOn(keyring.own?.pair as { agree(key: Uint8Array): unknown }, 'agree');
+    const { macKey } = new Peer(crypto, keys.b.key);
+    let count = 0;
+    scene.elapse(500, () => {
+      for (let i = 0; i < 10; i++) {
+        const content = joined(header(Kind.INITIATION, ++count), crypto.randomBytes(INITIATION_LENGTH - 8));
+        putMac(crypto, macKey, content, INITIATION_MAC1_OFFSET);
+        tap.inject({ content, source: { ...ELSEWHERE, port: 1 + count }, target: b.address });
+      }
+      a.send('old', b.address);
+      if (count === 2500) {
+        late.send('new', b.address);
+      }
+    });
+    expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + OPEN_RATE / 2 + 10);
+    expect([b.received.length, b.received.includes('new'), b.sessionCount]).toEqual([501, true, 2]);
+    expect(tap.seen.some((each) => kind(each) === Kind.COOKIE && each.target.port === 4001)).toBe(true);
+  });
+
+  it('from many addresses fill no error log', () => {
+    const { scene, tap, b } = pair();
+    for (let i = 0; i < 200; i++) {
+      tap.inject({ content: new Uint8Array(32), source: { ...ELSEWHERE, address: `10.9.9.${i}` }, target: b.address });
+      scene.elapse(1);
+    }
+    expect([b.counts.plain, b.errors.length]).toEqual([200, 17]);
+  });
+});
+
+describe('keys', () => {
+  it('that one side lacks are explained on both sides', () => {
+    const { scene, keys, a, b } = pair();
+    const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 50);
+    b.setKeys(keys.b);
+    tryFor(11_000);
+    expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
+    expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
+    b.setKeys(scene.key('unexpected'), keys.a);
+    tryFor(7000);
+    expect(b.errors[1]).toMatch(/does not expect the key of this driver/);
+    expect([b.received, sentBy(scene, b.address)]).toEqual([[], []]);
+  });
+
+  it('of clients work at neither end of a channel for members', () => {
+    const { scene, keys, a, b } = pair();
+    a.setKeys(keys.a, { ...keys.b, role: 'client' });
+    scene.elapse(1000, () => [a.send('x', b.address), b.send('x', a.address)], 10);
+    expect([a.received, b.received, a.sessionCount]).toEqual([[], [], 0]);
+    expect(a.errors[0]).toMatch(/it is a client, and the channel is for members.*key=b /);
+  });
+
+  it('of clients are found among many', () => {
+    const { scene, keys, a, b } = pair(1, { audience: 'clients', isPublisher: true });
+    const others = Array.from({ length: 100 }, (_, i) => scene.key(`other${i}`, 'client'));
+    a.setKeys(keys.a, { ...keys.b, role: 'client' }, ...others);
+    scene.elapse(20);
+    a.send('x', b.address);
+    scene.elapse(300);
+    expect([b.received, b.errors, b.counts.otherKey > 99]).toEqual([['x'], [], true]);
+  });
+
+  it.each([
+    ['members', 0],
+    ['replies', 2],
+  ] as const)('of a member that publishes for clients reach security=%s %i times', (audience, count) => {
+    const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true }, { audience });
+    b.send('subscribe', a.address);
+    scene.elapse(10);
+    a.send('x', b.address);
+    scene.elapse(10);
+    expect(a.received.length + b.received.length).toBe(count);
+  });
+
+  it('with addresses work only there, and keep other keys away', () => {
+    const { scene, keys, a, b } = pair();
+    const arrives = (): boolean => {
+      scene.elapse(20);
+      scene.elapse(700, () => a.send('x', b.address), 10);
+      return b.received.splice(0).length > 0;
+    };
+    a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.7'] });
+    expect(arrives()).toBe(false);
+    a.setKeys(keys.a, keys.b, scene.key('c', 'member', ['10.0.0.2']));
+    expect(arrives()).toBe(false);
+    a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.2'] });
+    expect(arrives()).toBe(true);
+  });
+
+  it('work behind a translated address once the driver lists it', () => {
+    const { scene, tap, keys, a, b } = pair();
+    const outside = { ...ELSEWHERE, address: scene.world.host('router').addresses[0] ?? '' };
+    tap.onDatagram = (datagram) => {
+      tap.inject(
+        datagram.target.port === outside.port ? { ...datagram, target: b.address } : { ...datagram, source: outside },
+      );
+      return 'drop';
+    };
+    b.setKeys(keys.b, keys.a, { ...keys.b, addresses: [outside.address] });
+    scene.elapse(20);
+    a.send('x', outside);
+    scene.elapse(5);
+    expect(b.received).toEqual(['x']);
+  });
+
+  it.each(['a', 'b'] as const)('of %s rotate without a loss, and stop working when they are revoked', (name) => {
+    const parts = connected();
+    const { scene, keys, a, b } = parts;
+    const otherName = name === 'a' ? 'b' : 'a';
+    const [rotating, other, next] = [parts[name], parts[otherName], scene.key('next')];
+    const talk = () => scene.elapse(100, () => [a.send('x', b.address), b.send('x', a.address)]);
+    other.setKeys(keys[otherName], keys[name], next);
+    talk();
+    rotating.setKeys(next, keys[otherName]);
+    talk();
+    other.setKeys(keys[otherName], next);
+    talk();
+    expect([a.received.length, b.received.length]).toEqual([300, 300]);
+    other.setKeys(keys[otherName]);
+    scene.elapse(20);
+    talk();
+    expect([a.received.length, b.received.length, other.sessionCount]).toEqual([300, 300, 0]);
+  });
+});

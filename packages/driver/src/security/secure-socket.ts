@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A datagram socket that seals all that it sends, and delivers only what a trusted peer has sealed. Without a session it behaves like a
+ * network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered without security.
+ *
+ * @hot
+ */
+import type { DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import { Initiator } from './initiator.ts';
+import type { Peer } from './keyring.ts';
+import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
+import { type Link, NEVER, socketAddress } from './link.ts';
+import type { LinkTable } from './link-table.ts';
+import { Responder } from './responder.ts';
+import type { SecurityContext } from './security-context.ts';
+import type { Session } from './session.ts';
+import {
+  COOKIE_LENGTH,
+  COUNTER_OFFSET,
+  DATA_OFFSET,
+  getInt32,
+  HEADER_LENGTH,
+  isInitiation,
+  Kind,
+  kindOf,
+  MARK_OFFSET,
+  RESPONSE_LENGTH,
+  SECURITY_OVERHEAD,
+} from './wire.ts';
+
+/** A poll goes on behind this many datagrams that are not delivered. Otherwise each of them would take the place of a real one. */
+const SKIPPED_MAX = 64;
+
+export class SecureSocket implements DatagramSocket {
+  readonly #socket: DatagramSocket;
+  readonly #context: SecurityContext;
+  readonly #table: LinkTable;
+  readonly #initiator: Initiator;
+  readonly #responder: Responder;
+  /** Callers pass the same address objects again and again. */
+  readonly #linksByTarget = new WeakMap<SocketAddress, Link>();
+  #handler: DatagramHandler | undefined = undefined;
+  #arrivedCount = 0;
+  #deliveredCount = 0;
+  #openedCount = 0;
+
+  constructor(table: LinkTable) {
+    this.#socket = table.socket;
+    this.#context = table.context;
+    this.#table = table;
+    this.#initiator = new Initiator(table);
+    this.#responder = new Responder(table, this.#initiator);
+  }
+
+  get state(): DatagramSocket['state'] {
+    return this.#socket.state;
+  }
+
+  get error(): Error | undefined {
+    return this.#socket.error;
+  }
+
+  get localAddress(): SocketAddress | undefined {
+    return this.#socket.localAddress;
+  }
+
+  get isReconnecting(): boolean {
+    return this.#socket.isReconnecting;
+  }
+
+  get reconnectError(): Error | undefined {
+    return this.#socket.reconnectError;
+  }
+
+  get receiveBufferLength(): number {
+    return this.#socket.receiveBufferLength;
+  }
+
+  get sendBufferLength(): number {
+    return this.#socket.sendBufferLength;
+  }
+
+  get droppedCount(): number {
+    return this.#socket.droppedCount;
+  }
+
+  get runLimit(): number {
+    return Math.min(this.#socket.runLimit, this.#context.sealedLengths.length);
+  }
+
+  get burstLength(): number {
+    return this.#socket.burstLength;
+  }
+
+  /** @returns number of bytes that were delivered or dropped. Dropping is work, too. */
+  poll(handler: DatagramHandler, context: number, limit: number): number {
+    this.#handler = handler;
+    this.#arrivedCount = 0;
+    this.#deliveredCount = 0;
+    this.#openedCount = 0;
+    let bytesReceived = 0;
+    for (;;) {
+      const wanted = limit - this.#deliveredCount;
+      const arrivedBefore = this.#arrivedCount;
+      bytesReceived += this.#socket.poll(this.#onDatagram, context, wanted);
+      const isEmpty = this.#arrivedCount - arrivedBefore < wanted;
+      if (isEmpty || this.#deliveredCount >= limit || this.#arrivedCount - this.#deliveredCount >= SKIPPED_MAX) {
+        return bytesReceived - this.#openedCount * SECURITY_OVERHEAD;
+      }
+    }
+  }
+
+  send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number {
+    if (this.#socket.state !== 'open') {
+      return 0;
+    }
+    const link = this.#use(target);
+    const session = link.current;
+    if (session === undefined || !session.canSeal(1)) {
+      this.#stage(link, source, offset, length);
+      return length;
+    }
+    const { sealed } = this.#context;
+    session.seal(source, offset, length, sealed, 0);
+    return this.#socket.send(sealed, 0, length + SECURITY_OVERHEAD, link.address) === 0 ? 0 : length;
+  }
+
+  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+    if (this.#socket.state !== 'open') {
+      return 0;
+    }
+    const link = this.#use(target);
+    const session = link.current;
+    if (session === undefined || !session.canSeal(count)) {
+      this.#stageRun(link, source, offset, lengths, count);
+      return count;
+    }
+    const { sealed, sealedLengths } = this.#context;
+    let sentCount = 0;
+    let from = offset;
+    while (sentCount < count) {
+      let partCount = 0;
+      let at = 0;
+      do {
+        const length = lengths[sentCount + partCount] as number;
+        session.seal(source, from, length, sealed, at);
+        sealedLengths[partCount++] = length + SECURITY_OVERHEAD;
+        from += length;
+        at += length + SECURITY_OVERHEAD;
+      } while (
+        sentCount + partCount < count &&
+        partCount < sealedLengths.length &&
+        at + (lengths[sentCount + partCount] as number) + SECURITY_OVERHEAD <= sealed.length
+      );
+      const accepted = this.#socket.sendRun(sealed, 0, sealedLengths, partCount, link.address);
+      sentCount += accepted;
+      if (accepted < partCount) {
+        break;
+      }
+    }
+    return sentCount;
+  }
+
+  /** @cold */
+  reconnect(target: SocketAddress): void {
+    this.#table.close();
+    this.#table.connected = target;
+    this.#socket.reconnect(target);
+  }
+
+  /** @cold */
+  close(): void {
+    this.#table.close();
+    this.#initiator.pending.clear();
+    this.#socket.close();
+  }
+
+  /** The peer with which the socket has a session. @cold */
+  peerAt(address: SocketAddress): Peer | undefined {
+    return this.#linksByTarget.get(address)?.current?.facts.peer;
+  }
+
+  /** @cold */
+  onTick(hasNewKeys: boolean): void {
+    const { nowMs } = this.#context;
+    if (hasNewKeys) {
+      this.#table.onKeysChanged();
+    }
+    this.#table.onTick(nowMs);
+    this.#initiator.onTick(nowMs);
+  }
+
+  /** Finds the link of a datagram that is about to be sent. */
+  #use(target: SocketAddress | undefined): Link {
+    const address = this.#table.connected ?? target ?? throwNoTarget();
+    const known = this.#linksByTarget.get(address);
+    const link = known === undefined || known.isClosed ? this.#find(address) : known;
+    const { nowMs } = this.#context;
+    link.lastUseMs = nowMs;
+    link.owedSinceMs = NEVER;
+    if (link.unansweredSinceMs === NEVER) {
+      link.unansweredSinceMs = nowMs;
+    }
+    return link;
+  }
+
+  /** @cold */
+  #find(address: SocketAddress): Link {
+    const link = this.#table.linkTo(address, true);
+    this.#linksByTarget.set(address, link);
+    return link;
+  }
+
+  /** @cold */
+  #stage(link: Link, source: Uint8Array, offset: number, length: number): void {
+    link.stage(source, offset, length, this.#context.nowMs);
+    this.#initiator.advance(link);
+  }
+
+  /** A link without a session can get a whole stream, if other destinations have one. It is not worth copying. @cold */
+  #stageRun(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
+    let at = offset;
+    for (let i = 0; i < count && link.staged.length < STAGED_MAX; i++) {
+      link.stage(source, at, lengths[i] as number, this.#context.nowMs);
+      at += lengths[i] as number;
+    }
+    this.#initiator.advance(link);
+  }
+
+  readonly #onDatagram: DatagramHandler = (bytes, offset, length, address, port, context) => {
+    this.#arrivedCount++;
+    if (length < SECURITY_OVERHEAD || kindOf(bytes, offset, length) !== Kind.DATA) {
+      this.#onOther(bytes, offset, length, address, port);
+      return;
+    }
+    const link = this.#open(bytes, offset, length, address, port);
+    if (link !== undefined && length > SECURITY_OVERHEAD) {
+      const { nowMs, opened } = this.#context;
+      link.lastUseMs = nowMs;
+      if (link.owedSinceMs === NEVER) {
+        link.owedSinceMs = nowMs;
+      }
+      this.#deliveredCount++;
+      this.#handler?.(opened, 0, length - SECURITY_OVERHEAD, link.name.address, link.name.port, context);
+    }
+  };
+
+  /** Decrypts into `opened`. Nothing changes unless the datagram is authentic and new. @returns its link if so. */
+  #open(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
+    const { counters, opened } = this.#context;
+    const session = this.#table.sessions.get(getInt32(bytes, offset));
+    if (session === undefined) {
+      counters.sessionless.increment();
+      return undefined;
+    }
+    const { window } = session;
+    const counter = getInt32(bytes, offset + COUNTER_OFFSET);
+    const isInRange = counter >= 0 && counter <= LAST_COUNTER && getInt32(bytes, offset + COUNTER_OFFSET + 4) === 0;
+    if (isInRange && !window.isFresh(counter)) {
+      counters.replayed.increment();
+      return undefined;
+    }
+    if (!isInRange || !session.opener.open(counter, bytes, offset + DATA_OFFSET, length - DATA_OFFSET, opened)) {
+      counters.forged.increment();
+      return undefined;
+    }
+    if (counter === LAST_COUNTER) {
+      this.#onLast(session);
+      return undefined;
+    }
+    const isLatest = counter > window.highest;
+    window.accept(counter);
+    this.#openedCount++;
+    const link = session.link ?? this.#table.establish(session);
+    link.unansweredSinceMs = NEVER;
+    if (isLatest && session === link.current && (link.address.port !== port || link.address.address !== address)) {
+      link.address = socketAddress(address, port);
+    }
+    return link;
+  }
+
+  /** Datagrams that were sent earlier can still arrive, so the session only stops sending. @cold */
+  #onLast(session: Session): void {
+    const { link } = session;
+    if (session.hasEnded) {
+      this.#context.counters.replayed.increment();
+    }
+    session.hasEnded = true;
+    if (link?.current === session) {
+      link.current = undefined;
+      link.unansweredSinceMs = NEVER;
+    }
+  }
+
+  /** @cold */
+  #onOther(bytes: Uint8Array, offset: number, length: number, address: string, port: number): void {
+    const context = this.#context;
+    const kind = kindOf(bytes, offset, length);
+    if (isInitiation(bytes, offset, length)) {
+      this.#responder.onInitiation(bytes.subarray(offset, offset + length), address, port);
+    } else if (kind === Kind.RESPONSE && length === RESPONSE_LENGTH) {
+      this.#initiator.onResponse(bytes.subarray(offset, offset + length), address, port);
+    } else if (kind === Kind.COOKIE && length === COOKIE_LENGTH) {
+      this.#initiator.onCookie(bytes.subarray(offset, offset + length));
+    } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
+      context.counters.plain.increment();
+      context.explain('plain', `address=${address} localPort=${this.localAddress?.port}`);
+    } else {
+      context.counters.forged.increment();
+    }
+  }
+}
+
+function throwNoTarget(): never {
+  throw new Error('a socket that is not connected needs a target address');
+}

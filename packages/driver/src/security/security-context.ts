@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the secure sockets of one agent share. */
+import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { Explanations, type Topic } from './explanations.ts';
+import { FloodGuard, TokenBucket } from './flood-guard.ts';
+import { Keyring } from './keyring.ts';
+import { GUESS_RATE } from './limits.ts';
+import type { SharedKeys } from './shared-keys.ts';
+import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
+
+/** Room for 64 datagrams of the default length, and for the longest one. */
+const SEALED_LENGTH = 128 * 1024;
+const OPENED_LENGTH = 65_536;
+const RUN_LIMIT = 64;
+const INTERFACES_LIFETIME_MS = 1000;
+
+export type SecurityCounters = Readonly<
+  Record<keyof typeof SECURITY_COUNTERS, Pick<AtomicCounter, 'increment' | 'set'>>
+>;
+
+export interface SecurityParts {
+  readonly platform: Pick<Platform, 'clock' | 'cryptography' | 'datagrams'>;
+  readonly sharedKeys: SharedKeys;
+  readonly counters: SecurityCounters;
+  readonly isPortable: boolean;
+  readonly onError: (error: Error) => void;
+}
+
+/** Binds the version of the protocol and the header of the initiation to the handshake. */
+export function prologueOf(header: Uint8Array): Uint8Array {
+  return joined(bytesOf('aeron-ts udp 1'), header);
+}
+
+export class SecurityContext {
+  readonly crypto: Cryptography;
+  readonly keyring: Keyring;
+  readonly sharedKeys: SharedKeys;
+  readonly counters: SecurityCounters;
+  readonly explanations: Explanations;
+  readonly guard: FloodGuard;
+  readonly guesses = new TokenBucket(GUESS_RATE);
+  readonly createAead: (key: Uint8Array) => Aead;
+  /** Datagrams on their way out and in. They are valid during one call. */
+  readonly sealed = new Uint8Array(SEALED_LENGTH);
+  readonly sealedLengths = new Int32Array(RUN_LIMIT);
+  readonly opened = new Uint8Array(OPENED_LENGTH);
+  /** Monotonic time of the duty cycle. Never negative. */
+  nowMs = 0;
+  readonly #platform: SecurityParts['platform'];
+  readonly #startNs: number;
+  #lastTimestamp = 0;
+  #hosts: readonly string[] = [];
+  #hostsMs = Number.NEGATIVE_INFINITY;
+
+  constructor({ platform, sharedKeys, counters, isPortable, onError }: SecurityParts) {
+    const crypto = platform.cryptography;
+    this.crypto = crypto;
+    this.keyring = new Keyring(crypto);
+    this.sharedKeys = sharedKeys;
+    this.counters = counters;
+    this.explanations = new Explanations(onError);
+    this.guard = new FloodGuard(crypto);
+    this.createAead = (key) => crypto.aead(key, isPortable);
+    this.#platform = platform;
+    this.#startNs = platform.clock.nanoTime();
+  }
+
+  readClock(): void {
+    this.nowMs = Math.floor((this.#platform.clock.nanoTime() - this.#startNs) / NS_PER_MS);
+  }
+
+  /** Rises, also if the clock is set back. The random microseconds keep agents apart that share a key. */
+  nextTimestamp(): number {
+    const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
+    const epochMs = Math.floor(this.#platform.clock.epochMs());
+    this.#lastTimestamp = Math.max(this.#lastTimestamp + 1, epochMs * 1000 + microseconds);
+    return this.#lastTimestamp;
+  }
+
+  hasInterface(host: string): boolean {
+    if (this.nowMs - this.#hostsMs >= INTERFACES_LIFETIME_MS) {
+      this.#hostsMs = this.nowMs;
+      this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => hostOf(address));
+    }
+    return this.#hosts.includes(host);
+  }
+
+  explain(topic: Topic, details: string): void {
+    this.explanations.explain(topic, this.nowMs, details);
+  }
+
+  refuse(topic: Topic, details: string): void {
+    this.counters.refused.increment();
+    this.explain(topic, details);
+  }
+}

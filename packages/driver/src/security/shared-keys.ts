@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The keys in memory that all agents of a driver share. It belongs to the process and is no file. The native-resource agent writes it.
+ *
+ *     0 lock   4 version   8 length   16 hints (4 × 4,096)   then the private key and the lines of the peers file
+ *
+ * Nobody waits for the lock. Whoever finds it taken tries again at the next tick.
+ */
+import { KEY_FILE_LENGTH_MAX, type Keys } from './key-files.ts';
+import { formatPeer, parsePeers } from './key-text.ts';
+import { bytesOf } from './wire.ts';
+
+const LOCK = 0;
+const WRITE_COUNT = 1;
+const LENGTH = 2;
+const HINTS = 4;
+const HINT_COUNT = 4096;
+const TEXT_OFFSET = 4 * (HINTS + HINT_COUNT);
+
+export class SharedKeys {
+  readonly memory: SharedArrayBuffer;
+  readonly #words: Int32Array;
+  readonly #text: Uint8Array;
+  #readVersion = 0;
+
+  constructor(memory = new SharedArrayBuffer(TEXT_OFFSET + 2 * KEY_FILE_LENGTH_MAX)) {
+    this.memory = memory;
+    this.#words = new Int32Array(memory, 0, HINTS + HINT_COUNT);
+    this.#text = new Uint8Array(memory, TEXT_OFFSET);
+  }
+
+  /** @returns false if the lock is taken. */
+  write({ privateKey, peers }: Keys): boolean {
+    const words = this.#words;
+    if (Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
+      return false;
+    }
+    const bytes = bytesOf([privateKey, ...peers.map(formatPeer)].join('\n'));
+    this.#text.set(bytes);
+    Atomics.store(words, LENGTH, bytes.length);
+    Atomics.add(words, WRITE_COUNT, 1);
+    Atomics.store(words, LOCK, 0);
+    return true;
+  }
+
+  /** @returns undefined if this object has read them before, or if the lock is taken. */
+  readChanged(): Keys | undefined {
+    const words = this.#words;
+    if (Atomics.load(words, WRITE_COUNT) === this.#readVersion || Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
+      return undefined;
+    }
+    const bytes = this.#text.slice(0, Atomics.load(words, LENGTH));
+    this.#readVersion = Atomics.load(words, WRITE_COUNT);
+    Atomics.store(words, LOCK, 0);
+    const [privateKey = '', ...lines] = new TextDecoder().decode(bytes).split('\n');
+    return { privateKey, peers: parsePeers(lines.join('\n')).peers };
+  }
+
+  /** Notes which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */
+  putHint(host: string, keyId: number): void {
+    Atomics.store(this.#words, hintIndex(host), keyId);
+  }
+
+  hintAt(host: string): number {
+    return Atomics.load(this.#words, hintIndex(host));
+  }
+}
+
+function hintIndex(host: string): number {
+  let hash = 0;
+  for (let i = 0; i < host.length; i++) {
+    hash = Math.imul(hash ^ host.charCodeAt(i), 0x01000193);
+  }
+  return HINTS + ((hash ^ (hash >>> 16)) & (HINT_COUNT - 1));
+}

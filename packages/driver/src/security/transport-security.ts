@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Transport security for the sockets of one agent. It wraps the datagram port, so the protocol code does not know about it. See ADR 120. */
+import { AeronError, type DatagramOptions, type Datagrams } from '@aeron/core/internal';
+import type { ChannelSecurity } from '../media/udp-channel.ts';
+import { TICK_MS } from './limits.ts';
+import { LinkTable } from './link-table.ts';
+import { SecureSocket } from './secure-socket.ts';
+import { SecurityContext, type SecurityParts } from './security-context.ts';
+
+/** The part of the datagram port that opens sockets. */
+export type SocketSource = Pick<Datagrams, 'open'>;
+
+export class TransportSecurity {
+  readonly context: SecurityContext;
+  readonly #datagrams: Datagrams;
+  #sockets: SecureSocket[] = [];
+  #nextTickMs = 0;
+
+  constructor(parts: SecurityParts) {
+    this.context = new SecurityContext(parts);
+    this.#datagrams = parts.platform.datagrams;
+    this.onDutyCycle();
+  }
+
+  /** @param security of the channel; undefined for the default. */
+  sockets(security: ChannelSecurity | undefined, isPublisher: boolean): SocketSource {
+    if (security === 'off') {
+      return this.#datagrams;
+    }
+    return {
+      open: (options: DatagramOptions) => {
+        if (options.multicast !== undefined) {
+          throw new AeronError('SECURITY', MULTICAST_PROBLEM, { category: 'ERROR' });
+        }
+        const policy = { audience: security ?? 'members', isPublisher };
+        const socket = new SecureSocket(
+          new LinkTable(this.context, this.#datagrams.open(options), policy, options.connect),
+        );
+        this.#sockets.push(socket);
+        return socket;
+      },
+    };
+  }
+
+  /** Call it at the start of each duty cycle. */
+  onDutyCycle(): void {
+    const { context } = this;
+    context.readClock();
+    if (context.nowMs >= this.#nextTickMs) {
+      this.#nextTickMs = context.nowMs + TICK_MS;
+      this.#tick();
+    }
+  }
+
+  #tick(): void {
+    const { sharedKeys, keyring, counters, explanations, nowMs } = this.context;
+    const keys = sharedKeys.readChanged();
+    if (keys !== undefined) {
+      keyring.update(keys);
+      counters.trustedKeys.set(keyring.size);
+    }
+    if (this.#sockets.some(isClosed)) {
+      this.#sockets = this.#sockets.filter((socket) => !isClosed(socket));
+    }
+    for (const socket of this.#sockets) {
+      socket.onTick(keys !== undefined);
+    }
+    if (keyring.own !== undefined) {
+      explanations.onTick(nowMs, keyring.own.peer);
+    }
+  }
+}
+
+export const MULTICAST_PROBLEM =
+  'transport security does not support multicast, use a multi-destination channel or add security=off';
+
+function isClosed({ state }: SecureSocket): boolean {
+  return state === 'closed' || state === 'failed';
+}

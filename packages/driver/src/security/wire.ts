@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The datagrams of transport security. Numbers are little-endian. ADR 120 explains the design.
+ *
+ *     header       0 index (4)   4 mark   5 kind   6 zero (2)
+ *     initiation   header with the sender's index    Noise message 1 (128)   mac1 (16)   mac2 (16)
+ *     response     header with the receiver's index  Noise message 2 (56)    mac1 (16)
+ *     cookie       header with the receiver's index  salt (16)               encrypted cookie (32)
+ *     data         header with the receiver's index  counter (8)             encrypted datagram   tag (16)
+ *
+ * The mark is where a frame of Aeron has its version. So no driver without keys takes these datagrams for frames.
+ */
+import { parseIpAddress } from '@aeron/codecs/internal';
+import { AEAD_TAG_LENGTH } from '@aeron/core/internal';
+
+const MARK = 0xae;
+export const Kind = { INITIATION: 1, RESPONSE: 2, COOKIE: 3, DATA: 4 } as const;
+
+export const MARK_OFFSET = 4;
+export const HEADER_LENGTH = 8;
+export const COUNTER_OFFSET = 8;
+export const DATA_OFFSET = 16;
+/** Bytes that sealing adds to a datagram. */
+export const SECURITY_OVERHEAD = DATA_OFFSET + AEAD_TAG_LENGTH;
+
+export const MAC_LENGTH = 16;
+export const INITIATION_MAC1_OFFSET = HEADER_LENGTH + 128;
+export const INITIATION_MAC2_OFFSET = INITIATION_MAC1_OFFSET + MAC_LENGTH;
+export const INITIATION_LENGTH = INITIATION_MAC2_OFFSET + MAC_LENGTH;
+export const RESPONSE_MAC1_OFFSET = HEADER_LENGTH + 56;
+export const RESPONSE_LENGTH = RESPONSE_MAC1_OFFSET + MAC_LENGTH;
+export const COOKIE_SALT_LENGTH = 16;
+export const COOKIE_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + AEAD_TAG_LENGTH;
+
+/** The encrypted payload of an initiation. */
+export interface Offer {
+  /** Microseconds since 1970. It identifies the initiation. */
+  readonly timestamp: number;
+  /** The receiver's index of the session that this one replaces; 0 if there is none. */
+  readonly previousIndex: number;
+  /** Whether clients may have chosen what the socket sends, and to whom. */
+  readonly sendsForClients: boolean;
+  /** Where the initiator has sent it, as `hostOf` writes it. */
+  readonly targetHost: string;
+  readonly targetPort: number;
+}
+
+/** The encrypted payload of a response. */
+export interface Answer {
+  readonly index: number;
+  readonly sendsForClients: boolean;
+}
+
+/** 0 timestamp (8), 8 previous index (4), 12 flag, 13 zero, 14 port (2), 16 address (16). */
+export function encodeOffer(offer: Offer): Uint8Array {
+  const bytes = new Uint8Array(32);
+  const view = viewOf(bytes);
+  view.setBigUint64(0, BigInt(offer.timestamp), true);
+  view.setInt32(8, offer.previousIndex, true);
+  view.setUint8(12, Number(offer.sendsForClients));
+  view.setUint16(14, offer.targetPort, true);
+  bytes.set(offer.targetHost.match(/../g)?.map((digits) => Number.parseInt(digits, 16)) ?? [], 16);
+  return bytes;
+}
+
+export function decodeOffer(bytes: Uint8Array): Offer {
+  const view = viewOf(bytes);
+  return {
+    timestamp: Number(view.getBigUint64(0, true)),
+    previousIndex: view.getInt32(8, true),
+    sendsForClients: view.getUint8(12) !== 0,
+    targetPort: view.getUint16(14, true),
+    targetHost: hexOf(bytes.subarray(16)),
+  };
+}
+
+/** 0 index (4), 4 flag, 5 zero (3). */
+export function encodeAnswer({ index, sendsForClients }: Answer): Uint8Array {
+  const bytes = new Uint8Array(8);
+  putInt32(bytes, 0, index);
+  bytes[4] = Number(sendsForClients);
+  return bytes;
+}
+
+export function decodeAnswer(bytes: Uint8Array): Answer {
+  return { index: getInt32(bytes, 0), sendsForClients: bytes[4] !== 0 };
+}
+
+export function header(kind: number, index: number): Uint8Array {
+  const bytes = new Uint8Array(HEADER_LENGTH);
+  putHeader(bytes, 0, kind, index);
+  return bytes;
+}
+
+export function putHeader(bytes: Uint8Array, offset: number, kind: number, index: number): void {
+  putInt32(bytes, offset, index);
+  putInt32(bytes, offset + MARK_OFFSET, MARK | (kind << 8));
+}
+
+/** @returns 0 if the datagram has no valid header. */
+export function kindOf(bytes: Uint8Array, offset: number, length: number): number {
+  const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
+  return (word & ~0xff00) === MARK ? word >> 8 : 0;
+}
+
+/** Lets a driver without keys tell why it can't read a datagram. */
+export function isInitiation(bytes: Uint8Array, offset: number, length: number): boolean {
+  return length === INITIATION_LENGTH && kindOf(bytes, offset, length) === Kind.INITIATION;
+}
+
+export function getInt32(bytes: Uint8Array, at: number): number {
+  const low = (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+  return low | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24);
+}
+
+export function putInt32(bytes: Uint8Array, at: number, value: number): void {
+  bytes[at] = value;
+  bytes[at + 1] = value >> 8;
+  bytes[at + 2] = value >> 16;
+  bytes[at + 3] = value >> 24;
+}
+
+/** The start of an IPv4 address in the form of `hostOf`. */
+export const IPV4_HOST = '00000000000000000000ffff';
+
+/** One text for all spellings of a numeric address: the 32 hexadecimal digits of its IPv6 form, without scope. */
+export function hostOf(address: string): string {
+  const digits = hexOf(parseIpAddress(address) ?? new Uint8Array(16));
+  return digits.length === 8 ? IPV4_HOST + digits : digits;
+}
+
+/** Writes a result of `hostOf` for people. */
+export function hostText(host: string): string {
+  return host.startsWith(IPV4_HOST)
+    ? (host.slice(-8).match(/../g) ?? []).map((digits) => Number.parseInt(digits, 16)).join('.')
+    : (host.match(/..../g) ?? []).map((digits) => Number.parseInt(digits, 16).toString(16)).join(':');
+}
+
+export function hexOf(bytes: Uint8Array): string {
+  let text = '';
+  for (const byte of bytes) {
+    text += (byte < 16 ? '0' : '') + byte.toString(16);
+  }
+  return text;
+}
+
+export function bytesOf(text: string): Uint8Array {
+  return new TextEncoder().encode(text);
+}
+
+export function joined(...parts: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
+}
+
+function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Keys and secure sockets for tests. */
+import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
+import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { eachCounter } from '../security/driver-security.ts';
+import { putMac } from '../security/flood-guard.ts';
+import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry, type Role } from '../security/key-text.ts';
+import type { Audience, OwnKey } from '../security/keyring.ts';
+import { initiate } from '../security/noise.ts';
+import type { SecureSocket } from '../security/secure-socket.ts';
+import { prologueOf } from '../security/security-context.ts';
+import { SharedKeys } from '../security/shared-keys.ts';
+import { TransportSecurity } from '../security/transport-security.ts';
+import {
+  bytesOf,
+  header,
+  INITIATION_LENGTH,
+  INITIATION_MAC1_OFFSET,
+  joined,
+  Kind,
+  RESPONSE_LENGTH,
+  RESPONSE_MAC1_OFFSET,
+} from '../security/wire.ts';
+
+export interface TestKey extends PeerEntry {
+  readonly privateKey: Uint8Array;
+}
+
+/** The same name gives the same key. */
+export function testKey(crypto: Cryptography, name: string, role: Role = 'member', addresses: string[] = []): TestKey {
+  const privateKey = crypto.sha256(bytesOf(name));
+  return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, addresses };
+}
+
+/** Paths of `writeKeys`, as options of a driver and as properties. */
+export const KEY_OPTIONS = { securityKeyFile: '/keys/own.key', securityPeersFile: '/keys/peers.txt' } as const;
+export const KEY_PROPERTIES = {
+  'aeron.security.key.file': KEY_OPTIONS.securityKeyFile,
+  'aeron.security.peers.file': KEY_OPTIONS.securityPeersFile,
+} as const;
+
+/** Puts the files on a simulated host. They survive a power failure. */
+export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, peers: readonly PeerEntry[]): void {
+  const platform = world.platform(host);
+  const { files } = platform;
+  files.createDirectories('/keys');
+  files.write(KEY_OPTIONS.securityKeyFile, bytesOf(formatPrivateKey(own.privateKey)));
+  files.write(KEY_OPTIONS.securityPeersFile, bytesOf(peers.map(formatPeer).join('\n')));
+  for (const path of Object.values(KEY_OPTIONS)) {
+    const file = files.open(path, 'read-write');
+    file.sync();
+    file.close();
+  }
+  files.syncDirectory('/keys');
+  files.syncDirectory('/');
+  platform.exit();
+}
+
+export interface EndOptions {
+  readonly port?: number;
+  readonly audience?: Audience;
+  readonly isPublisher?: boolean;
+}
+
+/** One secure socket with its own agent. */
+export class SecureEnd {
+  readonly counts = eachCounter(() => 0);
+  readonly errors: string[] = [];
+  readonly received: string[] = [];
+  readonly sources: string[] = [];
+  readonly address: SocketAddress;
+  readonly security: TransportSecurity;
+  readonly socket: SecureSocket;
+  readonly #sharedKeys = new SharedKeys();
+
+  constructor(platform: Platform, address: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions) {
+    const { port = 4000, audience = 'members', isPublisher = false } = options;
+    this.setKeys(...keys);
+    const counters = eachCounter((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
+    const onError = (error: Error): void => void this.errors.push(error.message);
+    this.security = new TransportSecurity({
+      platform,
+      sharedKeys: this.#sharedKeys,
+      counters,
+      isPortable: false,
+      onError,
+    });
+    this.address = { family: 'IPv4', address, port };
+    const bind = { ...this.address, address: '0.0.0.0' };
+    this.socket = this.security.sockets(audience, isPublisher).open({ bind }) as SecureSocket;
+  }
+
+  /** Number of sessions with all peers, also those that are not confirmed. */
+  get sessionCount(): number {
+    const { keyring } = this.security.context;
+    return keyring.candidates('clients', '').reduce((sum, { sessionCount }) => sum + sessionCount, 0);
+  }
+
+  setKeys(own: TestKey, ...peers: readonly PeerEntry[]): void {
+    this.#sharedKeys.write({ privateKey: encodeKey(own.privateKey), peers });
+  }
+
+  send(text: string, target: SocketAddress): void {
+    this.socket.send(bytesOf(text), 0, text.length, target);
+  }
+
+  /** Makes mac1 valid for this socket, if the datagram has the length of a handshake. */
+  withMac(content: Uint8Array): Uint8Array {
+    const { crypto, keyring } = this.security.context;
+    const offset = { [INITIATION_LENGTH]: INITIATION_MAC1_OFFSET, [RESPONSE_LENGTH]: RESPONSE_MAC1_OFFSET }[
+      content.length
+    ];
+    if (offset !== undefined) {
+      putMac(crypto, (keyring.own as OwnKey).peer.macKey, content, offset);
+    }
+    return content;
+  }
+
+  /** An authentic initiation with a random payload. */
+  initiationWith(receiver: SecureEnd, random: SeededRandom): Uint8Array {
+    const { crypto, keyring } = this.security.context;
+    const { publicKey } = (receiver.security.context.keyring.own as OwnKey).peer;
+    const start = header(Kind.INITIATION, random.nextInt32());
+    const noise = initiate(crypto, (keyring.own as OwnKey).pair, publicKey, prologueOf(start), crypto.randomBytes(32));
+    return receiver.withMac(joined(start, noise?.message ?? start, new Uint8Array(32)));
+  }
+
+  pass(): void {
+    this.security.onDutyCycle();
+    this.socket.poll(
+      (bytes, offset, length, address, port) => {
+        this.received.push(new TextDecoder().decode(bytes.subarray(offset, offset + length)));
+        this.sources.push(`${address}:${port}`);
+      },
+      0,
+      64,
+    );
+  }
+}
+
+export interface SeenDatagram {
+  readonly content: Uint8Array;
+  readonly source: SocketAddress;
+  readonly target: SocketAddress;
+}
+
+/** Somebody without a key who sees all datagrams of a simulated network, and can send from any address. */
+export class Wiretap {
+  readonly seen: SeenDatagram[] = [];
+  /** Called for each datagram of the others. */
+  onDatagram: (datagram: SeenDatagram) => 'pass' | 'drop' = () => 'pass';
+  readonly #world: SimulatedWorld;
+
+  constructor(world: SimulatedWorld) {
+    this.#world = world;
+    world.network.intercept(({ content, sourceAddress, sourcePort, targetAddress, targetPort }) => {
+      const datagram: SeenDatagram = {
+        content: Uint8Array.from(content),
+        source: { family: 'IPv4', address: sourceAddress, port: sourcePort },
+        target: { family: 'IPv4', address: targetAddress, port: targetPort },
+      };
+      this.seen.push(datagram);
+      return this.onDatagram(datagram);
+    });
+  }
+
+  /** The datagram arrives at once. */
+  inject({ content, source, target }: SeenDatagram): void {
+    this.#world.network.inject({
+      content,
+      sourceAddress: source.address,
+      sourcePort: source.port,
+      targetAddress: target.address,
+      targetPort: target.port,
+    });
+  }
+}
+
+export class SecureScene {
+  readonly world: SimulatedWorld;
+  readonly tap: Wiretap;
+  readonly ends = new Set<SecureEnd>();
+  readonly #crypto: Cryptography;
+  readonly #platforms = new Map<SecureEnd, { crash(): void }>();
+
+  constructor(seed = 1) {
+    this.world = new SimulatedWorld(seed);
+    this.tap = new Wiretap(this.world);
+    this.#crypto = this.world.platform('a').cryptography;
+  }
+
+  key(name: string, role?: Role, addresses?: string[]): TestKey {
+    return testKey(this.#crypto, name, role, addresses);
+  }
+
+  /** @param keys the own key, and then those of the peers file. */
+  open(host: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions = {}): SecureEnd {
+    const platform = this.world.platform(host);
+    const end = new SecureEnd(platform, this.world.host(host).addresses[0] ?? '', keys, options);
+    this.ends.add(end);
+    this.#platforms.set(end, platform);
+    this.elapse(1);
+    return end;
+  }
+
+  kill(end: SecureEnd): void {
+    this.ends.delete(end);
+    this.#platforms.get(end)?.crash();
+  }
+
+  elapse(durationMs: number, each: () => void = () => undefined, stepMs = 1): void {
+    for (let ms = 0; ms < durationMs; ms += stepMs) {
+      each();
+      this.world.step(stepMs * NS_PER_MS);
+      for (const end of this.ends) {
+        end.pass();
+      }
+    }
+  }
+}

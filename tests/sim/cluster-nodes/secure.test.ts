@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A cluster with keys, in virtual time. `npm run sim -- --scenario cluster-secure` runs it under faults and attacks. */
+import { Aeron } from '@aeron/client';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { KEY_PROPERTIES, Wiretap } from '@aeron/driver/testing/security-harness';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
+import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
+import { runSeed } from '../run-seed.ts';
+import { count, createCounter, hasReported } from './counter-service.ts';
+import { giveKeys } from './swarm/keys.ts';
+
+jest.setTimeout(240_000);
+
+const PAYLOAD = 'the payload of a request';
+const CREDENTIALS = 'the password of a client';
+
+function secured(run: (cluster: SimulatedCluster<ReturnType<typeof createCounter>>) => Promise<void>) {
+  return simulate({ service: createCounter, properties: KEY_PROPERTIES, prepare: giveKeys }, run);
+}
+
+/** Connects to the driver of the clients' host. */
+function plainClient(cluster: SimulatedCluster): Promise<Aeron> {
+  return Aeron.connect({ platform: cluster.world.platform('clients'), aeronDirectoryName: '/dev/shm/aeron' });
+}
+
+it.each([true, false])('a capture shows payload and credentials only without keys: hasKeys=%s', (hasKeys) =>
+  simulate(
+    { service: createCounter, properties: hasKeys ? KEY_PROPERTIES : {}, prepare: giveKeys },
+    async (cluster) => {
+      const tap = new Wiretap(cluster.world);
+      const client = await cluster.connect({
+        credentialsSupplier: { encodedCredentials: () => Buffer.from(CREDENTIALS), onChallenge: () => Buffer.from('') },
+      });
+      await client.request(PAYLOAD, () => true);
+      await cluster.settle();
+      const capture = Buffer.concat(tap.seen.map(({ content }) => content));
+      expect([PAYLOAD, CREDENTIALS, 'aeron:udp'].map((text) => capture.includes(text))).toEqual(
+        Array(3).fill(!hasKeys),
+      );
+    },
+  ),
+);
+
+it('playing a capture back changes nothing, also after restarts', () =>
+  secured(async (cluster) => {
+    const tap = new Wiretap(cluster.world);
+    const client = await cluster.connect();
+    await count(client);
+    cluster.leader?.kill();
+    expect(await count(client)).toBe(2);
+    await cluster.recover();
+    await client.close();
+    await cluster.advance(500);
+    const capture = [...tap.seen];
+    const state = () => [
+      cluster.entryCount,
+      ...cluster.nodes.flatMap((node) => [node.service.count, node.leadershipTermId, node.role]),
+    ];
+    const playBack = async (): Promise<void> => {
+      await cluster.settle();
+      const before = state();
+      for (const [i, datagram] of capture.entries()) {
+        tap.inject(datagram);
+        await (i % 10 === 0 ? cluster.advance(1) : undefined);
+      }
+      await cluster.advance(2000);
+      expect(state()).toEqual(before);
+    };
+    await playBack();
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    await cluster.recover();
+    await cluster.advance(500);
+    await playBack();
+    expect(await count(await cluster.connect())).toBe(3);
+    expect([capture.length > 500, cluster.world.nonces.reusedCount]).toEqual([true, 0]);
+  }));
+
+it('a client reaches no port of a member except ingress', () =>
+  secured(async (cluster) => {
+    await count(await cluster.connect());
+    const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
+    const aeron = await plainClient(cluster);
+    const members = follower.properties['aeron.cluster.members'] ?? '';
+    const [, ingress, consensus, log, , archive] = members.split('|')[follower.id]?.split(',') ?? [];
+    const add = (endpoint: string | undefined, streamId: number) =>
+      aeron.addExclusivePublication(`aeron:udp?endpoint=${endpoint}|term-length=64k|security=clients`, streamId);
+    const publications = [
+      await add(ingress, 101),
+      await add(consensus, 108),
+      await add(log, 100),
+      await add(archive, 10),
+    ];
+    await cluster.advance(2000);
+    expect(publications.map(({ isConnected }) => isConnected)).toEqual([true, false, false, false]);
+    const refusals = follower.errors.filter(({ message }) => message.includes('it is a client'));
+    expect(refusals.map(({ message }) => /localPort=(\d+)/.exec(message)?.[1]).sort()).toEqual(
+      [consensus, log, archive].map((endpoint) => endpoint?.split(':')[1]).sort(),
+    );
+  }));
+
+it('a client cannot have the leader write to a member, or answer without security', () =>
+  secured(async (cluster) => {
+    const client = await cluster.connect();
+    const follower = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
+    const consensus = follower.properties['aeron.cluster.members']?.split('|')[follower.id]?.split(',')[2];
+    const tap = new Wiretap(cluster.world);
+    const aeron = await plainClient(cluster);
+    const ingress = await aeron.addExclusivePublication(
+      `aeron:udp?endpoint=${follower.properties['aeron.cluster.members']?.split('|')[cluster.leader?.id ?? 0]?.split(',')[1]}`,
+      101,
+    );
+    await cluster.until(() => ingress.isConnected);
+    const channels = [
+      `aeron:udp?endpoint=${consensus}|security=members`,
+      'aeron:udp?endpoint=clients:7000|security=off',
+      'aeron:ipc',
+    ];
+    for (const [correlationId, responseChannel] of channels.entries()) {
+      new MessageWriter().send(ingress, 'SessionConnectRequest', {
+        correlationId,
+        responseStreamId: 108,
+        version: CLUSTER_PROTOCOL_VERSION,
+        responseChannel,
+        encodedCredentials: new Uint8Array(0),
+        clientInfo: '',
+      });
+    }
+    await cluster.until(() => hasReported(follower, 'it publishes with security=clients'));
+    await cluster.until(() => hasReported(cluster.leader as SimulatedNode, 'asks for replies over IPC'));
+    await cluster.until(() => tap.seen.some(({ target }) => target.port === 7000));
+    expect(tap.seen.filter(({ content }) => content[4] !== 0xae)).toEqual([]);
+    expect(await count(client)).toBe(1);
+  }));
+
+it('a client can run with the key of a member', () =>
+  simulate(
+    { service: createCounter, properties: KEY_PROPERTIES, prepare: (cluster) => giveKeys(cluster, 'member') },
+    async (cluster) => expect(await count(await cluster.connect())).toBe(1),
+  ));
+
+it('a run under faults and attacks keeps its promises', async () => {
+  expect((await runSeed('cluster-secure', 1)).actions.get('attack')).toBeGreaterThan(100);
+});

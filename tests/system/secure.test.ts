@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Transport security between two real drivers, with keys from aeron-key, in each threading mode and transport. */
+import { execFile } from 'node:child_process';
+import { chmodSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
+import type { MediaDriverOptions } from '@aeron/driver';
+import { Consumer, Producer } from '../sim/udp/traffic.ts';
+import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { freePort } from '../support/ports.ts';
+
+jest.setTimeout(120_000);
+
+const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
+
+const onLinux = (datagramTransport: 'batch' | 'offload') => (process.platform === 'linux' ? { datagramTransport } : {});
+
+/** Each driver of a pair sends and receives. */
+const PAIRS: readonly (readonly [MediaDriverOptions, MediaDriverOptions])[] = [
+  [
+    { threadingMode: 'DEDICATED', ...onLinux('offload') },
+    { threadingMode: 'SHARED', ...onLinux('offload'), securitySealing: 'portable' },
+  ],
+  [
+    { threadingMode: 'SHARED_NETWORK', ...onLinux('batch') },
+    { threadingMode: 'INVOKER', datagramTransport: 'dgram' },
+  ],
+];
+
+let loopback: Loopback;
+const path = (name: string): string => join(loopback.folder, name);
+// Not synchronous: a driver of this thread must go on meanwhile.
+const aeronKey = async (...words: string[]): Promise<string> =>
+  (await promisify(execFile)(process.execPath, [AERON_KEY, ...words, '--peers', 'peers.txt'], { cwd: loopback.folder }))
+    .stdout;
+const keysOf = (name: string) => ({
+  securityKeyFile: path(`${name}.key`),
+  securityPeersFile: path('peers.txt'),
+  imageLivenessTimeoutNs: '30s' as const,
+});
+
+function securityCounter({ aeron: { countersReader } }: LoopbackNode, label: string): number {
+  let value = -1;
+  countersReader.forEach((each, id, text) => {
+    value =
+      countersReader.getCounterTypeId(id) === SECURITY_COUNTER_TYPE_ID && text.split(',')[0] === label ? each : value;
+  });
+  return value;
+}
+
+/** @returns a function that sends until the condition holds, and then waits for all messages. */
+async function stream(from: LoopbackNode, to: LoopbackNode) {
+  const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
+  const consumer = new Consumer(await to.aeron.addSubscription(channel, 1));
+  const producer = new Producer(await from.aeron.addPublication(channel, 1));
+  return async (what: string, condition = () => true): Promise<void> => {
+    const goal = producer.count + 200;
+    await turnsUntil(what, () => {
+      const isDone = producer.count >= goal && condition();
+      producer.offer(isDone ? 0 : 20);
+      consumer.poll();
+      return isDone && consumer.count === producer.count;
+    });
+  };
+}
+
+beforeEach(async () => {
+  loopback = new Loopback();
+  await aeronKey('new', 'a.key', 'b.key');
+});
+afterEach(() => loopback.close());
+
+it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
+  const a = await loopback.node({ ...aOptions, ...keysOf('a') });
+  const b = await loopback.node({ ...bOptions, ...keysOf('b') });
+  const trust = (count: number) => () =>
+    [a, b].every((node) => securityCounter(node, 'Security: trusted keys') === count);
+  const [there, back] = [await stream(a, b), await stream(b, a)];
+  await there('first messages');
+  await back('first answers');
+  await aeronKey('new', 'next.key');
+  await there('a third key', trust(3));
+  const handshakeCount = securityCounter(b, 'Security: handshakes');
+  renameSync(path('next.key'), path('a.key'));
+  await there('new sessions', () => securityCounter(b, 'Security: handshakes') >= handshakeCount + 2);
+  await aeronKey('revoke', 'a');
+  await back('the revocation', trust(2));
+  await there('last messages');
+  expect([a.errors, b.errors]).toEqual([[], []]);
+});
+
+it('a private key is safe from other users, from being overwritten, and from being printed', async () => {
+  const secret = readFileSync(path('a.key'), 'utf8').trim().split(':')[1] as string;
+  const printed = [await aeronKey('list'), await aeronKey('show', 'a.key')];
+  expect(printed[0]).toMatch(/^member [0-9a-f]{12} a\nmember [0-9a-f]{12} b\n$/);
+  expect(readFileSync(path('peers.txt'), 'utf8')).toContain(printed[1]);
+  await expect(aeronKey('new', 'a.key')).rejects.toThrow(/never overwritten/);
+  expect(statSync(path('a.key')).mode & 0o777).toBe(0o600);
+  const { driver } = await loopback.node({
+    ...keysOf('a'),
+    printConfiguration: true,
+    notice: (_, text) => printed.push(text),
+  });
+  const visible = Buffer.concat([
+    Buffer.from(printed.join()),
+    readFileSync(join(driver.aeronDirectoryName, 'cnc.dat')),
+  ]);
+  expect([path('a.key'), secret, Buffer.from(secret, 'base64')].map((each) => visible.includes(each))).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  chmodSync(path('a.key'), 0o644);
+  await expect(loopback.node(keysOf('a'))).rejects.toThrow(/other users have access to the private key/);
+});
