@@ -113,3 +113,20 @@ it('a follower catches up under steady load, also after an interrupted attempt',
     }
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
+
+it('a follower that dies in a long catch-up does not wait for the rest of the old replay', () =>
+  play(
+    async ({ client, cluster, follower }) => {
+      client.on('message', () => undefined);
+      follower.kill();
+      for (let i = 0; i < 200; i++) {
+        await client.offerAsync('x'.repeat(8000));
+      }
+      follower.start();
+      await cluster.until(() => follower.electionState === 'FOLLOWER_CATCHUP');
+      follower.kill();
+      follower.start();
+      await cluster.until(() => follower.isReady, 4000);
+    },
+    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m', 'aeron.archive.segment.file.length': '4m' },
+  ));

@@ -7,7 +7,8 @@
  */
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
-import { producerPosition } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, producerPosition } from '@aeron/codecs/internal';
+import { NULL_COUNTER_ID } from '@aeron/core';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
@@ -150,14 +151,24 @@ export class ActiveReplay implements Session {
       const { recordingId } = this.facts.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
-    // A revoke would signal the end of the stream.
-    if (this.#isComplete || !this.facts.signalsEndOfStream) {
+    // A revoke signals the end of the stream. Without it, a backlog would go to the next subscriber at that endpoint.
+    if (this.#isComplete || !(this.facts.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {
       this.#publication?.revoke();
     }
     this.#pending.cancel();
     this.facts.onClosed(this);
+  }
+
+  /** Whether the publication has data that flow control does not let the sender send. */
+  #hasBacklog(): boolean {
+    const counters = this.#services.aeron.countersReader;
+    const limitId =
+      this.#publication?.isClosed === false
+        ? counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_LIMIT.typeId, this.#publication.registrationId)
+        : NULL_COUNTER_ID;
+    return limitId !== NULL_COUNTER_ID && this.position > counters.getCounterValue(limitId);
   }
 
   #start(publication: ExclusivePublication): void {
