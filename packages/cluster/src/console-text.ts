@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAeronError } from '@aeron/core/internal';
+import { isRestartRequest } from './restart-request.ts';
 
 /** Chains of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
@@ -12,6 +13,7 @@ export function consoleText(error: Error): string {
   }
   const showsStack =
     origin !== error &&
+    !isRestartRequest(error) &&
     (!('code' in origin) || isAeronError(error, 'TERMINATED') || isAeronError(error, 'CLUSTER_SERVICE'));
   return showsStack ? `${error.message}\ncaused by ${origin.stack}` : error.message;
 }
