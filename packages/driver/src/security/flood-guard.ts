@@ -5,7 +5,15 @@
  */
 import type { Cryptography } from '@aeron/core/internal';
 import type { Peer } from './keyring.ts';
-import { ADDRESS_RATE, COOKIE_LIFETIME_MS, COOKIE_RATE, HANDSHAKE_BURST, OPEN_RATE } from './limits.ts';
+import {
+  ADDRESS_RATE,
+  CHECK_RATE,
+  COOKIE_LIFETIME_MS,
+  COOKIE_RATE,
+  COOKIE_REPLY_RATE,
+  HANDSHAKE_BURST,
+  OPEN_RATE,
+} from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
   bytesOf,
@@ -22,17 +30,24 @@ import {
   MAC_LENGTH,
 } from './wire.ts';
 
+/** An idle agent sleeps this long, and then reads all that has arrived. */
+const BURST_MS = 20;
+const KNOWN_ADDRESSES_MAX = 65_536;
+
 export class TokenBucket {
   readonly #perMs: number;
-  #tokens = HANDSHAKE_BURST;
+  readonly #burst: number;
+  #tokens: number;
   #lastMs = 0;
 
   constructor(perSecond: number) {
     this.#perMs = perSecond / 1000;
+    this.#burst = Math.max(HANDSHAKE_BURST, this.#perMs * BURST_MS);
+    this.#tokens = this.#burst;
   }
 
   take(nowMs: number): boolean {
-    this.#tokens = Math.min(HANDSHAKE_BURST, this.#tokens + (nowMs - this.#lastMs) * this.#perMs);
+    this.#tokens = Math.min(this.#burst, this.#tokens + (nowMs - this.#lastMs) * this.#perMs);
     this.#lastMs = nowMs;
     if (this.#tokens < 1) {
       return false;
@@ -64,7 +79,15 @@ export function readCookie(
   return crypto.decrypt(key, 0, mac1Of(initiation), reply.subarray(saltEnd));
 }
 
+/** The budgets for the work before a handshake. */
+class Lane {
+  readonly checks = new TokenBucket(CHECK_RATE);
+  readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
+}
+
 export class FloodGuard {
+  readonly #lanes = { stranger: new Lane(), knownAddress: new Lane(), connected: new Lane() };
+  readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
   readonly #open = new TokenBucket(OPEN_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
@@ -76,6 +99,21 @@ export class FloodGuard {
 
   constructor(crypto: Cryptography) {
     this.#crypto = crypto;
+  }
+
+  /** Call it for each session that is established. */
+  notePeerAt(address: string): void {
+    if (this.#knownAddresses.size >= KNOWN_ADDRESSES_MAX) {
+      this.#knownAddresses.clear();
+    }
+    this.#knownAddresses.add(address);
+  }
+
+  laneOf(address: string, isPortOfPeer: boolean): Lane {
+    if (!this.#knownAddresses.has(address)) {
+      return this.#lanes.stranger;
+    }
+    return isPortOfPeer ? this.#lanes.connected : this.#lanes.knownAddress;
   }
 
   /** @param initiation has a valid mac1. */

@@ -47,3 +47,10 @@ export const ADDRESS_RATE = 50;
 export const GUESS_RATE = 500;
 /** Handshakes of each of these kinds that can follow each other without a pause. */
 export const HANDSHAKE_BURST = 32;
+
+/**
+ * Initiations per second and agent whose mac1 is checked, and that get a cookie. The others are dropped unread. Addresses of earlier
+ * peers and ports of connected ones have their own budgets. So a flood from elsewhere delays neither a renewal nor a restarted peer.
+ */
+export const CHECK_RATE = 10_000;
+export const COOKIE_REPLY_RATE = 2000;

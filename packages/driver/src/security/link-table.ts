@@ -22,6 +22,8 @@ export class LinkTable {
   readonly links = new Map<string, Link>();
   /** By their index at this socket. */
   readonly sessions = new Map<number, Session>();
+  /** The ports at which peers have made a session. */
+  readonly peerPorts = new Set<number>();
   /** The peer of a connected socket. */
   connected: SocketAddress | undefined;
 
@@ -70,6 +72,8 @@ export class LinkTable {
     link.current = session;
     link.lastPeer = peer;
     link.address = address;
+    this.peerPorts.add(address.port);
+    context.guard.notePeerAt(address.address);
     link.unansweredSinceMs = NEVER;
     link.attemptCount = 0;
     link.nextAttemptMs = 0;
@@ -116,12 +120,19 @@ export class LinkTable {
         this.endSession(session);
       }
     }
+    const linkCount = this.links.size;
     for (const [name, link] of this.links) {
       if (link.sessions.length === 0 && !link.isInUse(nowMs)) {
         link.isClosed = true;
         this.links.delete(name);
       } else if (link.current !== undefined && link.owedSinceMs !== NEVER && nowMs - link.owedSinceMs >= KEEPALIVE_MS) {
         this.#sendSealed(link, link.current, new Uint8Array(0));
+      }
+    }
+    if (this.links.size < linkCount) {
+      this.peerPorts.clear();
+      for (const link of this.links.values()) {
+        this.peerPorts.add(link.address.port);
       }
     }
   }

@@ -67,6 +67,11 @@ export class Responder {
       counters.replayed.increment(); // reflected
       return false;
     }
+    const lane = guard.laneOf(address, this.#table.peerPorts.has(port));
+    if (!lane.checks.take(nowMs)) {
+      counters.throttled.increment();
+      return false;
+    }
     const isForOwnKey = hasMac(crypto, own.peer.macKey, datagram, INITIATION_MAC1_OFFSET);
     explanations.noteInitiation(address, port, isForOwnKey, nowMs);
     if (!isForOwnKey) {
@@ -74,7 +79,7 @@ export class Responder {
       return false;
     }
     const verdict = guard.admit(datagram, address, port, nowMs);
-    if (verdict === 'send-cookie') {
+    if (verdict === 'send-cookie' && lane.cookieReplies.take(nowMs)) {
       const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
       this.#table.send(reply, reply.length, socketAddress(address, port));
     }

@@ -212,7 +212,7 @@ describe('bad datagrams', () => {
     expect(c.errors[0]).toMatch(/sent to another address.*sentTo=10.0.0.2 port=4000/);
   });
 
-  it('in a flood take bounded work, and neither stop a session nor a new peer', () => {
+  it('in a flood take bounded work, and neither stop a session nor a further socket of the peer', () => {
     const { scene, tap, keys, a, b } = connected();
     const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
     const { crypto, keyring } = b.security.context;
@@ -233,6 +233,27 @@ describe('bad datagrams', () => {
     expect(agree.mock.calls.length).toBeLessThan(HANDSHAKE_BURST + OPEN_RATE / 2 + 10);
     expect([b.received.length, b.received.includes('new'), b.sessionCount]).toEqual([501, true, 2]);
     expect(tap.seen.some((each) => kind(each) === Kind.COOKIE && each.target.port === 4001)).toBe(true);
+  });
+
+  it('in a greater flood are dropped unread, and sessions are still renewed', () => {
+    const { scene, tap, keys, a, b } = connected();
+    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const source = { ...a.address, port: 999 };
+    const hmac = jest.spyOn(b.security.context.crypto, 'hmac');
+    const flood = (): void => {
+      for (let i = 0; i < 60; i++) {
+        tap.inject({ content, source, target: b.address });
+      }
+      a.send('x', b.address);
+    };
+    b.setKeys(keys.b, keys.a, scene.key('next'));
+    scene.elapse(50, flood);
+    a.setKeys(scene.key('next'), keys.b);
+    hmac.mockClear();
+    scene.elapse(50, flood);
+    expect([b.received.length, b.counts.handshakes]).toEqual([100, 2]);
+    expect(hmac.mock.calls.length).toBeLessThan(50 * 60);
+    expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThan(250);
   });
 
   it('from many addresses fill no error log', () => {

@@ -18,6 +18,9 @@ import type { ModuleServices } from '../module-services.ts';
 /** An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat, and misses what is sent before. */
 const JOIN_DELAY_NS = 250_000_000;
 
+/** Who has named the channel. A member asks by the consensus channel. */
+type Asker = 'client' | 'new-remote-client' | 'member';
+
 const writer = new MessageWriter();
 
 export class ResponseStream {
@@ -29,14 +32,17 @@ export class ResponseStream {
   #hasFailed = false;
   #joinedAtNs = Number.POSITIVE_INFINITY;
 
-  /** @param asker `member` for a request that has come by the consensus channel. */
-  constructor(services: ModuleServices, channel: string, streamId: number, asker: 'client' | 'member' = 'client') {
+  constructor(services: ModuleServices, channel: string, streamId: number, asker: Asker = 'client') {
     const { aeron, config } = services;
     this.#services = services;
     this.channel = channel;
     try {
       this.channel = responseChannel(config, requestedChannel(services, channel));
-      const secured = asker === 'client' ? withSecurity(aeron, this.channel, 'clients') : this.channel;
+      // The parts of a node talk over IPC. A client must not have this member write to their streams.
+      if (asker === 'new-remote-client' && isSecure(aeron) && ChannelUri.parse(this.channel).isIpc) {
+        throw new AeronError('SECURITY', 'a client that has connected over UDP asks for replies over IPC');
+      }
+      const secured = asker === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
     } catch (error) {
       this.#fail(error); // a channel that is no URI
@@ -103,20 +109,9 @@ export class ResponseStream {
   }
 }
 
-/**
- * The channel without what a client must not decide: the security of its replies and, if the driver has keys, a socket of the members.
- *
- * @throws AeronError SECURITY if it would have this member write to the local streams of its node.
- */
-function requestedChannel({ aeron, config }: ModuleServices, channel: string): string {
+/** The channel without what a client must not decide: the security of its replies and, if the driver has keys, a socket of the members. */
+function requestedChannel({ aeron }: ModuleServices, channel: string): string {
   const uri = ChannelUri.parse(channel);
-  const hasLocalClients = config.isIpcIngressAllowed || ChannelUri.parse(config.ingressChannel).isIpc;
-  if (isSecure(aeron) && uri.isIpc && !hasLocalClients && config.egressChannel === undefined) {
-    throw new AeronError(
-      'SECURITY',
-      'a client asks for replies over IPC, and aeron.cluster.ingress.ipc.allowed is off',
-    );
-  }
   const removed = [uri.remove('security'), isSecure(aeron) ? uri.remove('tags') : undefined];
   return removed.every((value) => value === undefined) ? channel : uri.toString();
 }
