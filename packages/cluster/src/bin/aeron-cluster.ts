@@ -13,8 +13,9 @@ import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program'
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { consoleText } from '../console-text.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
-import { answerProbes, runDoctor } from '../launcher/container-support.ts';
+import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
+import { answerProbes } from '../launcher/health/answer-probes.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 
 const settings = settingsTable({

@@ -18,6 +18,7 @@ import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect } from './connect.ts';
+import { answerProbes } from './health/answer-probes.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
@@ -44,6 +45,8 @@ export interface ServeOptions extends MemberCredentials {
   readonly peers?: readonly string[] | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
+  /** `host:port` at which the member answers `GET /health` and `/ready` over HTTP. Default: nowhere. */
+  readonly health?: string | undefined;
   /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
   readonly errorHandler?: ErrorHandler | undefined;
 }
@@ -79,6 +82,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     });
   let node: Part | undefined;
   const member = await startRestartable(() => [
+    () => answerProbes(options.health, sources),
     async () => {
       node = await startNodeThread(sources, errorHandler);
       return node;

@@ -50,14 +50,14 @@ export class NodeHealthReader {
         ? healthOf(new CountersReader(cnc.countersMetadata, cnc.countersValues), this.#target.clusterId)
         : unhealthy('the media driver does not run');
     } catch (error) {
-      this.#release();
+      this.close();
       return unhealthy(toError(error).message);
     }
   }
 
   #currentCnc(): CncFile {
     if (this.#cnc === undefined || (this.#file?.linkCount() ?? 0) === 0) {
-      this.#release();
+      this.close();
       const { files } = this.#platform;
       const path = cncFilePath(this.#target.aeronDirectoryName);
       // Opened first: if the file is replaced in between, the next request notices that.
@@ -67,7 +67,8 @@ export class NodeHealthReader {
     return this.#cnc;
   }
 
-  #release(): void {
+  /** The next `read` maps the file again. */
+  close(): void {
     this.#cnc?.close();
     this.#file?.close();
     this.#cnc = undefined;
