@@ -23,6 +23,8 @@ export default defineConfig({
     'file-transfer': 'src/file-transfer.ts',
     'file-transfer-receiver': 'src/file-transfer/receiver.ts',
     'indexed-recording': 'src/indexed-recording.ts',
+    'ledger-journal': 'src/ledger-journal.ts',
+    'ledger-member': 'src/ledger-member.ts',
     'persistent-subscriber': 'src/persistent-subscriber.ts',
     ping: 'src/ping.ts',
     pong: 'src/pong.ts',

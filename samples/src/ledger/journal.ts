@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A downstream consumer: a file with one line for each event of the ledger. */
+import { appendFile, readFile, truncate } from 'node:fs/promises';
+import type { ServiceClient } from '@aeron/cluster/typed';
+import type { v2 } from './ledger.ts';
+
+export type Ledger = ServiceClient<NonNullable<typeof v2.shape>>;
+
+export function toJson(value: unknown): string {
+  return JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? String(field) : field));
+}
+
+/** The file itself says where to go on. So it gets each event once, whenever this process is killed. */
+export async function keepJournal(ledger: Ledger, path: string): Promise<void> {
+  const content = await readFile(path, { flag: 'a+' });
+  await truncate(path, content.lastIndexOf('\n') + 1); // a line that a crash has cut off
+  const lastLine = content.toString().split('\n').at(-2);
+  const from = lastLine === undefined ? 'oldest' : JSON.parse(lastLine).position + 1;
+  for await (const event of ledger.events({ from })) {
+    await appendFile(path, `${toJson(event)}\n`);
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows the balances and the latest events as they change, and makes transfers. */
+
+export const PAGE = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>Ledger</title>
+<style>
+  :root { color-scheme: light dark; }
+  body { font: 16px system-ui; max-width: 44rem; margin: 2rem auto; padding: 0 1rem; }
+  table { width: 100%; text-align: right; font-variant-numeric: tabular-nums; }
+  tr > :first-child { text-align: left; }
+  form { margin: 0.5rem 0; }
+  input { width: 7rem; }
+</style>
+<h1>Ledger</h1>
+<table><thead><tr><th>account<th>balance<th>held</thead><tbody id="accounts"></tbody></table>
+<form action="/accounts">
+  <label>account <input name="account" required></label> <label>amount <input name="amount" required></label>
+  <button>Open</button>
+</form>
+<form action="/transfers">
+  <label>from <input name="from" required></label> <label>to <input name="to" required></label>
+  <label>amount <input name="amount" required></label> <button>Transfer</button>
+</form>
+<output id="result"></output>
+<h2>Events</h2>
+<ul id="log"></ul>
+<script type="module">
+  const [accounts, result, log] = ['accounts', 'result', 'log'].map((id) => document.getElementById(id));
+  const element = (name, ...children) => {
+    const created = document.createElement(name);
+    created.append(...children);
+    return created;
+  };
+  let isStale = true;
+  async function refresh() {
+    if (isStale) {
+      isStale = false;
+      try {
+        const rows = await (await fetch('/accounts')).json();
+        const cells = ({ account, balance, held }) => [account, balance, held].map((text) => element('td', text));
+        accounts.replaceChildren(...rows.map((row) => element('tr', ...cells(row))));
+      } catch {
+        isStale = true;
+      }
+    }
+    setTimeout(refresh, 200);
+  }
+  refresh();
+  const events = new EventSource('/events');
+  events.onopen = () => (isStale = true);
+  events.onmessage = (message) => {
+    const { position, name, data } = JSON.parse(message.data);
+    log.prepend(element('li', [position, name, ...Object.entries(data).map((field) => field.join('='))].join(' ')));
+    log.children[20]?.remove();
+    isStale = true;
+  };
+  document.addEventListener('submit', async (event) => {
+    event.preventDefault();
+    const body = JSON.stringify(Object.fromEntries(new FormData(event.target)));
+    const response = await fetch(event.target.action, { method: 'POST', body });
+    result.value = response.ok ? 'done' : (await response.json()).message;
+  });
+</script>
+</html>`;
