@@ -15,7 +15,7 @@ import { ReferencePeer } from '../../support/reference-peer.ts';
 import { CLUSTER_VERSION } from './reference-cluster.ts';
 
 const program = fileURLToPath(new URL('../../../../packages/cluster/dist/bin/aeron-cluster.js', import.meta.url));
-const service = fileURLToPath(new URL('../programs/counting-service.mjs', import.meta.url));
+const countingService = fileURLToPath(new URL('../programs/counting-service.mjs', import.meta.url));
 const ENDPOINTS_PER_MEMBER = 5;
 
 /** Who runs consensus module and service of a node. */
@@ -50,9 +50,15 @@ export class ClusterStage {
   readonly ingressEndpoints: string;
   readonly nodes: readonly StageNode[];
   readonly #members: string;
+  readonly #service: string;
   readonly #settings: Readonly<Record<string, string>>;
 
-  private constructor(endpoints: readonly (readonly string[])[], settings: Readonly<Record<string, string>>) {
+  private constructor(
+    endpoints: readonly (readonly string[])[],
+    settings: Readonly<Record<string, string>>,
+    service: string,
+  ) {
+    this.#service = service;
     this.#settings = { ...SETTINGS, ...settings };
     this.#members = endpoints.map((own, memberId) => [memberId, ...own].join()).join('|');
     this.ingressEndpoints = endpoints.map(([ingress], memberId) => `${memberId}=${ingress}`).join();
@@ -70,6 +76,7 @@ export class ClusterStage {
   static async start(
     kinds: readonly NodeKind[],
     settings: Readonly<Record<string, string>> = {},
+    service = countingService,
   ): Promise<ClusterStage> {
     const endpoints: string[][] = [];
     for (const _ of kinds) {
@@ -79,7 +86,7 @@ export class ClusterStage {
       }
       endpoints.push(own);
     }
-    const stage = new ClusterStage(endpoints, settings);
+    const stage = new ClusterStage(endpoints, settings, service);
     const starts = await Promise.allSettled(
       stage.nodes.map((node) => stage.startNode(node, kinds[node.memberId] ?? 'ours')),
     );
@@ -126,9 +133,9 @@ export class ClusterStage {
     };
     const defines = Object.entries(properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
     const parts = {
-      ours: [service],
+      ours: [this.#service],
       'our module, reference service': ['--parts', 'driver,archive,module'],
-      'reference module, our service': [service, '--parts', 'service'],
+      'reference module, our service': [this.#service, '--parts', 'service'],
     }[kind];
     const own = new Child(program, ['node', ...parts, ...defines]);
     node.own = own;
