@@ -6,6 +6,7 @@ const PROGRAMS = [
   'archive',
   'churn',
   'circuit',
+  'cluster-calls',
   'cluster-client',
   'cluster-service',
   'driver-collections',
@@ -20,6 +21,7 @@ const PROGRAMS = [
   'streams',
   'subscriber',
   'turns',
+  'typed-service',
   'web-server',
 ];
 

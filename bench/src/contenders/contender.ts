@@ -21,6 +21,7 @@ export type ProgramName =
   | 'churn'
   | 'everyday'
   | 'web-server'
+  | 'cluster-calls'
   | 'cluster-client'
   | 'archive'
   | 'recording';
@@ -39,7 +40,7 @@ export interface Contender {
   driver(directory: string, properties: DriverProperties, hasEventLog: boolean): Command;
   program(name: ProgramName, args: ProgramArguments, properties: DriverProperties): Command;
   /** A whole member of a cluster, with a service that sends each message back. */
-  clusterNode(properties: DriverProperties): Command;
+  clusterNode(properties: DriverProperties, service?: 'typed-service'): Command;
 }
 
 const DIST = dirname(fileURLToPath(import.meta.url));
@@ -61,9 +62,9 @@ export const ours: Contender = {
     endsBySignal: true,
   }),
   program: (name, args) => ({ command: process.execPath, args: [join(DIST, `${name}.js`), ...pairs(args)] }),
-  clusterNode: (properties) => ({
+  clusterNode: (properties, service) => ({
     command: process.execPath,
-    args: [aeronCluster(), 'node', join(DIST, 'cluster-service.js'), ...defines(properties)],
+    args: [aeronCluster(), 'node', join(DIST, `${service ?? 'cluster-service'}.js`), ...defines(properties)],
     endsBySignal: true,
   }),
 };

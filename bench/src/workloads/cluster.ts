@@ -53,11 +53,43 @@ const busyCluster: Workload = {
   },
 };
 
+const typedCalls: Workload = {
+  group: 'Cluster',
+  isOursOnly: true,
+  metrics: [
+    { id: 'cluster.calls.raw', name: 'awaited raw requests', unit: 'k calls/s', isMoreBetter: true },
+    { id: 'cluster.calls.typed', name: 'awaited typed commands', unit: 'k calls/s', isMoreBetter: true },
+    {
+      id: 'cluster.calls.cost',
+      name: 'cost of a typed command',
+      unit: 'raw requests',
+      isMoreBetter: false,
+      targets: { '': { atMost: 2 } },
+    },
+  ],
+  run: async (stage) => {
+    const [raw, typed] = [await callRate(stage, 'raw'), await callRate(stage, 'typed')];
+    return { 'cluster.calls.raw': raw / 1e3, 'cluster.calls.typed': typed / 1e3, 'cluster.calls.cost': raw / typed };
+  },
+};
+
+async function callRate(stage: Stage, kind: 'raw' | 'typed'): Promise<number> {
+  const { warmUpMs, windowMs } = stage.scale;
+  const args = { kind, window: WINDOW, warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs: 2 * windowMs };
+  const use = (_: unknown, ingress: string): Promise<Values> =>
+    stage.withDriver(TERMS, (driver) => driver.start('cluster-calls', { ...args, ingress }).result());
+  return namedValue(
+    await withCluster(stage, kind === 'typed' ? { ...IN_MEMORY, service: 'typed-service' } : IN_MEMORY, use),
+    'rate',
+  );
+}
+
 /** How the members run. Whatever it leaves out has its default. */
 interface Setup {
   /** Then the files of the members are in the directory for temporary files, which must be on a real disk. */
   readonly isOnDisk: boolean;
   readonly properties: DriverProperties;
+  readonly service?: 'typed-service';
   /** Added to each sync, by strace. */
   readonly syncDelayMs?: number;
 }
@@ -150,6 +182,7 @@ const idleCluster: Workload = {
 export const cluster: readonly Workload[] = [
   busyCluster,
   idleCluster,
+  typedCalls,
   onDisk('cluster.disk.unsynced', 'sync level 0', { properties: syncLevel(0) }),
   onDisk('cluster.disk.synced', 'sync level 1', { properties: syncLevel(1) }, AS_FAST),
   {
@@ -186,16 +219,19 @@ async function withCluster(
       new Program(
         withSyncDelay(
           setup.syncDelayMs,
-          contender.clusterNode({
-            ...SETTINGS,
-            ...setup.properties,
-            'aeron.dir': `${directory}/driver${id}`,
-            'aeron.archive.dir': `${data}/archive${id}`,
-            'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
-            'aeron.cluster.dir': `${data}/cluster${id}`,
-            'aeron.cluster.members': endpoints.map((each, memberId) => [memberId, ...each].join()).join('|'),
-            'aeron.cluster.member.id': id,
-          }),
+          contender.clusterNode(
+            {
+              ...SETTINGS,
+              ...setup.properties,
+              'aeron.dir': `${directory}/driver${id}`,
+              'aeron.archive.dir': `${data}/archive${id}`,
+              'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
+              'aeron.cluster.dir': `${data}/cluster${id}`,
+              'aeron.cluster.members': endpoints.map((each, memberId) => [memberId, ...each].join()).join('|'),
+              'aeron.cluster.member.id': id,
+            },
+            setup.service,
+          ),
         ),
       ),
   );
