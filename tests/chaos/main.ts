@@ -11,15 +11,21 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
 import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
+import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
 import { createNetwork, Machine, timed } from './machine.ts';
 import type { Workload } from './workload.ts';
 
 const RECOVERY_LIMIT_MS = 90_000;
 const NEEDED_PROGRAMS = ['unshare', 'ip', 'nft', 'mkfs.ext4', 'go'];
+const WORKLOADS: Readonly<Record<string, new (machines: readonly Machine[], directory: string) => Workload>> = {
+  lists: ListsWorkload,
+  ledger: LedgerWorkload,
+};
 
 const { values } = parseArgs({
   options: {
+    workload: { type: 'string', default: 'lists' },
     minutes: { type: 'string', default: '5' },
     members: { type: 'string', default: '3' },
     /** Chooses the faults, but not their timing. */
@@ -36,6 +42,7 @@ const options = {
 if (!options.faults.every((name) => name in MACHINE_FAULTS)) {
   throw new Error(`unknown fault: faults=${values.faults} known=${Object.keys(MACHINE_FAULTS)}`);
 }
+const ChosenWorkload = WORKLOADS[values.workload] ?? unknownWorkload();
 
 const runDirectory = process.env['CHAOS_DIRECTORY'];
 if (runDirectory === undefined) {
@@ -75,7 +82,7 @@ async function run(directory: string): Promise<void> {
   createNetwork();
   const random = new SeededRandom(options.seed);
   const machines = Array.from({ length: options.members }, (_, id) => new Machine(id, directory));
-  const workload: Workload = new ListsWorkload(machines, directory);
+  const workload = new ChosenWorkload(machines, directory);
   for (const machine of machines) {
     machine.program = workload.program(machine);
   }
@@ -83,8 +90,12 @@ async function run(directory: string): Promise<void> {
   await workload.start();
   const endMs = performance.now() + options.minutes * 60_000;
   let roundCount = 0;
-  for (; performance.now() < endMs; roundCount++) {
+  const outdated = workload.upgradedProgram === undefined ? [] : [...machines];
+  for (; performance.now() < endMs || outdated.length > 0; roundCount++) {
     await delay(random.nextBetween(500, 3000));
+    if (performance.now() > endMs - options.minutes * 30_000) {
+      await upgrade(outdated.shift(), workload);
+    }
     if (random.chance(0.5)) {
       await strike(NETWORK_FAULTS, Object.keys(NETWORK_FAULTS), sceneOf(machines, leader, random));
     }
@@ -96,6 +107,16 @@ async function run(directory: string): Promise<void> {
   console.log(
     `rounds=${roundCount} answers=${workload.answerCount} exits=${machines.map(({ exitCount }) => exitCount)}`,
   );
+}
+
+/** The faults of the round follow while the member starts. */
+async function upgrade(machine: Machine | undefined, workload: Workload): Promise<void> {
+  if (machine !== undefined && workload.upgradedProgram !== undefined) {
+    console.log(timed(`upgrade: machine=${machine.name}`));
+    machine.program = workload.upgradedProgram(machine);
+    await machine.stop('SIGTERM');
+    machine.start();
+  }
 }
 
 function sceneOf(machines: readonly Machine[], leader: Machine, random: SeededRandom): Scene {
@@ -129,6 +150,10 @@ async function recover(machines: readonly Machine[], isServing: () => boolean): 
       throw new Error(`the cluster has not recovered: isServing=${isServing()} healths=${JSON.stringify(healths)}`);
     }
   }
+}
+
+function unknownWorkload(): never {
+  throw new Error(`unknown workload: workload=${values.workload} known=${Object.keys(WORKLOADS)}`);
 }
 
 function atLeast(minimum: number, name: keyof typeof values): number {

@@ -5,6 +5,8 @@ import type { Machine } from './machine.ts';
 export interface Workload {
   /** The arguments of Node that run a member. It answers health requests at HEALTH_PORT. */
   program(machine: Machine): readonly string[];
+  /** The arguments for the next version. In the second half of the run, one member gets them in each round. */
+  upgradedProgram?(machine: Machine): readonly string[];
   /** Starts the clients. */
   start(): Promise<void>;
   /** The number of answered calls so far. */

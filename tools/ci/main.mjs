@@ -46,6 +46,7 @@ const NIGHTLY_STEPS = [
   step('sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm', 60),
   step('elections', 'npm run sim -- --scenario elections --minutes 5', 10),
   step('platforms', 'npx tsx tests/platforms/main.ts', 30),
+  step('chaos-ledger', 'npm run chaos -- --workload ledger --minutes 15', 25),
   step('chaos-five', 'npm run chaos -- --minutes 10 --members 5', 20),
 ];
 
