@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member of the replicated ledger, with its HTTP API. See docs/guides/cluster-ledger.md. */
-import { parseArgs } from 'node:util';
 import { serve } from '@aeron/cluster/typed';
 import { serve as listen } from '@hono/node-server';
+import { program } from 'commander';
 import { createApi } from './ledger/api.ts';
 import { v1, v2 } from './ledger/ledger.ts';
 
-const text = { type: 'string' } as const;
-const flag = { type: 'boolean' } as const;
-const options = { self: text, peers: text, directory: text, http: text, health: text, v1: flag };
-const { peers, directory = 'ledger-data', http = 'localhost:8080', v1: isOld, ...rest } = parseArgs({ options }).values;
-const member = await serve(isOld ? v1 : v2, { ...rest, peers: peers?.split(','), directory });
+program.option('--self <host:port>', 'this member').option('--peers <addresses>', 'all members, with commas');
+program.option('--http <host:port>', 'API and page', 'localhost:8080').option('--health <host:port>', 'probes');
+program.option('--directory <path>', 'log and snapshots', 'ledger-data').option('--v1', 'run version 1');
+const { self, peers, http, health, directory, v1: isOld } = program.parse().opts();
+const member = await serve(isOld ? v1 : v2, { self, peers: peers?.split(','), directory, health });
 process.once('SIGINT', member.close).once('SIGTERM', member.close);
 void member.closed.then(() => process.exit());
 
