@@ -152,13 +152,15 @@ export class Responder {
    */
   #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
     const { socket, context } = this.#table;
-    const boundHost = hostOf(socket.localAddress?.address ?? '');
+    if (targetPort !== socket.localAddress?.port) {
+      return false;
+    }
+    const boundHost = hostOf(socket.localAddress.address);
     const isLocal = LOOPBACK_HOST.test(targetHost) || ANY_HOST.test(targetHost) || context.hasInterface(targetHost);
     if (!isLocal && targetHost !== boundHost) {
-      return own.peer.hosts.includes(targetHost); // translated, perhaps with its port
+      return own.peer.hosts.includes(targetHost); // translated
     }
-    const isBoundThere = targetHost === boundHost || ANY_HOST.test(boundHost) || ANY_HOST.test(targetHost);
-    return isBoundThere && targetPort === socket.localAddress?.port;
+    return targetHost === boundHost || ANY_HOST.test(boundHost) || ANY_HOST.test(targetHost);
   }
 }
 

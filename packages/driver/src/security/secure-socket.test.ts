@@ -325,12 +325,17 @@ describe('keys', () => {
     expect(arrives()).toBe(true);
   });
 
-  it('work behind a translated address once the driver lists it', () => {
+  it.each([
+    [4000, ['x']],
+    [4001, []],
+  ])('work behind a translated address that the driver lists, if the port stays: %i', (port, received) => {
     const { scene, tap, keys, a, b } = pair();
-    const outside = { ...ELSEWHERE, address: scene.world.host('router').addresses[0] ?? '' };
+    const outside = { ...ELSEWHERE, port, address: scene.world.host('router').addresses[0] ?? '' };
     tap.onDatagram = (datagram) => {
       tap.inject(
-        datagram.target.port === outside.port ? { ...datagram, target: b.address } : { ...datagram, source: outside },
+        datagram.target.address === outside.address
+          ? { ...datagram, target: b.address }
+          : { ...datagram, source: outside },
       );
       return 'drop';
     };
@@ -338,7 +343,7 @@ describe('keys', () => {
     scene.elapse(20);
     a.send('x', outside);
     scene.elapse(5);
-    expect(b.received).toEqual(['x']);
+    expect(b.received).toEqual(received);
   });
 
   it.each(['a', 'b'] as const)('of %s rotate without a loss, and stop working when they are revoked', (name) => {
