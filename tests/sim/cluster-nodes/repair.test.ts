@@ -138,6 +138,18 @@ it.each(Object.entries(DAMAGES))('a running follower gets an intact log back aft
   }),
 );
 
+it('a running member whose archive directory is deleted ends, and the next start repairs it', () =>
+  onSite(
+    3,
+    async (site) => {
+      const [node] = site.followers;
+      site.cluster.world.platform(node.host.name).files.deleteTree('/data/archive');
+      await site.cluster.until(() => !node.isRunning, 30_000);
+      await site.expectWhole();
+    },
+    true,
+  ));
+
 it('two of five members repair frame headers at once, and then delete their old logs', () =>
   onSite(5, async (site) => {
     const [first, second] = site.followers;

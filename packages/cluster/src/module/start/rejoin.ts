@@ -75,6 +75,7 @@ export class Rejoin {
   *run(): Task<boolean> {
     const { config, platform } = this.#services;
     for (;;) {
+      this.#checkDirectory();
       const askedNs = platform.clock.nanoTime();
       const disks = yield* this.#survey.ask();
       const plan = this.#plan(disks, (askedNs - this.#startNs) / NS_PER_MS);
@@ -82,6 +83,16 @@ export class Rejoin {
         return disks.length + 1 < config.members.length;
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
+    }
+  }
+
+  /** Only a new start of the archive creates its directory and its mark file again. */
+  #checkDirectory(): void {
+    const { config, platform } = this.#services;
+    const path = config.storageDirectoryName;
+    if (this.#finding !== undefined && path !== undefined && platform.files.kind(path) === 'none') {
+      const text = `the directory of the archive is gone; the next start repairs the member: path=${path}`;
+      throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
     }
   }
 
