@@ -115,6 +115,7 @@ export class ListsWorkload implements Workload {
     return ClusterClient.connect({
       aeronDirectoryName: this.#aeronDirectoryName,
       egressChannel: `aeron:udp?endpoint=${CLIENT_ADDRESS}:0`,
+      messageTimeoutNs: '30s', // a busy machine needs long for the first connect. Each call has its own timeout
       ingressEndpoints: this.#machines.map(({ id, address }) => `${id}=${address}:9002`).join(),
     });
   }
