@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader. */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, createCounter } from './counter-service.ts';
+import { count, createCounter, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
@@ -30,10 +30,21 @@ async function expectCount(cluster: Cluster, expected: number): Promise<void> {
   await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === expected));
 }
 
-it.each<[string, (disk: Node['disk']) => void]>([
+async function loseSealTwice(node: Node, cluster: Cluster): Promise<void> {
+  node.disk.delete(SEAL);
+  await cluster.advance(REBOOT_MS);
+  node.start();
+  await cluster.until(() => hasReported(node, 'needs a repair'));
+  node.kill();
+  node.disk.delete(SEAL);
+}
+
+it.each<[string, (node: Node, cluster: Cluster) => unknown]>([
   ['nothing else', () => undefined],
-  ['a flipped bit in its seal file', (disk) => disk.flip(SEAL, 20)],
-  ['a block of noise in its seal file', (disk) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
+  ['a flipped bit in its seal file', ({ disk }) => disk.flip(SEAL, 20)],
+  ['a block of noise in its seal file', ({ disk }) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
+  ['neither segment nor seal file', ({ disk }) => [SEGMENT, SEAL].map((path) => disk.delete(path))],
+  ['a seal file that is lost again during the repair', loseSealTwice],
 ])('a member notices the loss of its very last commit, with a power cut and %s', (_, damage) =>
   run(async (cluster, [leader, witness, lagging]) => {
     const client = await cluster.connect();
@@ -46,7 +57,7 @@ it.each<[string, (disk: Node['disk']) => void]>([
     leader.kill();
     witness.losePower('lost');
     witness.disk.restore(older);
-    damage(witness.disk);
+    await damage(witness, cluster);
     await cluster.advance(REBOOT_MS);
     witness.start();
     lagging.start();

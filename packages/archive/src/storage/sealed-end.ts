@@ -16,6 +16,9 @@ import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.t
 /** So many epochs behind the last known one are recognised. */
 export const LATER_EPOCHS = 4096;
 
+/** That of a new recording whose seal file was restored from the catalog. */
+const RESTORED_FIRST_GENERATION = 2;
+
 export interface RestartFacts {
   /** Whether unsynced writes may be lost. */
   readonly mayLackBlocks: boolean;
@@ -45,7 +48,10 @@ function endOfActive(store: SegmentStore, seal: SealRecord, facts: RestartFacts)
   const { descriptor, spans, durablePosition } = seal;
   const last = verifyFrames(store, descriptor, spans, termStartOf(descriptor, durablePosition - 1), durablePosition);
   const tail = verifyFrames(store, descriptor, spans, durablePosition, Number.POSITIVE_INFINITY);
-  const isSealLost = facts.isConfirmationLost || Math.max(last.lastEpoch, tail.lastEpoch) > facts.sealGeneration;
+  // A crash can keep the seal file of a new recording from the disk, but not that of an extended one.
+  const isSealMissing = facts.sealGeneration === 0 && seal.generation > RESTORED_FIRST_GENERATION;
+  const isSealLost =
+    isSealMissing || facts.isConfirmationLost || Math.max(last.lastEpoch, tail.lastEpoch) > facts.sealGeneration;
   const damage = joinAll([
     damageOf(last, facts.isDurablePositionExact ? 'damaged' : 'unknown'),
     last.problem !== undefined || isTorn(store, seal, tail) ? undefined : damageOf(tail, 'unknown'),

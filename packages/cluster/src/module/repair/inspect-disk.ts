@@ -26,7 +26,7 @@ interface StoredLog extends LogExtent {
 
 const NO_LOG: StoredLog = { recordingId: -1, startPosition: 0, stopPosition: 0 };
 
-/** Falls back to older snapshots where that is enough. Otherwise it changes nothing. */
+/** Falls back to older snapshots where that is enough. It deletes nothing. */
 export function* inspectDisk(services: ModuleServices, archive: ArchiveSession): Task<Finding | undefined> {
   const { state } = services.memberFiles;
   const term = services.recordingLog.terms.at(-1);
@@ -61,7 +61,9 @@ function* checkContent(services: ModuleServices, archive: ArchiveSession, log: S
     }
     const tail = { ...log, startPosition: base.logPosition };
     const damage =
-      log === NO_LOG ? undefined : ((yield* checkLog(archive, tail)) ?? (yield* checkTerms(services, archive, tail)));
+      log === NO_LOG
+        ? undefined
+        : ((yield* checkLog(services, archive, tail)) ?? (yield* checkTerms(services, archive, tail)));
     for (const [newer, reason] of damage === undefined ? unusable : []) {
       invalidateBase(services, newer, reason);
     }
@@ -99,12 +101,21 @@ function* checkSnapshots(
   return undefined;
 }
 
-function* checkLog(archive: ArchiveSession, { recordingId, startPosition }: StoredLog): Task<Damage | undefined> {
-  const damage =
+function* checkLog(
+  { config, memberFiles }: ModuleServices,
+  archive: ArchiveSession,
+  { recordingId, startPosition }: StoredLog,
+): Task<Damage | undefined> {
+  const found =
     (yield* listDamage(archive)).find(
       (each) => each.recordingId === recordingId && each.intactPosition >= startPosition,
     ) ?? (yield* verifyRecording(archive, recordingId, startPosition));
-  return damage && { reason: damageText('the log', damage), isLogEndKnown: damage.confirmedPosition >= 0 };
+  const damage = found && { reason: damageText('the log', found), isLogEndKnown: found.confirmedPosition >= 0 };
+  if (damage?.isLogEndKnown === false && canRepair(config)) {
+    // The log may look whole by now. Only its seal file knows better, and that can be lost too.
+    memberFiles.change({ damage });
+  }
+  return damage;
 }
 
 /** Finds a cluster directory that is older than the archive directory, and a wrong term in a file of the reference. */
