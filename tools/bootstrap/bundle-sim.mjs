@@ -6,7 +6,8 @@ import { join } from 'node:path';
 const builtPackages = {
   name: 'built-packages',
   setup(build) {
-    build.onResolve({ filter: /^@aeron\// }, ({ importer }) =>
+    // Other paths are helpers of tests, which no package exports.
+    build.onResolve({ filter: /^@aeron\/[a-z]+(\/testing)?$/ }, ({ importer }) =>
       importer.includes('cluster-nodes') ? { external: true } : undefined,
     );
   },
