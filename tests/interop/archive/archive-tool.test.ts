@@ -151,9 +151,12 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
   });
 });
 
-/** The time of day, and the schema's version, which is newer in ours. */
+/** The time of day, and the schema's version, which is newer in ours. 1.47.4 begins one line with a capital. */
 function withoutVariables(line: string): string {
-  return line.replace(/^\d\d:\d\d:\d\d /, '').replace(/sbeSchemaVersion=\d+/g, 'sbeSchemaVersion=');
+  return line
+    .replace(/^\d\d:\d\d:\d\d /, '')
+    .replace(/sbeSchemaVersion=\d+/g, 'sbeSchemaVersion=')
+    .replace('INFO: Mark file', 'INFO: mark file');
 }
 
 /** Ours leaves a catalog as long as it was, for further recordings; the reference's `compact` makes it shorter. */

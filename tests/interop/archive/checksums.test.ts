@@ -2,6 +2,7 @@
 /** Recordings with checksums: the tool of the other implementation verifies them, and its archive when it replays them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveTool, nodeTool, referenceTool } from './support/archive-tools.ts';
@@ -50,6 +51,7 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
   await client.closeSubscription('intact');
   await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
-  const words = `CRC checksum mismatch at position=${damaged}`;
+  const place = isKnown('checksum-position', REFERENCE_VERSION, to) ? `position=${damaged}` : 'offset=';
+  const words = `CRC checksum mismatch at ${place}`;
   await eventually(words, async () => (await archive.laterErrors()).some((text) => text.includes(words)));
 });

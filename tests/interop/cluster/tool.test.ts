@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
+import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { ToolStage } from './support/tool-stage.ts';
 
 const LIMIT_MS = 240_000;
@@ -47,7 +48,13 @@ it.each(['ours', 'reference'] as const)(
       for (const command of ['snapshot', 'suspend', 'resume', 'snapshot']) {
         await control(command);
       }
-      await control('validate-recording-log', 'VALIDATE_RECORDING_LOG');
+      if (isKnown('validate-recording-log', REFERENCE_VERSION, 'reference')) {
+        await control('validate-recording-log', 'VALIDATE_RECORDING_LOG');
+      } else if (kind === 'reference') {
+        expect(await ours(directory, 'validate-recording-log')).toMatch(
+          `too old for VALIDATE_RECORDING_LOG: version=${REFERENCE_VERSION}`,
+        );
+      }
       await client.request('two', () => true);
       for (const [command = '', ...args] of READING.map((line) => line.split(' '))) {
         expect(timeless(await ours(directory, command, ...args))).toBe(

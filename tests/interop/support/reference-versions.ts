@@ -17,7 +17,7 @@ export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
 export const DETAIL_VERSIONS =
   process.env[ALL_VERSIONS_VARIABLE] === 'true' ? REFERENCE_VERSIONS : REFERENCE_VERSIONS.slice(0, 1);
 
-/** The first release with each behaviour. */
+/** The first release that is known to have each behaviour. */
 const FIRST_VERSIONS = {
   'stream-id': '1.47.0',
   'pub-wnd': '1.47.0',
@@ -30,6 +30,9 @@ const FIRST_VERSIONS = {
   'replay-and-stop': '1.49.0',
   'ipc-response': '1.49.0',
   'update-channel': '1.49.0',
+  'validate-recording-log': '1.51.0',
+  /** In the text about a wrong checksum. */
+  'checksum-position': '1.51.0',
   'invalid-position': '1.51.0',
   'persistent-subscription': '1.51.0',
 } as const;

@@ -53,6 +53,14 @@ export function withNodeArchive<Result>(
   });
 }
 
+/** The release of the node's consensus module, if the label of its error counter names it. */
+export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): string | undefined {
+  const counterId = findClusterCounter(countersReader, 'CONSENSUS_MODULE_ERRORS', header.clusterId);
+  return counterId === NULL_COUNTER_ID
+    ? undefined
+    : / version=(\S+)/.exec(countersReader.getCounterLabel(counterId))?.[1];
+}
+
 /** A counter of the node, to read or to set. */
 export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterName): AtomicCounter | undefined {
   const counterId = findClusterCounter(aeron.countersReader, name, header.clusterId);

@@ -8,11 +8,13 @@ import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
 import { enumNames } from '../enum-names.ts';
 import { CLUSTER_TOGGLE } from '../module/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/node-control.ts';
-import { type LiveNode, nodeCounter, withNode } from './live-node.ts';
+import { type LiveNode, nodeCounter, nodeVersion, withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, SUCCESS, waitFor } from './tool-call.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
+/** These releases of the reference never take VALIDATE_RECORDING_LOG out of their toggle. */
+const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
 const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 
 export interface ToggleRow {
@@ -34,13 +36,20 @@ export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<numb
     const problem =
       row.action in CLUSTER_TOGGLE && memberId !== leaderMemberId
         ? `Current node is not the leader (leaderMemberId = ${leaderMemberId}), unable to ${row.action}`
-        : (stateProblem(node, row) ?? (await toggle(call, node, row)));
+        : (versionProblem(node, row) ?? stateProblem(node, row) ?? (await toggle(call, node, row)));
     if (problem !== undefined) {
       return fail(call, `Member [${memberId}]: ${problem}`);
     }
     call.print(`Member [${memberId}]: ${row.action} applied successfully`);
     return SUCCESS;
   });
+}
+
+function versionProblem(node: LiveNode, { action }: ToggleRow): string | undefined {
+  const version = action === 'VALIDATE_RECORDING_LOG' ? (nodeVersion(node) ?? '') : '';
+  return WITHOUT_VALIDATION.test(version)
+    ? `The member is too old for ${action}: version=${version}, but 1.51.0 has it`
+    : undefined;
 }
 
 function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow): string | undefined {

@@ -39,6 +39,11 @@ const DIFFERENCES: Rules = {
   },
   'truncating or migrating during a replay': ({ is, recording, state }) =>
     is(/Truncate|Migrate/) && state.replays.some(({ recordingId }) => recordingId === recording?.recordingId),
+  'detaching up to the position at which a replay waits': ({ is, request, state }) =>
+    is(/^Detach|PurgeSegments/) &&
+    state.replays.some(
+      (each) => each.recordingId === request.recordingId && each.position === request.newStartPosition,
+    ),
   'truncating where no frame begins': ({ is, request: { position = 0 } }) =>
     is(/Truncate/) && position % 32 === 0 && position % FRAME_LENGTH !== 0,
   'attaching or migrating during a deletion': ({ is, follows }) => is(/Attach|Migrate/) && follows(DELETE),

@@ -4,7 +4,13 @@ import { RecordingSignal } from '@aeron/codecs/archive';
 import { ARCHIVE_ERROR_CODES } from '../../errors/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
-import { messagesFrom, recordStream, replayMessages } from '../../testing/recorded-streams.ts';
+import {
+  messagesFrom,
+  publish,
+  RECORDED_CHANNEL,
+  recordStream,
+  replayMessages,
+} from '../../testing/recorded-streams.ts';
 
 const SEGMENT_LENGTH = 256 * 1024;
 const ARCHIVE_DIRECTORY = '/data/archive';
@@ -104,6 +110,28 @@ describe('the beginning of a recording', () => {
     await client.ask('StopAllReplaysRequest', { recordingId });
     await stage.advance(10);
     expect((await purge(3)).relevantId).toBe(2);
+  });
+
+  it('can be purged up to the position at which a replay waits, and that replay goes on', async () => {
+    const { stage, client } = await open();
+    const publication = await stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000));
+    const startId = client.send('StartRecordingRequest', { streamId: 1000, channel: RECORDED_CHANNEL });
+    await client.messageFor('RecordingSignalEvent', startId);
+    const replay = await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000));
+    const replayed = { replayStreamId: 3000, replayToken: -1n, replayChannel: 'aeron:ipc' };
+    await client.ask('ReplayRequest', { recordingId: 0, position: 0, length: -1, ...replayed });
+    const replayFrames = async (count: number): Promise<void> => {
+      await publish(stage, publication, new Array(count).fill('x'.repeat(1024 - 32)));
+      await stage.until(
+        () => replay.poll(() => undefined, 100) === 0 && replay.images[0]?.position === publication.position,
+      );
+    };
+    await replayFrames(SEGMENT_LENGTH / 1024);
+    await stage.advance(10);
+    expect(await client.ask('PurgeSegmentsRequest', { recordingId: 0, newStartPosition: SEGMENT_LENGTH })).toBe(1);
+    await stage.advance(100);
+    await replayFrames(1);
+    expect(stage.errors).toEqual([]);
   });
 
   it('can be purged although somebody is stuck there, if replays must get on', async () => {
