@@ -271,9 +271,10 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     });
 
     it('refuses destinations for publications and subscriptions without manual control', async () => {
-      const port = await freePort();
-      const destination = `aeron:udp?endpoint=127.0.0.1:${port}`;
       for (const client of clients) {
+        // A port for each client: the driver may still be closing that of the one before.
+        const port = await freePort();
+        const destination = `aeron:udp?endpoint=127.0.0.1:${port}`;
         await client.addPublication('unicast', `aeron:udp?endpoint=127.0.0.1:${port}`, STREAM_ID);
         await client.addPublication('ipc', 'aeron:ipc', STREAM_ID);
         await client.addPublication('mdc', 'aeron:udp?control-mode=manual', STREAM_ID);

@@ -6,7 +6,7 @@ import { freePort } from '../support/ports.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { RawClient } from './support/raw-client.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 import { LIMIT_MS } from './support/wait.ts';
@@ -29,7 +29,9 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
-    it('refuses a subscription while the previous one is being closed', async () => {
+    // Older drivers answer these two commands in another order.
+    const itInOrder = kind === 'reference' && version !== NEWEST_VERSION ? it.skip : it;
+    itInOrder('refuses a subscription while the previous one is being closed', async () => {
       const raw = RawClient.open((await setting.driver(kind, SLOW_RECEIVER)).directory);
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
       const subscription = [-1n, STREAM_ID, channel] as const;

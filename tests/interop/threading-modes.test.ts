@@ -4,7 +4,7 @@
 import { freePort } from '../support/ports.ts';
 import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -79,9 +79,11 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     });
 
     it('refuses to both', async () => {
+      // Older drivers have other codes.
+      const code = kind === 'reference' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
       for (const client of [node, reference]) {
         for (const channel of ['aeron:ipc?session-id=word', 'aeron:udp?endpoint=host.invalid:40123']) {
-          expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code: 1 });
+          expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
         }
       }
     });

@@ -88,11 +88,14 @@ it(
     await restore(stage, directory, 'ours');
 
     const broken = join(stage.node.directory, 'broken.mjs');
-    writeFileSync(
-      broken,
-      "export const createService = () => ({ onSessionMessage() { throw new Error('cannot apply'); } });",
-    );
-    expect(await clusterTool([directory, 'verify-backup', broken])).toMatch(/^255 .*not verified.*cannot apply/s);
+    const verify = (callbacks: string): Promise<string> => {
+      writeFileSync(broken, `export const createService = () => ({ ${callbacks} });`);
+      return clusterTool([directory, 'verify-backup', broken]);
+    };
+    const fails = "onSessionMessage() { throw new Error('cannot apply'); }";
+    const loads = 'async onStart(cluster, snapshot) { for await (const message of snapshot); }';
+    expect(await verify(fails)).toMatch(/^255 .*not verified.*has not read the whole snapshot/s);
+    expect(await verify(`${loads}, ${fails}`)).toMatch(/^255 .*not verified.*cannot apply/s);
   },
   LIMIT_MS,
 );

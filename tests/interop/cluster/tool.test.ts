@@ -23,6 +23,7 @@ const READING = [
 /** Without what depends on the time of the call, and without the text column of hex dumps. */
 function timeless(output: string): string {
   return output
+    .replaceAll('INFO: Mark file', 'INFO: mark file') // as 1.47.4 writes it
     .replace(/(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/g, 'TIME')
     .replace(/(activityTimestamp|Ns)=-?\d+/g, '$1')
     .replace(/ {2}\| {2}[^\n]*/g, '');

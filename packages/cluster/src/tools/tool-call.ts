@@ -45,6 +45,7 @@ export async function waitFor<Result>(
     if (result !== undefined || platform.clock.nanoTime() >= deadlineNs) {
       return result;
     }
+    signal.throwIfAborted(); // `delay` only ends early
     await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
   }
 }
