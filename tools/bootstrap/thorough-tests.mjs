@@ -46,6 +46,8 @@ const LONG_TESTS = [
   'tests/sim/consensus/search/search',
   'tests/sim/ipc',
   'tests/sim/sabotage',
+  'tests/sim/typed/calls',
+  'tests/sim/typed/upgrades',
   'tests/sim/udp/faults',
   'tests/sim/udp/udp-life',
   'tools/ci/run-steps',

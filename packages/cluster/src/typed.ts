@@ -33,9 +33,11 @@ export {
 } from './typed/definition/shape.ts';
 export type { MemberCredentials } from './typed/service/announcer.ts';
 export {
+  type ClientOf,
   type ContextOf,
   type Definition,
   defineService,
+  type EventOf,
   type ServiceDefinition,
   type Upgraded,
   type WithHandlers,

@@ -42,6 +42,8 @@ export interface ClusterNodeOptions {
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
   readonly onError: ErrorHandler;
+  /** Called before each start of the consensus module. Services that run elsewhere must start again with it. */
+  readonly onModuleStart?: () => void;
 }
 
 /** Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands over. @throws what the parts throw. */
@@ -101,6 +103,7 @@ class NodeParts {
   /** The module closes first, or it would take the end of a service for a failure. */
   #memberStarts(): readonly (() => Promise<Part>)[] {
     this.#agent.removeModule();
+    this.#options.onModuleStart?.();
     const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
     return [
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),

@@ -7,19 +7,34 @@ import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
 
 /** @throws what the parts throw. */
-export function startNodeThread(sources: NodeSources, onError: ErrorHandler): Promise<Part> {
+export function startNodeThread(sources: NodeSources, onError: ErrorHandler, onModuleStart: () => void): Promise<Part> {
   const module = new URL(
     import.meta.url.endsWith('.ts') ? '../bin/node-thread.ts' : './bin/node-thread.js',
     import.meta.url,
   ).href;
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
-  return startServerThread(nodePlatform(), { name: 'cluster-node', module, data: sources }, { onError, onFailure });
+  return startServerThread(
+    nodePlatform(),
+    { name: 'cluster-node', module, data: sources },
+    { onError, onFailure, onMessage: onModuleStart },
+  );
 }
 
 /** The inside of the thread. */
-export async function runNodeThread({ data, onError }: ServerThread<NodeSources, never>): Promise<StartedServer> {
+export async function runNodeThread({
+  data,
+  onError,
+  post,
+}: ServerThread<NodeSources, 'module starts'>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
-  const node = await launchNode({ parts, sources: data, serviceModules: [], serviceThreadModule: '', onError });
+  const node = await launchNode({
+    parts,
+    sources: data,
+    serviceModules: [],
+    serviceThreadModule: '',
+    onError,
+    onModuleStart: () => post('module starts'),
+  });
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {
     server: { closed: node.closed, close, fail: close, closeNow: () => undefined },

@@ -23,7 +23,7 @@ import type { NodeSources } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 import { startRestartable } from './restartable.ts';
-import type { Part } from './start-parts.ts';
+import { closeInReverse, type Part } from './start-parts.ts';
 
 const DEFAULTS = {
   'aeron.cluster.snapshot.log.length': '128m',
@@ -57,9 +57,9 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   readonly memberId: number;
   /** Resolves when the member has ended in order. Rejects if it has failed, which ends the process unless you handle it. */
   readonly closed: Promise<void>;
-  /** Connects a client through the media driver of this member. Close it before the member. */
+  /** Connects a client through the media driver of this member. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
-  /** Ends the member. A leader first hands over. Idempotent. */
+  /** Ends the member and its clients. A leader first hands over. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -80,22 +80,26 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       service: createTypedService({ rules: () => service.rules, credentialsSupplier }),
       errorHandler,
     });
-  let node: Part | undefined;
   const member = await startRestartable(() => [
     () => answerProbes(options.health, sources),
-    async () => {
-      node = await startNodeThread(sources, errorHandler);
-      return node;
-    },
-    () => superviseService(launch, node as Part),
+    () => startMember(sources, errorHandler, launch),
   ]);
-  const close = (): Promise<void> => member.close().catch(() => undefined); // `closed` has the error
+  const clients = new Set<ServiceClient<S>>();
+  const close = async (): Promise<void> => {
+    await Promise.all(Array.from(clients, (client) => client.close()));
+    await member.close().catch(() => undefined); // `closed` has the error
+  };
   const aeronDirectoryName = sources.properties['aeron.dir'];
   return {
     memberId: peers.indexOf(self),
     // A promise of its own, which has no handler yet.
     closed: member.closed.then(),
-    connect: (more) => connect(service, { peers, aeronDirectoryName, errorHandler, ...more }),
+    async connect(more) {
+      const client = await connect(service, { peers, aeronDirectoryName, errorHandler, ...more });
+      clients.forEach((each) => void (each.cluster.isClosed && clients.delete(each)));
+      clients.add(client);
+      return client;
+    },
     close,
     [Symbol.asyncDispose]: close,
   };
@@ -127,26 +131,51 @@ function sourcesOf({ directory, properties }: ServeOptions, self: string, peers:
   };
 }
 
-/** A service ends in order when its consensus module restarts for a repair. Then the module needs a new one. */
-async function superviseService(launch: () => Promise<Part>, node: Part): Promise<Part> {
-  let container = await launch();
-  let isClosing = false;
+/** A service ends in order with its consensus module. If that starts again for a repair, it needs a new service. */
+async function startMember(sources: NodeSources, onError: ErrorHandler, launch: () => Promise<Part>): Promise<Part> {
+  let moduleCount = 0;
+  let onModuleStart = (): void => undefined;
+  const node = await startNodeThread(sources, onError, () => {
+    moduleCount++;
+    onModuleStart();
+  });
+  let hasEnded = false;
+  const ended = node.closed.finally(() => {
+    hasEnded = true;
+  });
+  ended.catch(() => undefined);
+  let servedCount = moduleCount;
+  let container = await launch().catch(async (error) => {
+    await node.close().catch(() => undefined);
+    throw error;
+  });
   const run = async (): Promise<void> => {
-    for (await container.closed; !isClosing; await container.closed) {
-      container = await launch();
-      if (isClosing) {
-        await container.close();
+    try {
+      while (!hasEnded) {
+        await Promise.race([container.closed, ended]);
+        if (moduleCount === servedCount) {
+          const restarted = new Promise<void>((resolve) => {
+            onModuleStart = resolve;
+          });
+          await Promise.race([restarted, ended]);
+        }
+        servedCount = moduleCount;
+        container = hasEnded ? container : await launch();
       }
+      await ended;
+    } finally {
+      // The node goes first: a leader needs its service to hand over, and would take its end for a failure.
+      await closeInReverse([container, node]);
     }
   };
   const closed = run();
   closed.catch(() => undefined);
-  const close = async (): Promise<void> => {
-    isClosing = true;
-    // The node goes first: a leader needs its service to hand over, and would take its end for a failure.
-    await node.close().catch(() => undefined);
-    await container.close().catch(() => undefined);
-    await closed;
+  return {
+    closed,
+    close: () =>
+      node.close().then(
+        () => closed,
+        () => closed,
+      ),
   };
-  return { closed, close };
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How a user describes a service. It is a chain of calls, because TypeScript infers each link from those before it. */
 import type { ClusteredService } from '../service/clustered-service.ts';
+import type { ServiceClient, ServiceEvent } from './client/service-client.ts';
 import { type Handler, type HandlerKind, NO_RULES, nextRules, type Rules, withHandler } from './definition/rules.ts';
 import type { OutputOf, Schema } from './definition/schema.ts';
 import type {
@@ -48,6 +49,12 @@ export interface Definition<S extends Shape = Shape> {
 
 /** The context of the commands of a service, for functions that they share: `ContextOf<typeof ledger>`. */
 export type ContextOf<Service extends Definition> = Context<NonNullable<Service['shape']>>;
+
+/** The client of a service: `ClientOf<typeof ledger>`. */
+export type ClientOf<Service extends Definition> = ServiceClient<NonNullable<Service['shape']>>;
+
+/** An event of a service: `EventOf<typeof ledger>`. */
+export type EventOf<Service extends Definition> = ServiceEvent<NonNullable<Service['shape']>['events']>;
 
 /** A service with all its versions. It is immutable: each method returns a new one. */
 export class ServiceDefinition<S extends Shape> implements Definition<S> {
