@@ -6,6 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
@@ -25,7 +26,12 @@ import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 import { startRestartable } from './restartable.ts';
 import { closeInReverse, type Part } from './start-parts.ts';
 
+/** Lets a node that shuts down end before its service is launched again. */
+const RELAUNCH_DELAY_MS = 2000;
+
 const DEFAULTS = {
+  // The log waits while the terms of a snapshot are allocated. Its pieces are short.
+  'aeron.cluster.snapshot.channel': 'aeron:ipc?alias=snapshot|term-length=1m',
   'aeron.cluster.snapshot.log.length': '128m',
   'aeron.cluster.snapshot.interval': '3600s',
   'aeron.cluster.retention.snapshots': '2',
@@ -157,7 +163,8 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
           const restarted = new Promise<void>((resolve) => {
             onModuleStart = resolve;
           });
-          await Promise.race([restarted, ended]);
+          // A new service can also end because it has met the counters of the old module. Then no further start follows.
+          await Promise.race([restarted, ended, delay(RELAUNCH_DELAY_MS, undefined, { ref: false })]);
         }
         servedCount = moduleCount;
         container = hasEnded ? container : await launch();

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `serve` and `connect` in real processes. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, defineService, serve } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { Child } from '../support/child.ts';
+import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 300_000;
+const PORTS_PER_MEMBER = 5;
+
+jest.setTimeout(LIMIT_MS);
+
+const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-typed-'));
+const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
+const children: Child[] = [];
+
+afterAll(async () => {
+  await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function freeAddress(): Promise<string> {
+  const ports: number[] = [];
+  while (ports.at(-1) !== (ports.at(-PORTS_PER_MEMBER) ?? Number.NaN) + PORTS_PER_MEMBER - 1) {
+    ports.push(await freePort());
+  }
+  return `localhost:${(ports.at(-1) as number) - PORTS_PER_MEMBER}`;
+}
+
+function start(peers: readonly string[], id: number, step = 1): Child {
+  const directory = join(folder, `${peers.length}-${id}`);
+  const properties = {
+    'aeron.dir': join(directory, 'driver'),
+    // Longer than any pause of a busy machine.
+    'aeron.client.liveness.timeout': '60s',
+    'aeron.publication.unblock.timeout': '70s',
+    'aeron.driver.timeout': '60000',
+    'aeron.term.buffer.length': '1m',
+    'aeron.ipc.term.buffer.length': '1m',
+    'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+    'aeron.archive.segment.file.length': '1m',
+    'aeron.archive.low.storage.space.threshold': '1m',
+  };
+  const options = JSON.stringify({ self: peers[id], peers, directory, properties, step });
+  const child = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
+  children.push(child);
+  return child;
+}
+
+const printed = (child: Child, pattern: RegExp) =>
+  until(
+    () => pattern.test(child.stdout + child.stderr),
+    () => `${pattern} in:\n${child.stderr}`,
+    LIMIT_MS / 2,
+  );
+
+it('three members repair one that goes wrong, count each call once through a kill, and end in order', async () => {
+  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const members = peers.map((_, id) => start(peers, id));
+  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
+  const add = () => client.add(undefined, { timeoutMs: LIMIT_MS });
+  const leader = () => members[client.cluster.session?.leaderMemberId ?? 0] as Child;
+  await Promise.all(members.map((member) => printed(member, /follows member|leads/)));
+
+  const faulty = members.find((member) => member !== leader()) as Child;
+  faulty.process.stdin?.write('glitch\n');
+  await printed(faulty, /goes wrong/);
+  await add();
+  await printed(faulty, /has diverged[\s\S]*(follows member|leads)/);
+
+  const calls = Array.from({ length: 500 }, add);
+  await leader().kill();
+  expect(await Promise.all(calls)).toEqual(calls.map((_, index) => index + 2));
+  await client.close();
+  for (const member of members.filter(({ isRunning }) => isRunning)) {
+    member.process.stdin?.write('close\n');
+  }
+  const ends = await Promise.all(members.map(({ ended }) => ended));
+  expect(ends.map(({ code, signal }) => code ?? signal).sort()).toEqual([0, 0, 'SIGKILL']);
+});
+
+it('a single member that was killed ends its process rather than replay with a changed constant', async () => {
+  const peers = [await freeAddress()];
+  const first = start(peers, 0);
+  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
+  expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
+  await first.kill();
+  expect(await start(peers, 0, 2).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
+});
+
+it.each([
+  [{ self: 'a:9000', peers: ['b:9000'] }, 'also this one'],
+  [{ self: 'a:9000', peers: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
+  [{ self: 'a' }, 'address=a'],
+])('serve refuses %j', async (options, problem) => {
+  await expect(serve(counter, { ...options, directory: folder })).rejects.toThrow(problem);
+});
