@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { OURS, REFERENCE } from '../contenders/contender.ts';
+import { EVERYDAY_JOBS } from '../workloads/everyday.ts';
 import { FULL } from '../workloads/scale.ts';
 import { generatedPart, type NamedResults } from './docs-tables.ts';
 import { machine } from './machine.ts';
@@ -46,6 +47,17 @@ describe('the page of performance', () => {
     const [visible, folded] = page.split('<summary>1 more with other transports</summary>');
     expect(visible).toContain('| IPC, messages a second: tryClaim, 32 bytes | M msg/s | 5.00 | 10.0 | 0.50 |');
     expect(folded).toContain('| UDP, messages a second: 32 bytes, MTU 1408 [dgram] | k msg/s | 1.00 | 10.0 | 0.10 |');
+  });
+
+  it('begins with the everyday workloads, as ratios to NATS', () => {
+    const ids = EVERYDAY_JOBS.flatMap(({ job }) => [`everyday.${job}.single`, `everyday.${job}.rate`]);
+    const values = (value: number) => Object.fromEntries(ids.map((id) => [id, [value]]));
+    const samples = Samples.from({ values: { [OURS]: values(4), NATS: values(8) }, failures: {} });
+    const page = generatedPart([run('a', IDS, 5), { name: 'b', facts: FACTS, samples }]);
+    expect(page).toMatch(/^## Everyday programs\n\nRun b: /);
+    expect(page).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 0.2: MISSED |');
+    expect(page).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 1: met |');
+    expect(page).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 | ≥ 5: MISSED |');
   });
 
   it('is empty before anything was recorded', () => {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Generates the results in docs/performance.md. For the latest full run: targets, a summary, the rows that lose, and all rows, folded.
+ * Generates the results in docs/performance.md. First the everyday workloads. For the latest full run: targets, a summary, the rows that lose, and all rows, folded.
  * For other full runs: only the targets. For partial runs without targets: all rows.
  */
 import { WORKLOADS } from '../workloads/all.ts';
+import { everydayTables, hasEverydayJobs } from './everyday-part.ts';
 import { describeHardware, type Machine } from './machine.ts';
 import type { Results } from './results.ts';
 import { type Row, rowsOf } from './rows.ts';
@@ -18,6 +19,8 @@ interface Run extends NamedResults {
 
 /** A run with a smaller share of the rows than this is a partial run. */
 const FULL_PART = 0.8;
+/** What a run says of the reference if none of its workloads needs it. */
+const UNUSED_REFERENCE = 'not measured: no workload uses it';
 /** The driver's default transport on Linux. Rows without variants apply to all transports. */
 const USUAL_VARIANTS = ['', 'offload'];
 
@@ -28,8 +31,10 @@ export function generatedPart(results: readonly NamedResults[]): string {
   if (shown === undefined) {
     return '';
   }
-  const others = runs.filter((run) => run !== shown).reverse();
+  const everyday = runs.filter(({ samples }) => hasEverydayJobs(samples)).at(-1);
+  const others = runs.filter((run) => run !== shown && run !== everyday).reverse();
   return [
+    ...(everyday === undefined ? [] : everydayPart(everyday)),
     '## Targets',
     `${runText(shown)} What is asked of this implementation, and what came of it:`,
     targets(shown),
@@ -44,6 +49,14 @@ export function generatedPart(results: readonly NamedResults[]): string {
   ].join('\n\n');
 }
 
+function everydayPart(run: Run): string[] {
+  return [
+    '## Everyday programs',
+    `${runText(run)} Calls of 32 bytes with \`await\` and default settings. Times are medians. [What the figures mean](#everyday-programs-explained).`,
+    ...everydayTables(run.samples),
+  ];
+}
+
 function latestFull(runs: readonly Run[]): Run | undefined {
   const most = Math.max(...runs.map(({ rows }) => rows.length));
   return runs.filter(({ rows }) => rows.length >= most * FULL_PART).at(-1);
@@ -51,8 +64,9 @@ function latestFull(runs: readonly Run[]): Run | undefined {
 
 function runText({ name, facts: { machine, reference, scale } }: Run): string {
   const rounds = scale.rounds === 1 ? 'one round' : `${scale.rounds} rounds`;
+  const usedReference = reference === UNUSED_REFERENCE ? '' : `reference ${reference}; `;
   return (
-    `Run ${name}: ${machineText(machine)}; reference ${reference}; ${rounds}, ` +
+    `Run ${name}: ${machineText(machine)}; ${usedReference}${rounds}, ` +
     `${scale.warmUpMs} ms of warm-up and windows of ${scale.windowMs} ms.`
   );
 }

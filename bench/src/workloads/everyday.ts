@@ -32,6 +32,12 @@ export const EVERYDAY_MEASURES = [
   { key: 'memory', name: 'memory', unit: 'MiB', isMoreBetter: false },
 ] as const;
 
+export const IDLE_METRICS = [
+  { id: 'everyday.idle.program', name: '1,000 idle subscriptions: the program', unit: '% of a core', limit: 1 },
+  { id: 'everyday.idle.driver', name: '1,000 idle subscriptions: its driver', unit: '% of a core', limit: 1 },
+  { id: 'everyday.idle.http', name: 'p99 of an HTTP server with them, relative to one without', unit: 'x', limit: 1.1 },
+] as const;
+
 const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
   const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isMoreBetter }): Metric => {
     const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isMoreBetter };
@@ -53,19 +59,15 @@ const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
 const idleSubscriptions: Workload = {
   group: GROUP,
   isOursOnly: true,
-  metrics: [
-    atMost(1, 'everyday.idle.program', '1,000 idle subscriptions: the program', '% of a core'),
-    atMost(1, 'everyday.idle.driver', '1,000 idle subscriptions: its driver', '% of a core'),
-    atMost(1.1, 'everyday.idle.http', 'p99 of an HTTP server with them, relative to one without', 'x'),
-  ],
+  metrics: IDLE_METRICS.map(({ limit, ...metric }) => ({
+    ...metric,
+    isMoreBetter: false,
+    targets: { '': { atMost: limit } },
+  })),
   run: (stage) => stage.withDriver({}, (driver) => measureIdle(driver, stage.scale)),
 };
 
 export const everyday: readonly Workload[] = [...jobs, idleSubscriptions];
-
-function atMost(limit: number, id: string, name: string, unit: string): Metric {
-  return { id, name, unit, isMoreBetter: false, targets: { '': { atMost: limit } } };
-}
 
 async function runJob(system: 'ours' | 'nats', job: string, { warmUpMs, windowMs }: Scale): Promise<Values> {
   const result = await new Program(
@@ -77,6 +79,7 @@ async function runJob(system: 'ours' | 'nats', job: string, { warmUpMs, windowMs
 async function measureIdle(driver: RunningDriver, { settleMs, idleMs, windowMs }: Scale): Promise<Values> {
   const [plain, holding] = [await startServer(driver, 0), await startServer(driver, SUBSCRIPTIONS)];
   try {
+    await Promise.all([onceStarted(plain.call), onceStarted(holding.call)]);
     await sleep(settleMs);
     const [program, ofDriver] = await Promise.all([loadOf(holding.program, idleMs), loadOf(driver.program, idleMs)]);
     const ratios: number[] = [];
@@ -98,6 +101,5 @@ async function startServer(driver: RunningDriver, subscriptions: number) {
     new Promise((resolve, reject) => {
       get(options, (response) => response.resume().once('end', resolve)).once('error', reject);
     });
-  await onceStarted(call);
   return { program, call };
 }
