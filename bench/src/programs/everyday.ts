@@ -26,5 +26,6 @@ async function measure(site: Site): Promise<void> {
   const cpuMs = site.total('cpuMs');
   const paced = (await timeCalls(call, 1, 2 * windowMs, PAUSE_MS)).p50Us;
   const cpu = (100 * (site.total('cpuMs') - cpuMs)) / (2 * windowMs);
-  console.log(JSON.stringify({ single, paced, cpu, rate, memory: site.total('residentBytes') / 2 ** 20 }));
+  const [memory, heap] = [site.total('residentBytes') / 2 ** 20, site.total('privateBytes') / 2 ** 20];
+  console.log(JSON.stringify({ single, paced, cpu, rate, memory, heap }));
 }

@@ -7,6 +7,8 @@ import { EVERYDAY_JOBS, EVERYDAY_MEASURES } from '../workloads/everyday.ts';
 import { readResults } from './results.ts';
 import type { Samples } from './samples.ts';
 
+const MEASURES = EVERYDAY_MEASURES.filter(({ key }) => key !== 'heap');
+
 interface Bar {
   readonly job: string;
   readonly measure: string;
@@ -28,7 +30,7 @@ export async function writeChart(root: string, resultsPath: string): Promise<str
     style: 'background:white;color:#222;font-size:12px',
     x: { type: 'log', domain: [1 / 5, 200], clamp: true, axis: null },
     y: { domain: EVERYDAY_JOBS.map(({ name }) => name), label: null, tickSize: 0 },
-    fx: { domain: EVERYDAY_MEASURES.map(({ name }) => name), label: null, axis: 'top' },
+    fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
     marks: [
       Plot.barX(bars, { ...place, x1: 1, x2: 'ratio', fill: ({ ratio }: Bar) => (ratio >= 1 ? '#9ecae1' : '#fd8d3c') }),
       Plot.ruleX([1]),
@@ -50,7 +52,7 @@ function barsOf(samples: Samples): Bar[] {
     return summary.median;
   };
   return EVERYDAY_JOBS.flatMap(({ job, name }) =>
-    EVERYDAY_MEASURES.map(({ key, name: measure, isMoreBetter }) => {
+    MEASURES.map(({ key, name: measure, isMoreBetter }) => {
       const ratio = medianOf(OURS, `everyday.${job}.${key}`) / medianOf('NATS', `everyday.${job}.${key}`);
       return { job: name, measure, ratio: isMoreBetter ? ratio : 1 / ratio };
     }),

@@ -35,7 +35,7 @@ function jobCells(
   return [
     ...[key === EVERYDAY_MEASURES[0].key ? `**${name}**` : '', `${measure}, ${unit}`],
     ...[summaryText(ours), summaryText(nats), ratioText(ratio)],
-    key === 'memory' ? '' : verdict(ratio, targets[key], isMoreBetter),
+    key === 'memory' || key === 'heap' ? '' : verdict(ratio, targets[key], isMoreBetter),
   ];
 }
 

@@ -30,6 +30,7 @@ export const EVERYDAY_MEASURES = [
   { key: 'cpu', name: 'CPU meanwhile', unit: '% of a core', isMoreBetter: false },
   { key: 'rate', name: '1,000 in flight', unit: 'k calls/s', isMoreBetter: true },
   { key: 'memory', name: 'memory', unit: 'MiB', isMoreBetter: false },
+  { key: 'heap', name: 'memory without mapped files', unit: 'MiB', isMoreBetter: false },
 ] as const;
 
 export const IDLE_METRICS = [
@@ -41,7 +42,7 @@ export const IDLE_METRICS = [
 const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
   const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isMoreBetter }): Metric => {
     const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isMoreBetter };
-    if (key === 'memory') {
+    if (key === 'memory' || key === 'heap') {
       return metric;
     }
     const ratio = isMoreBetter ? targets[key] : Number((1 / targets[key]).toFixed(2));
