@@ -28,7 +28,7 @@ export async function writeChart(root: string, resultsPath: string): Promise<str
     marginLeft: 160,
     marginBottom: 5,
     style: { background: 'white', color: '#222', fontSize: '12px' },
-    x: { type: 'log', domain: [1 / 5, 200], clamp: true, axis: null },
+    x: { type: 'log', domain: [1 / 30, 200], clamp: true, axis: null },
     y: { domain: EVERYDAY_JOBS.map(({ name }) => name), label: null, tickSize: 0 },
     fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
     marks: [
