@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for transport security. They name files, so that printed settings contain no key. */
 import { choice, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import { PRIVATE_KEY_PREFIX } from '../security/key-text.ts';
 
 export const securitySettings = settingsTable(
   {
@@ -21,8 +22,11 @@ export const securitySettings = settingsTable(
   'Transport security',
 );
 
-/** One file without the other must not leave the driver without security. */
+/** One file without the other must not leave the driver without security. A key in place of a path must not get into messages. */
 export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
+  if ([config.securityKeyFile, config.securityPeersFile].some((path) => path?.includes(PRIVATE_KEY_PREFIX))) {
+    return 'aeron.security.key.file and aeron.security.peers.file must name files, but one of them contains a private key';
+  }
   return (config.securityKeyFile === undefined) === (config.securityPeersFile === undefined)
     ? undefined
     : 'aeron.security.key.file and aeron.security.peers.file must both be set, or neither';

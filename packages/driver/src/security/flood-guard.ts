@@ -13,6 +13,7 @@ import {
   COOKIE_REPLY_RATE,
   HANDSHAKE_BURST,
   OPEN_RATE,
+  RESERVED_RATE,
 } from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
@@ -83,10 +84,19 @@ export function readCookie(
 class Lane {
   readonly checks = new TokenBucket(CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
+  readonly reserved: TokenBucket | undefined;
+
+  constructor(reserved?: TokenBucket) {
+    this.reserved = reserved;
+  }
 }
 
 export class FloodGuard {
-  readonly #lanes = { stranger: new Lane(), knownAddress: new Lane(), connected: new Lane() };
+  readonly #lanes = {
+    stranger: new Lane(),
+    knownAddress: new Lane(new TokenBucket(RESERVED_RATE)),
+    connected: new Lane(new TokenBucket(RESERVED_RATE)),
+  };
   readonly #knownAddresses = new Set<string>();
   readonly #crypto: Cryptography;
   readonly #open = new TokenBucket(OPEN_RATE);
@@ -117,7 +127,13 @@ export class FloodGuard {
   }
 
   /** @param initiation has a valid mac1. */
-  admit(initiation: Uint8Array, address: string, port: number, nowMs: number): 'read' | 'send-cookie' | 'drop' {
+  admit(
+    initiation: Uint8Array,
+    lane: Lane,
+    address: string,
+    port: number,
+    nowMs: number,
+  ): 'read' | 'send-cookie' | 'drop' {
     if (this.#open.take(nowMs)) {
       return 'read';
     }
@@ -132,7 +148,7 @@ export class FloodGuard {
     // One machine can have all addresses of an IPv6 network.
     const owner = host.startsWith(IPV4_HOST) ? host : host.slice(0, 16);
     const count = this.#countsByHost.get(owner) ?? 0;
-    if (count >= ADDRESS_RATE || !this.#withCookie.take(nowMs)) {
+    if (count >= ADDRESS_RATE || !(this.#withCookie.take(nowMs) || lane.reserved?.take(nowMs))) {
       return 'drop';
     }
     this.#countsByHost.set(owner, count + 1);

@@ -111,9 +111,10 @@ export class Initiator {
       }
     }
     const answer = decodeAnswer(response.payload);
-    const refusal = context.keyring.refusal(peer, table.policy.audience, link.host, answer.sendsForClients);
+    const hosts = [link.host, hostOf(address)];
+    const refusal = context.keyring.refusal(peer, table.policy.audience, hosts, answer.sendsForClients);
     if (refusal !== undefined) {
-      context.refuse('refused', `${refusal}: key=${peer} address=${link.name.address}`);
+      context.refuse('refused', `${refusal}: key=${peer} address=${address}`);
       return;
     }
     const facts = {

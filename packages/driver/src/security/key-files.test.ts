@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
+import { resolveDriverConfig } from '../config/driver-config.ts';
 import { testKey } from '../testing/security-harness.ts';
 import { KeyFileWatch, readKeys } from './key-files.ts';
 import { encodeKey, formatPeer, formatPrivateKey } from './key-text.ts';
@@ -51,6 +52,14 @@ it.each([
   write(paths.securityPeersFile, text, 0o644);
   expect(() => readKeys(files, paths)).toThrow(message);
   expect(() => readKeys(files, paths)).not.toThrow(encodeKey(own.privateKey));
+});
+
+it.each(['securityKeyFile', 'securityPeersFile'])('does not repeat a key that is given as %s', (name) => {
+  const options = { ...paths, [name]: formatPrivateKey(own.privateKey).trim() };
+  const start = () =>
+    readKeys(files, { ...paths, ...resolveDriverConfig({ options }, nodePlatform()) } as typeof paths);
+  expect(start).not.toThrow(encodeKey(own.privateKey));
+  expect(start).toThrow(/must name files/);
 });
 
 it('revokes a key although the key file and another line are broken', () => {

@@ -9,7 +9,7 @@ import { parseIpAddress } from '@aeron/codecs/internal';
 import type { Cryptography } from '@aeron/core/internal';
 import { hexOf } from './wire.ts';
 
-const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
+export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
 /** 32 bytes. The last digit has two unused bits, so each key has one text. */
 const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME = /^[\w.@-]{1,40}$/;

@@ -101,8 +101,11 @@ export class Keyring {
     return peers.filter((peer) => this.#isValidAt(peer, host));
   }
 
-  /** @returns why the peer may not use a socket; undefined if it may. */
-  refusal(peer: Peer, audience: Audience, host: string, sendsForClients: boolean): string | undefined {
+  /**
+   * @param hosts by which the driver knows the peer, and from which its handshake has come.
+   * @returns why the peer may not use a socket; undefined if it may.
+   */
+  refusal(peer: Peer, audience: Audience, hosts: readonly string[], sendsForClients: boolean): string | undefined {
     if (peer.isRevoked) {
       return 'its key is revoked';
     }
@@ -113,7 +116,9 @@ export class Keyring {
       // Otherwise a client could name a channel of the members for its replies, and have a member write there.
       return 'it publishes with security=clients. A member receives that with security=replies';
     }
-    return this.#isValidAt(peer, host) ? undefined : 'the peers file does not list its key for this address';
+    return hosts.every((host) => this.#isValidAt(peer, host))
+      ? undefined
+      : 'the peers file does not list its key for this address';
   }
 
   /** A key with addresses is valid only there. At a listed address, only the keys that list it are valid. */

@@ -42,9 +42,11 @@ export const INITIATIONS_PER_TICK = 4;
 
 /** Handshakes per second and agent: without a cookie, with one, with one from the same address, and own guesses at a client's key. */
 export const OPEN_RATE = 100;
-export const COOKIE_RATE = 400;
+export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
 export const GUESS_RATE = 500;
+/** Further ones with a cookie for addresses of earlier peers, and again for ports of connected ones. Strangers can't use them up. */
+export const RESERVED_RATE = 50;
 /** Handshakes of each of these kinds that can follow each other without a pause. */
 export const HANDSHAKE_BURST = 32;
 

@@ -108,7 +108,7 @@ export class LinkTable {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.facts;
       const host = (session.link ?? renews)?.host ?? hostOf(address.address);
-      if (this.context.keyring.refusal(peer, this.policy.audience, host, peerSendsForClients) !== undefined) {
+      if (this.context.keyring.refusal(peer, this.policy.audience, [host], peerSendsForClients) !== undefined) {
         this.endSession(session);
       }
     }

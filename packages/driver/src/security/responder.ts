@@ -78,7 +78,7 @@ export class Responder {
       counters.otherKey.increment();
       return false;
     }
-    const verdict = guard.admit(datagram, address, port, nowMs);
+    const verdict = guard.admit(datagram, lane, address, port, nowMs);
     if (verdict === 'send-cookie' && lane.cookieReplies.take(nowMs)) {
       const reply = guard.cookieReply(own.peer, datagram, address, port, nowMs);
       this.#table.send(reply, reply.length, socketAddress(address, port));
@@ -115,11 +115,11 @@ export class Responder {
   #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {
     const { context, policy } = this.#table;
     const who = `key=${peer} address=${address.address}`;
-    const host = renews?.host ?? hostOf(address.address);
+    const source = hostOf(address.address);
     const refusal =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `its key has ${SESSIONS_PER_KEY} sessions`
-        : context.keyring.refusal(peer, policy.audience, host, offer.sendsForClients);
+        : context.keyring.refusal(peer, policy.audience, [renews?.host ?? source, source], offer.sendsForClients);
     if (refusal !== undefined) {
       context.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;

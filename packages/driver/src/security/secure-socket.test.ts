@@ -2,11 +2,20 @@
 /** Secure sockets on a simulated network, with an attacker who sees, drops and forges datagrams. */
 import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
-import { putMac } from './flood-guard.ts';
+import { putMac, readCookie } from './flood-guard.ts';
 import { Peer } from './keyring.ts';
 import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './session.ts';
-import { bytesOf, header, INITIATION_LENGTH, INITIATION_MAC1_OFFSET, joined, Kind, kindOf } from './wire.ts';
+import {
+  bytesOf,
+  header,
+  INITIATION_LENGTH,
+  INITIATION_MAC1_OFFSET,
+  INITIATION_MAC2_OFFSET,
+  joined,
+  Kind,
+  kindOf,
+} from './wire.ts';
 
 const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.9.9.9', port: 999 };
 
@@ -256,6 +265,30 @@ describe('bad datagrams', () => {
     expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThan(250);
   });
 
+  it('with cookies for many addresses do not keep a session from being renewed', () => {
+    const { scene, tap, keys, a, b } = connected();
+    const { crypto, guard, nowMs } = b.security.context;
+    const peer = new Peer(crypto, keys.b.key);
+    const datagrams = Array.from({ length: 20 }, (_, i) => {
+      const source = { ...ELSEWHERE, address: `10.9.9.${i}` };
+      const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+      const reply = guard.cookieReply(peer, content, source.address, source.port, nowMs);
+      putMac(crypto, readCookie(crypto, peer, content, reply) as Uint8Array, content, INITIATION_MAC2_OFFSET);
+      return { content, source, target: b.address };
+    });
+    const flood = (): void => {
+      for (const datagram of datagrams) {
+        tap.inject(datagram);
+      }
+      a.send('x', b.address);
+    };
+    b.setKeys(keys.b, keys.a, scene.key('next'));
+    scene.elapse(20, flood);
+    a.setKeys(scene.key('next'), keys.b);
+    scene.elapse(200, flood);
+    expect([b.counts.handshakes, b.counts.forged > HANDSHAKE_BURST * 3]).toEqual([2, true]);
+  });
+
   it('from many addresses fill no error log', () => {
     const { scene, tap, b } = pair();
     for (let i = 0; i < 200; i++) {
@@ -323,6 +356,30 @@ describe('keys', () => {
     expect(arrives()).toBe(false);
     a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.2'] });
     expect(arrives()).toBe(true);
+  });
+
+  it.each([
+    ['renew a session', Kind.INITIATION],
+    ['answer a handshake', Kind.RESPONSE],
+  ])('with addresses do not %s from elsewhere', (_, movedKind) => {
+    const { scene, tap, keys, a, b } = pair();
+    const [moved, other] = movedKind === Kind.INITIATION ? [a, b] : [b, a];
+    const elsewhere = { ...ELSEWHERE, address: scene.world.host('c').addresses[0] ?? '' };
+    const listed = [keys.a, keys.b].map((key, i) => ({ ...key, addresses: [`10.0.0.${i + 1}`] }));
+    a.setKeys(keys.a, ...listed);
+    b.setKeys(keys.b, ...listed);
+    scene.elapse(20, () => a.send('x', b.address));
+    tap.onDatagram = (datagram) => {
+      if (kind(datagram) === movedKind && datagram.source.address === moved.address.address) {
+        tap.inject({ ...datagram, source: elsewhere });
+        return 'drop';
+      }
+      return kind(datagram) === Kind.DATA ? 'drop' : 'pass';
+    };
+    scene.elapse(1200, () => a.send('x', b.address), 10);
+    const answers = tap.seen.filter(({ target }) => target.port === elsewhere.port);
+    expect([other.counts.handshakes, answers.length]).toEqual([1, 0]);
+    expect(other.errors).toEqual([expect.stringMatching(/does not list its key for this address.*address=10.0.0.3/)]);
   });
 
   it.each([

@@ -21,6 +21,9 @@ const JOIN_DELAY_NS = 250_000_000;
 /** Who has named the channel. A member asks by the consensus channel. */
 type Asker = 'client' | 'new-remote-client' | 'member';
 
+/** What a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a port or a socket of the member. */
+const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'sparse', 'session-id', 'alias'];
+
 const writer = new MessageWriter();
 
 export class ResponseStream {
@@ -37,10 +40,10 @@ export class ResponseStream {
     this.#services = services;
     this.channel = channel;
     try {
-      this.channel = responseChannel(config, requestedChannel(services, channel));
-      // The parts of a node talk over IPC. A client must not have this member write to their streams.
-      if (asker === 'new-remote-client' && isSecure(aeron) && ChannelUri.parse(this.channel).isIpc) {
-        throw new AeronError('SECURITY', 'a client that has connected over UDP asks for replies over IPC');
+      const isRestricted = asker !== 'member' && isSecure(aeron);
+      this.channel = responseChannel(config, requestedChannel(channel, isRestricted));
+      if (isRestricted && asker === 'new-remote-client') {
+        checkRemoteReplies(config, this.channel, streamId);
       }
       const secured = asker === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
@@ -109,11 +112,31 @@ export class ResponseStream {
   }
 }
 
-/** The channel without what a client must not decide: the security of its replies and, if the driver has keys, a socket of the members. */
-function requestedChannel({ aeron }: ModuleServices, channel: string): string {
+/** The channel without what the asker must not decide. That is always the security of the replies. */
+function requestedChannel(channel: string, isRestricted: boolean): string {
   const uri = ChannelUri.parse(channel);
-  const removed = [uri.remove('security'), isSecure(aeron) ? uri.remove('tags') : undefined];
-  return removed.every((value) => value === undefined) ? channel : uri.toString();
+  const removed: string[] = [];
+  uri.forEachParameter((key) => {
+    if (isRestricted ? !CLIENT_PARAMETERS.includes(key) : key === 'security') {
+      removed.push(key);
+    }
+  });
+  for (const key of removed) {
+    uri.remove(key);
+  }
+  return removed.length === 0 ? channel : uri.toString();
+}
+
+/** @throws AeronError SECURITY if the replies would go to a stream that the node itself reads. */
+function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel: string, streamId: number): void {
+  // The parts of a node talk over IPC.
+  if (ChannelUri.parse(channel).isIpc) {
+    throw new AeronError('SECURITY', 'a client that has connected over UDP asks for replies over IPC');
+  }
+  // A reply has the header of a request. It could circle with the key of this member, also after that of the client is revoked.
+  if (streamId === ingressStreamId) {
+    throw new AeronError('SECURITY', `a client asks for replies on the stream of ingress: streamId=${streamId}`);
+  }
 }
 
 /** The client's channel, with the parameters of the egress channel on top. */

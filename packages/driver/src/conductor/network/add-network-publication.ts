@@ -13,7 +13,7 @@ import {
 import type { AddPublicationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
 import type { ConductorServices } from '../conductor-services.ts';
-import { checkSecuredMtu, securedMtuLength, securityOf } from '../rules/channel-security.ts';
+import { checkSecuredMtu, securedMtuLength, securityOf, sessionScopeOf } from '../rules/channel-security.ts';
 import {
   checkPublicationChannel,
   checkResponseSubscription,
@@ -55,7 +55,8 @@ export function* addNetworkPublication(request: AddPublicationRequest, services:
   }
 
   const params = newPublicationParams(stated);
-  const session = newSession(request, params, channel.canonicalForm, services);
+  const canonicalChannel = sessionScopeOf(channel);
+  const session = newSession(request, params, canonicalChannel, services);
   const logId = { logKind: 'publication', registrationId } as const;
   const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
   let publication: NetworkPublication | undefined;
@@ -71,7 +72,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, services:
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, services);
-    const spec = { ...request, ...stream, canonicalChannel: channel.canonicalForm, flowControl, endpoint, log };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log };
     publication = createNetworkPublication(spec, services);
     answer(request, publication, image, services);
     linkSubscriptions(publication, services);

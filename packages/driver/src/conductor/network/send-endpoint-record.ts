@@ -49,7 +49,10 @@ export class SendEndpointRecord extends EndpointRecord {
 
   /** Whether a spy with this channel means this endpoint. It may name the control port that the system has chosen. */
   isNamedBy(spied: UdpChannel): boolean {
-    const { canonicalForm, hasExplicitControl, localControl, remoteData } = this.channel;
+    const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
+    if (security === 'clients' && spied.security !== 'clients') {
+      return false; // a client may have named these addresses, to write into a spy or a recording of the members
+    }
     const namesChosenPort =
       hasExplicitControl &&
       localControl.port === 0 &&

@@ -17,6 +17,11 @@ export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: C
   return config.securityKeyFile === undefined ? 'off' : (security ?? 'members');
 }
 
+/** Where session ids must differ. A client can name the id for its replies, and must not take one that the members need. */
+export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
+  return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
+}
+
 /** The longest frame that is not longer than `mtuLength` when it is sealed. */
 export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
