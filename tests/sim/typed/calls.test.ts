@@ -249,6 +249,25 @@ describe('events', () => {
     });
   });
 
+  it.each([{ from: 'oldest' as const }, { name: 'new' }])('begin with %j while each command drops one', (options) =>
+    simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      await Promise.all(Array.from({ length: 20 }, (_, id) => client.transfer(pay(id))));
+      let isOver = false;
+      const write = async (): Promise<void> => {
+        while (!isOver) {
+          await client.transfer(pay(0, 0n));
+        }
+      };
+      const read = positions(client.events(options), 30).finally(() => {
+        isOver = true;
+      });
+      const [seen] = await Promise.all([read, write()]);
+      expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
+      expect(seen[0]).toBeGreaterThan(0);
+    }),
+  );
+
   it('do not wait for a slow consumer, which then gets an error', async () => {
     await simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();

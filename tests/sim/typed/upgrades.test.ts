@@ -2,6 +2,8 @@
 import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
+import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
+import { ANNOUNCE } from '../../../packages/cluster/src/typed/wire/envelope.ts';
 import { bankV1, bankV2, bankV2Alone, bankWith, pay } from './bank.ts';
 import { runRandomBank } from './random-bank.ts';
 
@@ -79,6 +81,21 @@ describe('an upgrade', () => {
       deploy(node, bankV2);
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
       expect(await client.migrations()).toBe(1);
+    });
+  });
+
+  it("can't be begun by a client, which would stop all members at each start", async () => {
+    await simulateService(upgrade, async ({ cluster, connect }) => {
+      const client = await connect();
+      for (const memberCount of [1, 3]) {
+        for (const { id } of cluster.nodes) {
+          await client.cluster.offerAsync(Buffer.from(encode([ANNOUNCE, id, memberCount, 1, 2, 'code', 'a guess'])));
+        }
+      }
+      await cluster.advance(500);
+      expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([undefined, undefined, undefined]);
+      expect(await client.status()).toMatchObject({ version: 1, readyMembers: [] });
+      expect(cluster.leader?.errors.join()).toMatch(/announcement of a version is ignored.*secret/);
     });
   });
 

@@ -35,6 +35,12 @@ interface AnyEvent {
   readonly data: unknown;
 }
 
+interface Start {
+  readonly position: number;
+  /** The events from there on, if they were read already. */
+  readonly batch?: readonly EncodedEvent[] | undefined;
+}
+
 /** The service keeps one waiting request for each session, so loops at the same position share it. */
 interface SharedRead {
   readonly batch: Promise<unknown>;
@@ -62,10 +68,11 @@ export class EventReader {
     let storedPosition: number | undefined;
     let storing: Promise<unknown> | undefined;
     try {
-      position = await this.#start(name, from, signal);
+      const start = await this.#start(name, from, signal);
+      position = start.position;
       storedPosition = name === undefined ? undefined : position;
-      for (;;) {
-        const [batch] = await Promise.all([this.#read(position, signal), storing]);
+      for (let ready = start.batch; ; ready = undefined) {
+        const [batch] = await Promise.all([ready ?? this.#read(position, signal), storing]);
         for (const [, eventName, timeMs, data] of batch) {
           signal?.throwIfAborted();
           yield { position, name: eventName, timeMs, data };
@@ -85,19 +92,32 @@ export class EventReader {
     }
   }
 
-  async #start(name: string | undefined, from: EventOptions['from'], signal: AbortSignal | undefined): Promise<number> {
+  async #start(name: string | undefined, from: EventOptions['from'], signal: AbortSignal | undefined): Promise<Start> {
     const wait = { signal, timeoutMs: WITHOUT_END };
     if (name !== undefined && from === undefined) {
-      return (await this.#store(name, null, wait)) as number;
+      const stored = (await this.#store(name, null, wait)) as number | null;
+      if (stored !== null) {
+        return { position: stored };
+      }
+      const start = await this.#start(name, 'oldest', signal);
+      await this.#store(name, start.position, wait);
+      return start;
     }
-    if (from === undefined || from === 'now' || from === 'oldest') {
+    if (from === 'oldest') {
+      const { firstEventPosition } = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
+      // In a full log, each new event drops the oldest one. So only the service can tell which one that is.
+      const read = this.#calls.ask((id) => [READ_EVENTS, id, null, this.#batchLength], 'events', wait);
+      const batch = (await read) as readonly EncodedEvent[];
+      return batch[0] === undefined ? { position: firstEventPosition } : { position: batch[0][0], batch };
+    }
+    if (from === undefined || from === 'now') {
       const status = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
-      return from === 'oldest' ? status.firstEventPosition : status.nextEventPosition;
+      return { position: status.nextEventPosition };
     }
     if (!isCount(from)) {
       throw invalid(`expected a position, "oldest" or "now": from=${from}`);
     }
-    return from;
+    return { position: from };
   }
 
   #store(name: string, position: number | null, wait: Parameters<Calls['ask']>[2]): Promise<unknown> {

@@ -12,14 +12,17 @@ import { AsyncConnect } from '../../client/connect/async-connect.ts';
 import { formatIngressEndpoints, parseClusterMembers } from '../../config/cluster-members.ts';
 import { consensusModuleSettings } from '../../config/consensus-module-config.ts';
 import type { Cluster } from '../../service/cluster.ts';
+import type { ServiceState } from '../state/service-state.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { encode } from '../wire/encoding.ts';
-import { ANNOUNCE, type Announce } from '../wire/envelope.ts';
+import { ANNOUNCE, type AnnounceRequest } from '../wire/envelope.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
 /** An election can make this many attempts time out. */
 const QUIET_TIMEOUTS = 3;
+/** Of 32 bits each. */
+const SECRET_WORDS = 4;
 const SHORT_TERM = 'term-length=64k';
 
 /** For a cluster with an authenticator. */
@@ -36,6 +39,7 @@ interface Membership {
 
 export class Announcer {
   readonly #cluster: Cluster;
+  readonly #state: ServiceState;
   readonly #credentials: MemberCredentials;
   #membership: Membership | undefined;
   #connecting: AsyncConnect | undefined;
@@ -46,8 +50,9 @@ export class Announcer {
   #failureCount = 0;
   #isReported = false;
 
-  constructor(cluster: Cluster, credentials: MemberCredentials) {
+  constructor(cluster: Cluster, state: ServiceState, credentials: MemberCredentials) {
     this.#cluster = cluster;
+    this.#state = state;
     this.#credentials = credentials;
   }
 
@@ -108,7 +113,9 @@ export class Announcer {
     if (session.isClosed) {
       this.close();
     } else if (this.#sent !== next) {
-      const announcement: Announce = [ANNOUNCE, memberId, memberCount, next.fromVersion, next.version, next.code];
+      const { fromVersion, version, code } = next;
+      const secret = fromVersion === 0 ? newSecret(this.#cluster) : this.#state.scalars.memberSecret;
+      const announcement: AnnounceRequest = [ANNOUNCE, memberId, memberCount, fromVersion, version, code, secret];
       this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
       this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
@@ -123,6 +130,11 @@ export class Announcer {
       this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
     }
   }
+}
+
+function newSecret({ aeron }: Cluster): string {
+  const word = (): string => (aeron.platform.host.randomInt32() >>> 0).toString(16).padStart(8, '0');
+  return Array.from({ length: SECRET_WORDS }, word).join('');
 }
 
 /** From the settings. Reading `cluster.memberId` would weaken the comparison of answers between the members. */

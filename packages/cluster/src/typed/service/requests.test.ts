@@ -27,7 +27,7 @@ function start({ rules }: Definition) {
     requests[path](sessionOf(principal), message);
     return answers.pop();
   };
-  send([6, 0, 3, 0, rules.version, nextVersion(rules, 0)?.code], 'member');
+  send([6, 0, 3, 0, rules.version, nextVersion(rules, 0)?.code, 'secret'], 'member');
   const callerId = send([0, 0, 1])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) => send([1, nextId, callerId, nextId++, null, name, input])?.slice(1);
@@ -71,9 +71,12 @@ describe('the service', () => {
 
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
-    send([6, 0, 1, 1, 2, 'code'], 'mallory');
+    send([6, 0, 1, 1, 2, 'code', 'secret'], 'mallory');
+    send([6, 0, 3, 0, 2, 'code', 'mine']);
+    send([6, 0, 1, 1, 2, 'code', 'mine']);
+    send([6, 0, 1, 1, 2, 'code']);
     expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([6, 0, 1, 1, 2, 'code'], 'member')).toThrow('lacks the rules');
+    expect(() => send([6, 0, 1, 1, 2, 'code', 'secret'], 'member')).toThrow('lacks the rules');
   });
 });
 

@@ -10,6 +10,7 @@ import { encode } from '../wire/encoding.ts';
 import {
   ANNOUNCE,
   type Announce,
+  type AnnounceRequest,
   COMMAND,
   type Command,
   CURSOR,
@@ -203,8 +204,8 @@ export class Requests {
     }
   }
 
-  #onAnnounce(session: ClientSession, message: Announce): void {
-    const [, memberId, memberCount, fromVersion, version, code] = message;
+  #onAnnounce(session: ClientSession, message: AnnounceRequest): void {
+    const [, memberId, memberCount, fromVersion, version, code, secret] = message;
     const { announcements, scalars } = this.#state;
     const principal = Buffer.from(session.encodedPrincipal).toString();
     if (principal !== '' && principal !== MEMBER_PRINCIPAL) {
@@ -214,6 +215,16 @@ export class Requests {
     }
     const isRoomy = announcements.size < MAX_MEMBERS;
     if (fromVersion === scalars.version && version > fromVersion && isRoomy) {
+      // A forged version would stop all members, again at each replay.
+      if (fromVersion > 0 && secret !== scalars.memberSecret) {
+        const facts = `memberId=${memberId} clusterSessionId=${session.id}`;
+        this.defect = new AeronError(
+          'CLUSTER',
+          `an announcement of a version is ignored: its secret is wrong: ${facts}`,
+        );
+        return;
+      }
+      scalars.memberSecret = secret;
       const announcement: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, code];
       announcements.set(memberId, [session.id, announcement]);
       if (

@@ -80,7 +80,7 @@ class Member {
       this.isSnapshotDue ||= isUpgrade;
       this.planWork();
     });
-    this.#announcer = new Announcer(cluster, options);
+    this.#announcer = new Announcer(cluster, state, options);
     this.#record = new ResultRecord(cluster);
     if (cluster.logPosition > 0) {
       this.planWork();

@@ -50,9 +50,10 @@ export class EventLog {
     }
   }
 
-  /** The events from a position on: at least one if there is any, and otherwise at most `maxLength` bytes. */
-  read(from: number, maxLength: number): Outcome {
+  /** The events from a position or the oldest one on: at least one if there is any, and otherwise at most `maxLength` bytes. */
+  read(wanted: number | null, maxLength: number): Outcome {
     const { firstPosition, nextPosition } = this;
+    const from = wanted ?? firstPosition;
     if (from < firstPosition || from > nextPosition) {
       return this.#gone(from);
     }
@@ -69,16 +70,19 @@ export class EventLog {
     return [null, batch];
   }
 
-  /** Moves a consumer forwards, never backwards. A new one begins at the oldest event. @returns its position. */
+  /** Moves a consumer forwards, never backwards. @returns its position, or null for a name without one. */
   advance(name: string, position: number | null): Outcome {
     const stored = this.#cursors.get(name);
-    if (position !== null && position > this.nextPosition) {
+    if (position === null) {
+      return [null, stored ?? null];
+    }
+    if (position > this.nextPosition) {
       return this.#gone(position);
     }
     if (stored === undefined && this.#cursors.size >= MAX_CURSORS) {
       return failure('LIMIT_REACHED', `there are too many consumer names: name=${name} limit=${MAX_CURSORS}`);
     }
-    const next = position === null ? (stored ?? this.firstPosition) : Math.max(stored ?? 0, position);
+    const next = Math.max(stored ?? 0, position);
     this.#cursors.set(name, next);
     return [null, next];
   }

@@ -14,6 +14,8 @@ interface Scalars {
   version: number;
   /** Fingerprint of the code with which the version has begun. */
   code: string;
+  /** Of the announcement that has begun the first version. Later ones must repeat it. Never send it to a client. */
+  memberSecret: string;
   /** Of the changes, results, events and timers of all handlers so far. */
   resultHash: number;
   lastCallerId: number;
@@ -34,7 +36,7 @@ export class ServiceState {
   readonly earlyHellos: Map<number, number>;
 
   constructor(loaded = new LoadedSections()) {
-    const initial: Scalars = { version: 0, code: '', resultHash: 0, lastCallerId: 0, lastTimerId: 0 };
+    const initial: Scalars = { version: 0, code: '', memberSecret: '', resultHash: 0, lastCallerId: 0, lastTimerId: 0 };
     this.scalars = { ...initial, ...Object.fromEntries(loaded.get('scalars')) };
     this.tables = new TableStore(loaded);
     this.callers = new Callers(loaded);

@@ -28,7 +28,8 @@ export type Command = readonly [
   input?: unknown,
 ];
 export type Query = readonly [type: typeof QUERY, id: number, name: string, input?: unknown];
-export type ReadEvents = readonly [type: typeof READ_EVENTS, id: number, position: number, maxLength: number];
+/** Without a position, it reads from the oldest event on, and does not wait. */
+export type ReadEvents = readonly [type: typeof READ_EVENTS, id: number, position: number | null, maxLength: number];
 export type Cursor = readonly [type: typeof CURSOR, id: number, name: string, position: number | null];
 export type Status = readonly [type: typeof STATUS, id: number];
 /** A member has the code of the version that follows `fromVersion`. It has no answer. */
@@ -40,7 +41,9 @@ export type Announce = readonly [
   version: number,
   code: string,
 ];
-export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | Announce;
+/** Only members know the secret, because it is in the log and in no answer. */
+export type AnnounceRequest = readonly [...announcement: Announce, secret: string];
+export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | AnnounceRequest;
 
 /** An answer without its id. */
 export type Outcome =
@@ -63,6 +66,7 @@ export interface ServiceStatus {
 type Check = (field: unknown) => boolean;
 
 export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
+const isCountOrNull: Check = (field) => field === null || isCount(field);
 /** Names are stored, so they must come back unchanged from a snapshot. */
 export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
@@ -73,10 +77,10 @@ const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount],
   [isCount, isCount, isCount, (key) => key === null || isName(key), isName],
   [isCount, isName],
-  [isCount, isCount, isCount],
-  [isCount, isName, (position) => position === null || isCount(position)],
+  [isCount, isCountOrNull, isCount],
+  [isCount, isName, isCountOrNull],
   [isCount],
-  [isCount, isCount, isCount, isCount, isName],
+  [isCount, isCount, isCount, isCount, isName, isName],
 ];
 
 export function isRequest(message: unknown): message is Request {
