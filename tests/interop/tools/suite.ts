@@ -11,7 +11,7 @@ import { freePort } from '../../support/ports.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind, InteropDriver } from '../support/drivers.ts';
 import { ownTool, referenceTool } from '../support/reference-tools.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { NEWEST_VERSION, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -35,6 +35,7 @@ export function describeTools(driverKind: DriverKind): void {
     const setting = new Setting(version);
     let driver: InteropDriver;
     let directory: string;
+    const comparable = (output: string) => (version === NEWEST_VERSION ? output : withoutNewerDetails(output));
 
     beforeAll(async () => {
       driver = await setting.driver(driverKind, LOSSES);
@@ -56,7 +57,10 @@ export function describeTools(driverKind: DriverKind): void {
           await referenceTool(version, directory, theirs),
           await ownTool(directory, own),
         ];
-        const ordered = (text: string) => (sort ? withSortedBlocks(text) : text).split('\n').map(mask);
+        const ordered = (text: string) =>
+          comparable(sort ? withSortedBlocks(text) : text)
+            .split('\n')
+            .map(mask);
         const [ours, expected] = [ordered(before), ordered(reference)];
         const isStill = before === after || ours.join('\n') === expected.join('\n');
         if (isStill || attempt === ATTEMPTS) {
@@ -136,10 +140,13 @@ export function describeTools(driverKind: DriverKind): void {
 
     it('all tools print exactly the same for the directory of an ended driver', async () => {
       const left = `${directory}-left`;
-      cpSync(directory, left, { recursive: true });
+      // The named pipes of our driver can't be copied, and no tool reads them.
+      cpSync(directory, left, { recursive: true, filter: (path) => path !== join(directory, 'wake') });
       const print = async (own: Command, theirs: Command) => {
         const untimed = (output: string) =>
-          output.replace(/^\d\d:\d\d:\d\d /gm, 'now ').replace(/heartbeat age -?\d+ms/, 'heartbeat age');
+          comparable(output)
+            .replace(/^\d\d:\d\d:\d\d /gm, 'now ')
+            .replace(/heartbeat age -?\d+ms/, 'heartbeat age');
         const [ours, expected] = [await ownTool(left, own), await referenceTool(version, left, theirs)].map(untimed);
         expect(ours).toBe(expected);
         expect(ours).not.toBe('');
@@ -219,6 +226,17 @@ async function streamOverUdp(publisher: InteropClient, subscriber: InteropClient
 function withSortedBlocks(text: string): string {
   const [title = '', ...lines] = text.split('\n');
   return [title, ...lines.join('\n').split('\n\n').sort()].join('\n\n');
+}
+
+/**
+ * Our tools follow the newest release. In 1.47.4, AeronStat has narrower columns. Its StreamStat has one name for all positions of
+ * publishers, and does not show back pressure and NAKs.
+ */
+function withoutNewerDetails(output: string): string {
+  return output
+    .replace(/^ *(\d+): +([\d,-]+) - /gm, (_, id: string, value: string) => `${id}: ${value.padStart(26)} - `)
+    .replace(/ pub-pos \(\w+\)(?=:\d)/g, ' pub-pos')
+    .replace(/ (snd-bpe|snd-naks-received|rcv-naks-sent):\d+:\d+/g, '');
 }
 
 function withoutHeartbeat(line: string): string {
