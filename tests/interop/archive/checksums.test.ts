@@ -51,7 +51,9 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
   await client.closeSubscription('intact');
   await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
-  const place = isKnown('checksum-position', REFERENCE_VERSION, to) ? `position=${damaged}` : 'offset=';
-  const words = `CRC checksum mismatch at ${place}`;
-  await eventually(words, async () => (await archive.laterErrors()).some((text) => text.includes(words)));
+  // An older archive only logs the damage, and names its offset in the bytes that it has read.
+  const isTold = isKnown('checksum-error', REFERENCE_VERSION, to);
+  const words = `CRC checksum mismatch at ${isTold ? `position=${damaged}` : `offset=${damaged}`}`;
+  const errors = async () => (isTold ? archive.laterErrors() : (await nodeTool(archiveDirectory, 'errors')).lines);
+  await eventually(words, async () => (await errors()).some((text) => text.includes(words)));
 });

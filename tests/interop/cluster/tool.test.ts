@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, NEWEST_VERSION, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { ToolStage } from './support/tool-stage.ts';
 
 const LIMIT_MS = 240_000;
@@ -20,10 +20,22 @@ const READING = [
   'resume',
 ];
 
+/**
+ * Our tool follows the newest release. 1.47.4 has a capital letter, an empty list of passive members and other brackets.
+ * It prints no hex dumps of a snapshot.
+ */
+function withoutOlderWording(output: string): string {
+  return output
+    .replaceAll('INFO: Mark file', 'INFO: mark file')
+    .replace(', passiveMembers=[]', '')
+    .replace(/^(End Snapshot, .*\n)?(\d{6}: .*\n)+\n/gm, '')
+    .replaceAll('{', '[')
+    .replaceAll('}', ']');
+}
+
 /** Without what depends on the time of the call, and without the text column of hex dumps. */
 function timeless(output: string): string {
-  return output
-    .replaceAll('INFO: Mark file', 'INFO: mark file') // as 1.47.4 writes it
+  return (REFERENCE_VERSION === NEWEST_VERSION ? output : withoutOlderWording(output))
     .replace(/(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/g, 'TIME')
     .replace(/(activityTimestamp|Ns)=-?\d+/g, '$1')
     .replace(/ {2}\| {2}[^\n]*/g, '');

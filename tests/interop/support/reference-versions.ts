@@ -31,8 +31,8 @@ const FIRST_VERSIONS = {
   'ipc-response': '1.49.0',
   'update-channel': '1.49.0',
   'validate-recording-log': '1.51.0',
-  /** In the text about a wrong checksum. */
-  'checksum-position': '1.51.0',
+  /** The client of a replay is told of a wrong checksum, and of its position. */
+  'checksum-error': '1.51.0',
   'invalid-position': '1.51.0',
   'persistent-subscription': '1.51.0',
 } as const;
