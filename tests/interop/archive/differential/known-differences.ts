@@ -6,6 +6,7 @@ import {
   NONE,
   type Recording,
   type Request,
+  SEGMENT_LENGTH,
   type State,
   type Step,
   segmentBase,
@@ -53,6 +54,17 @@ const DIFFERENCES: Rules = {
     recording !== undefined &&
     !state.files.includes(`${recording.recordingId}-${segmentBase(recording, recording.end)}.rec`) &&
     ((is(/Truncate/) && recording.end > recording.startPosition) || follows(/Migrate/)),
+  'a gap among detached segments': ({ is, recording, state }) => {
+    if (!is(/DeleteDetached/) || recording === undefined) {
+      return false;
+    }
+    const firstBase = segmentBase(recording, recording.startPosition);
+    const detachedBases = state.files
+      .filter((name) => name.startsWith(`${recording.recordingId}-`))
+      .map((name) => Number.parseInt(name.slice(name.indexOf('-') + 1), 10))
+      .filter((base) => base < firstBase);
+    return detachedBases.some((base) => base < firstBase - detachedBases.length * SEGMENT_LENGTH);
+  },
   'a change of a channel is complete at once': ({ is, follows, precedes }) =>
     is(/UpdateChannel/) && precedes(/List|Update|Find|PurgeRecording/) && !follows(/ListRecordings/),
   'the id that ends a listing of one recording': ({
@@ -80,7 +92,26 @@ const DIFFERENCES: Rules = {
     const isLike = (['initialTermId', 'mtuLength', 'streamId'] as const).every((name) => from[name] === to[name]);
     return !isLike || to.end < from.startPosition || to.end > from.end;
   },
+  'the segment file of an empty recording that a replication replaces': (situation) => {
+    const { is, request, recording: from, destination: to, state } = situation;
+    if (!is(/Replicate/) || from === undefined || to === undefined || to.stopPosition !== to.startPosition) {
+      return false;
+    }
+    const base = segmentBase(to, to.startPosition);
+    const copiesData = from.end > from.startPosition && request['liveDestination'] === '';
+    const isWrittenAgain = copiesData && segmentBase(from, from.startPosition) === base;
+    return state.files.includes(`${to.recordingId}-${base}.rec`) && !isWrittenAgain;
+  },
 };
+
+/** The difference 'an image for an extension whose recording was purged meanwhile'. It needs no request. */
+function extendsPurgedRecording(step: Step, { subscriptions, recordings }: State): boolean {
+  const isPurged = (id: unknown) => id !== undefined && !recordings.some(({ recordingId }) => recordingId === id);
+  return (
+    step.kind === 'open' &&
+    subscriptions.some(({ streamId, extendedId }) => streamId === step.streamId && isPurged(extendedId))
+  );
+}
 
 /** Here the outcome depends on timing in the reference as well, or the test can't tell when it is complete. */
 const RACES: Rules = {
@@ -111,6 +142,9 @@ export function isComparable(step: Step, state: State): boolean {
   if (step.kind === 'open' ? isUnlisted(step) : requests.some(isUnlisted)) {
     return false;
   }
+  if (extendsPurgedRecording(step, state)) {
+    return false;
+  }
   return requests.every((request, index) => {
     const situation: Situation = {
       request,
@@ -133,6 +167,8 @@ const COMMON_STARTS = [
   /^cannot extend recording \d+ image\.\w+=\d+ != rec\.\w+=\d+/,
   /^cannot extend active recording \d+/,
   /^Replication fileIoMaxLength \(\d+\) is less than/,
+  // A replication passes on the refusal of its source, in the words of its own archive client.
+  /(?<=^ERROR - |^replay: )max concurrent replays reached \d+/,
   /does not point to a valid frame/,
   /carrier-pigeon/,
 ];

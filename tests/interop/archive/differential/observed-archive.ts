@@ -34,6 +34,9 @@ export class ObservedArchive {
   readonly #publications = new Map<number, ExclusivePublication>();
   /** By the number of the request that began the subscription. */
   readonly #imageCounts = new Map<number, number>();
+  readonly #startRequests = new Map<number, Request>();
+  /** The number of the request that last began a recording, by its id. */
+  readonly #startedBy = new Map<number, number>();
   #replays: ObservedReplay[] = [];
   /** Messages that must come in this step. */
   #awaited: { readonly what: string; readonly id: Int64; readonly matches: (message: Message) => boolean }[] = [];
@@ -56,6 +59,7 @@ export class ObservedArchive {
     this.#awaited = [];
     const failure = await this.#perform(step)
       .then(() => this.#settle())
+      .then(() => (step.kind === 'publish' ? this.#awaitDriverDutyCycle() : undefined))
       .then(() => undefined, String);
     const isOrdered = step.kind !== 'send' || step.requests.length === 1;
     const messages = this.#transcript.lines(this.#link.messages.splice(0), isOrdered);
@@ -123,6 +127,7 @@ export class ObservedArchive {
     const { name, streamId, target, recordingId } = request;
     if (/^(Start|Extend)Recording/.test(name)) {
       this.#transcript.ids.set(number, result);
+      this.#startRequests.set(number, request);
       if (this.state.publications.some((publication) => publication.streamId === streamId)) {
         this.#awaitImage(number);
       }
@@ -174,18 +179,37 @@ export class ObservedArchive {
     });
   }
 
+  /**
+   * A later subscription joins where the driver has last seen a subscriber, and it looks once in a duty cycle.
+   * The first reply may come before it has looked.
+   */
+  async #awaitDriverDutyCycle(): Promise<void> {
+    for (let i = 0; i < 2; i++) {
+      (await this.#aeron.addCounter(BOUND_TYPE_ID, 'round trip')).close();
+    }
+  }
+
   #missing(): string | false {
     const { recordings, replays, files } = this.state;
     const { positions, replayCount } = this.#readCounters();
     const hasSegment = (each: Recording) => files.includes(`${each.recordingId}-${segmentBase(each, each.end)}.rec`);
     const isBusy = (each: Recording) =>
-      each.stopPosition === NONE && !(positions.get(each.recordingId) === each.end && hasSegment(each));
+      each.stopPosition === NONE &&
+      (positions.get(each.recordingId) !== each.end || !hasSegment(each) || this.#isStopping(each));
     const isAtRest = (replay: ObservedReplay) =>
       replay.isAtRest(recordings.find((each) => each.recordingId === replay.recordingId));
     return (
       (recordings.some(isBusy) && 'a recording') ||
       ((!this.#replays.every(isAtRest) || replayCount !== replays.length) && 'a replay')
     );
+  }
+
+  /** A subscription with `autoStop` ends with its first recording. The others stop a little later. */
+  #isStopping({ recordingId }: Recording): boolean {
+    const number = this.#startedBy.get(recordingId) ?? NONE;
+    const request = this.#startRequests.get(number);
+    const isAutoStop = request?.['autoStop'] === true && request.name.endsWith('2'); // older requests lack the field
+    return isAutoStop && !this.state.subscriptions.some((each) => each.number === number);
   }
 
   #readCounters(): { positions: Map<number, number>; replayCount: number } {
@@ -207,6 +231,11 @@ export class ObservedArchive {
       ...(await this.#link.query({ name: 'ListRecordingsRequest', fromRecordingId: 0, recordCount: 100 })),
       ...(await this.#link.query({ name: 'ListRecordingSubscriptionsRequest', ...all })),
     ].filter(({ kind }) => kind !== 'response');
+    for (const message of this.#link.messages.filter((each) => each.kind === 'signal')) {
+      if (message.signal === RecordingSignal.START || message.signal === RecordingSignal.EXTEND) {
+        this.#startedBy.set(message.recordingId, this.#transcript.numberOf(message.subscriptionId) ?? NONE);
+      }
+    }
     const recordings = this.#listed
       .filter((each) => each.kind === 'recording')
       .map((each) => {
@@ -217,7 +246,8 @@ export class ObservedArchive {
       .filter((each) => each.kind === 'subscription')
       .map(({ subscriptionId, streamId }) => {
         const number = this.#transcript.numberOf(subscriptionId) ?? NONE;
-        return { number, streamId, imageCount: this.#imageCounts.get(number) ?? 0 };
+        const imageCount = this.#imageCounts.get(number) ?? 0;
+        return { number, streamId, imageCount, extendedId: this.#startRequests.get(number)?.recordingId };
       });
     this.state = {
       recordings,

@@ -54,6 +54,8 @@ export interface State {
     readonly number: number;
     readonly streamId: number;
     readonly imageCount: number;
+    /** The recording that its images extend, if any. */
+    readonly extendedId: Int64 | undefined;
   }[];
   readonly publications: readonly { readonly sessionId: number; readonly streamId: number }[];
   readonly replays: readonly { readonly number: number; readonly recordingId: number; readonly position: number }[];
