@@ -84,6 +84,12 @@ async function leaveOneBehind() {
     return idler.imageCount === 1; // it may join again
   });
   await publication.close();
+  // Otherwise it depends on the driver's timer whether the end of the image is logged before this client ends.
+  await turnUntil(() => {
+    reader.poll(() => undefined, 50);
+    idler.poll(() => undefined, 50);
+    return reader.imageCount === 0;
+  });
 }
 
 const parts = { useDestinations, useDestinationById, keepAlive, useCounter, rejectImage, leaveOneBehind };
