@@ -7,7 +7,8 @@ import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
-const QUICK = { 'aeron.timer.interval': '100ms', 'aeron.client.liveness.timeout': '2s' };
+const LIVENESS_TIMEOUT_MS = 2000;
+const QUICK = { 'aeron.timer.interval': '100ms', 'aeron.client.liveness.timeout': `${LIVENESS_TIMEOUT_MS}ms` };
 const DRIVER_TIMEOUT_MS = 1500;
 const CLIENT_TIMEOUTS_COUNTER = 24;
 
@@ -39,9 +40,12 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       const counterId = await client.addCounter('c', 1001, 'of the client');
       await observer.awaitImages('s', 1);
       await client.suspend();
+      const suspendedMs = Date.now();
       await observer.awaitImages('s', 0);
       await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
       expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(1);
+      // The driver counts from the last heartbeat, and the client from its last duty cycle, which is later.
+      await eventually('the timeout of the client', () => Date.now() - suspendedMs > LIVENESS_TIMEOUT_MS + 100);
       await client.resume();
       await awaitEvent(client, /^error (ClientTimeout|ConductorServiceTimeout)(Exception|Error)$/);
       await expectClosed(client);
