@@ -9,7 +9,7 @@ import type { InteropClient } from '../support/clients.ts';
 import { streamCounter, systemCounter } from '../support/driver-counters.ts';
 import type { DriverKind } from '../support/drivers.ts';
 import { LOSSES } from '../support/losses.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { isKnown, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -119,10 +119,13 @@ export function describeGroupLoss(from: DriverKind): void {
           const delayMs = to === 'reference' ? 20 : 300;
           const [publisher, receiver] = [client(from, 'sound'), client(to, 'receives')];
           const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
+          const naksBefore = await systemCounter(receiver, 'NAK_MESSAGES_SENT');
           await open(publisher, [receiver], channel, `${channel}|nak-delay=${delayMs}ms`);
           const startMs = performance.now();
           await Promise.all([publisher.publish('p', run(100)), receiver.consume('s', run(100))]);
-          const naks = (await streamCounter(receiver, 'RECEIVER_NAKS_SENT', streamId)) ?? 0;
+          const naks = isKnown('image-nak-counter', version, to)
+            ? ((await streamCounter(receiver, 'RECEIVER_NAKS_SENT', streamId)) ?? 0)
+            : (await systemCounter(receiver, 'NAK_MESSAGES_SENT')) - naksBefore;
           expect(naks).toBeGreaterThan(0);
           // The reference requests one gap at a time, each after the delay. Our driver requests all gaps of its window together.
           expect(performance.now() - startMs).toBeGreaterThan((to === 'reference' ? naks : 1) * delayMs);
