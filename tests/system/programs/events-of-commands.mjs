@@ -83,13 +83,10 @@ async function leaveOneBehind() {
     reader.poll(() => undefined, 50);
     return idler.imageCount === 1; // it may join again
   });
+  // Otherwise it depends on the driver's timer whether the end of their images is logged before this client ends.
+  await reader.close();
+  await idler.close();
   await publication.close();
-  // Otherwise it depends on the driver's timer whether the end of the image is logged before this client ends.
-  await turnUntil(() => {
-    reader.poll(() => undefined, 50);
-    idler.poll(() => undefined, 50);
-    return reader.imageCount === 0;
-  });
 }
 
 const parts = { useDestinations, useDestinationById, keepAlive, useCounter, rejectImage, leaveOneBehind };
