@@ -134,7 +134,7 @@ export function startThreadAgents(
     platform,
     'owner',
   );
-  // The end of a thread does not release its mappings.
+  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
   const unmap = (): void => {
     resources.wakeFile?.close();
     cnc.close();

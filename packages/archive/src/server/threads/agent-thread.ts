@@ -61,7 +61,7 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
     platform,
     'owner',
   );
-  // The end of a thread does not release its mappings.
+  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
   const unmap = (): void => {
     ports.wakeFile?.close();
     cnc.close();
