@@ -10,6 +10,10 @@ permissions:
 
 jobs:
   nightly:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
     runs-on: ubuntu-latest
     timeout-minutes: 360
     steps:
@@ -27,4 +31,4 @@ jobs:
       - run: sudo -E env "PATH=$PATH" apt-get update
       - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross
       # Network namespaces and loop devices need root.
-      - run: sudo -E env "PATH=$PATH" npm run nightly
+      - run: sudo -E env "PATH=$PATH" npm run nightly -- --shard=${{ matrix.shard }}/3

@@ -2,6 +2,7 @@
 /** The main paths in each threading mode of the driver, with clients of both implementations. ipc.test.ts covers SHARED completely. */
 
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
 import { NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
@@ -24,68 +25,73 @@ const MODES: readonly [DriverKind, string][] = [
   ['reference', 'DEDICATED'],
   ['reference', 'SHARED_NETWORK'],
 ];
+/** The other files run their drivers in SHARED mode. */
+const FEW_MODES = ['node DEDICATED', 'node INVOKER', 'aeronmd SHARED_NETWORK', 'reference DEDICATED'];
 
 describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(MODES)('on a driver of kind %s in mode %s', (kind, mode) => {
-    const setting = new Setting(version);
-    let driver: InteropDriver;
-    let node: InteropClient;
-    let reference: InteropClient;
+  describe.each(variants(MODES, ([kind, mode]) => FEW_MODES.includes(`${kind} ${mode}`)))(
+    'on a driver of kind %s in mode %s',
+    (kind, mode) => {
+      const setting = new Setting(version);
+      let driver: InteropDriver;
+      let node: InteropClient;
+      let reference: InteropClient;
 
-    beforeAll(async () => {
-      driver = await setting.driver(kind, { 'aeron.threading.mode': mode });
-      node = await setting.client('node', driver);
-      reference = await setting.client('reference', driver);
-    }, 60 * SECONDS);
-    afterAll(() => setting.close(), 60 * SECONDS);
+      beforeAll(async () => {
+        driver = await setting.driver(kind, { 'aeron.threading.mode': mode });
+        node = await setting.client('node', driver);
+        reference = await setting.client('reference', driver);
+      }, 60 * SECONDS);
+      afterAll(() => setting.close(), 60 * SECONDS);
 
-    it('is reported by the driver', async () => {
-      for (const client of [node, reference]) {
-        expect((await client.counters()).get(CONDUCTOR_CYCLE_COUNTER)?.label).toMatch(new RegExp(`: ${mode}$`));
-      }
-    });
-
-    const channels = async () => [IPC, `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`] as const;
-
-    it.each(['node to reference', 'reference to node'])('transfers messages over IPC and UDP: %s', async (way) => {
-      const [publisher, subscriber] = way.startsWith('node') ? [node, reference] : [reference, node];
-      for (const channel of await channels()) {
-        await subscriber.addSubscription('s', channel, STREAM_ID);
-        await publisher.addPublication('p', channel, STREAM_ID);
-        await publisher.awaitConnected('p');
-        await subscriber.awaitImages('s', 1);
-        await Promise.all([publisher.publish('p', RUN), subscriber.consume('s', RUN)]);
-        await publisher.closePublication('p');
-        await subscriber.closeSubscription('s');
-      }
-    });
-
-    it('lets each client read the counters of the other', async () => {
-      for (const [owner, viewer] of [
-        [node, reference],
-        [reference, node],
-      ] as const) {
-        const label = `made by ${owner.kind}`;
-        const id = await owner.addCounter('c', 1001, label);
-        await owner.setCounter('c', 2 ** 40 + 7);
-        expect((await viewer.counters()).get(id)).toEqual({ typeId: 1001, value: 2 ** 40 + 7, label });
-        await eventually('told of it', async () => (await viewer.events()).includes(`counter-available ${id}`));
-        await owner.closeCounter('c');
-        await eventually('told that it is gone', async () =>
-          (await viewer.events()).includes(`counter-unavailable ${id}`),
-        );
-        expect((await viewer.counters()).has(id)).toBe(false);
-      }
-    });
-
-    it('refuses to both', async () => {
-      // Older drivers have other codes.
-      const code = kind === 'reference' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
-      for (const client of [node, reference]) {
-        for (const channel of ['aeron:ipc?session-id=word', 'aeron:udp?endpoint=host.invalid:40123']) {
-          expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
+      it('is reported by the driver', async () => {
+        for (const client of [node, reference]) {
+          expect((await client.counters()).get(CONDUCTOR_CYCLE_COUNTER)?.label).toMatch(new RegExp(`: ${mode}$`));
         }
-      }
-    });
-  });
+      });
+
+      const channels = async () => [IPC, `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`] as const;
+
+      it.each(['node to reference', 'reference to node'])('transfers messages over IPC and UDP: %s', async (way) => {
+        const [publisher, subscriber] = way.startsWith('node') ? [node, reference] : [reference, node];
+        for (const channel of await channels()) {
+          await subscriber.addSubscription('s', channel, STREAM_ID);
+          await publisher.addPublication('p', channel, STREAM_ID);
+          await publisher.awaitConnected('p');
+          await subscriber.awaitImages('s', 1);
+          await Promise.all([publisher.publish('p', RUN), subscriber.consume('s', RUN)]);
+          await publisher.closePublication('p');
+          await subscriber.closeSubscription('s');
+        }
+      });
+
+      it('lets each client read the counters of the other', async () => {
+        for (const [owner, viewer] of [
+          [node, reference],
+          [reference, node],
+        ] as const) {
+          const label = `made by ${owner.kind}`;
+          const id = await owner.addCounter('c', 1001, label);
+          await owner.setCounter('c', 2 ** 40 + 7);
+          expect((await viewer.counters()).get(id)).toEqual({ typeId: 1001, value: 2 ** 40 + 7, label });
+          await eventually('told of it', async () => (await viewer.events()).includes(`counter-available ${id}`));
+          await owner.closeCounter('c');
+          await eventually('told that it is gone', async () =>
+            (await viewer.events()).includes(`counter-unavailable ${id}`),
+          );
+          expect((await viewer.counters()).has(id)).toBe(false);
+        }
+      });
+
+      it('refuses to both', async () => {
+        // Older drivers have other codes.
+        const code = kind === 'reference' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
+        for (const client of [node, reference]) {
+          for (const channel of ['aeron:ipc?session-id=word', 'aeron:udp?endpoint=host.invalid:40123']) {
+            expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
+          }
+        }
+      });
+    },
+  );
 });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients and drivers of both implementations that stop: how the other side reacts, and what it reports. */
+import { variants } from '../support/variants.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
@@ -20,68 +21,71 @@ const SIDES: readonly [DriverKind, ClientKind][] = [
 ];
 
 describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(SIDES)('a driver of kind %s and a client of kind %s', (driverKind, clientKind) => {
-    const setting = new Setting(version);
-    afterEach(() => setting.close(), 60 * SECONDS);
+  describe.each(variants(SIDES, (sides) => sides.includes('reference')))(
+    'a driver of kind %s and a client of kind %s',
+    (driverKind, clientKind) => {
+      const setting = new Setting(version);
+      afterEach(() => setting.close(), 60 * SECONDS);
 
-    const awaitEvent = (client: InteropClient, pattern: RegExp) =>
-      eventually(`${pattern}`, async () => (await client.events()).some((event) => pattern.test(event)));
+      const awaitEvent = (client: InteropClient, pattern: RegExp) =>
+        eventually(`${pattern}`, async () => (await client.events()).some((event) => pattern.test(event)));
 
-    const expectClosed = async (client: InteropClient) => {
-      await awaitEvent(client, /^closed$/);
-      await expect(client.addPublication('late', CHANNEL, 1)).rejects.toThrow(/closed|terminat/i);
-    };
+      const expectClosed = async (client: InteropClient) => {
+        await awaitEvent(client, /^closed$/);
+        await expect(client.addPublication('late', CHANNEL, 1)).rejects.toThrow(/closed|terminat/i);
+      };
 
-    it('a suspended client times out, and notices when it resumes', async () => {
-      const driver = await setting.driver(driverKind, QUICK);
-      const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
-      await observer.addSubscription('s', CHANNEL, 1);
-      await client.addPublication('p', CHANNEL, 1);
-      const counterId = await client.addCounter('c', 1001, 'of the client');
-      await observer.awaitImages('s', 1);
-      await client.suspend();
-      const suspendedMs = Date.now();
-      await observer.awaitImages('s', 0);
-      await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
-      expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(1);
-      // The driver counts from the last heartbeat, and the client from its last duty cycle, which is later.
-      await eventually('the timeout of the client', () => Date.now() - suspendedMs > LIVENESS_TIMEOUT_MS + 100);
-      await client.resume();
-      await awaitEvent(client, /^error (ClientTimeout|ConductorServiceTimeout)(Exception|Error)$/);
-      await expectClosed(client);
-    });
+      it('a suspended client times out, and notices when it resumes', async () => {
+        const driver = await setting.driver(driverKind, QUICK);
+        const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
+        await observer.addSubscription('s', CHANNEL, 1);
+        await client.addPublication('p', CHANNEL, 1);
+        const counterId = await client.addCounter('c', 1001, 'of the client');
+        await observer.awaitImages('s', 1);
+        await client.suspend();
+        const suspendedMs = Date.now();
+        await observer.awaitImages('s', 0);
+        await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
+        expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(1);
+        // The driver counts from the last heartbeat, and the client from its last duty cycle, which is later.
+        await eventually('the timeout of the client', () => Date.now() - suspendedMs > LIVENESS_TIMEOUT_MS + 100);
+        await client.resume();
+        await awaitEvent(client, /^error (ClientTimeout|ConductorServiceTimeout)(Exception|Error)$/);
+        await expectClosed(client);
+      });
 
-    it('a client that closes is removed at once, and no timeout is counted', async () => {
-      const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
-      const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
-      await observer.addSubscription('s', CHANNEL, 1);
-      await client.addExclusivePublication('p', CHANNEL, 1);
-      const counterId = await client.addCounter('c', 1001, 'of the client');
-      await observer.awaitImages('s', 1);
-      await client.close();
-      await observer.awaitImages('s', 0);
-      await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
-      expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(0);
-    });
+      it('a client that closes is removed at once, and no timeout is counted', async () => {
+        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
+        await observer.addSubscription('s', CHANNEL, 1);
+        await client.addExclusivePublication('p', CHANNEL, 1);
+        const counterId = await client.addCounter('c', 1001, 'of the client');
+        await observer.awaitImages('s', 1);
+        await client.close();
+        await observer.awaitImages('s', 0);
+        await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
+        expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(0);
+      });
 
-    it('a killed driver is noticed after the timeout', async () => {
-      const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
-      const client = await setting.client(clientKind, driver, DRIVER_TIMEOUT_MS);
-      await client.addPublication('p', CHANNEL, 1);
-      await driver.kill();
-      await awaitEvent(client, /^error DriverTimeout(Exception|Error)$/);
-      await expectClosed(client);
-    });
+      it('a killed driver is noticed after the timeout', async () => {
+        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const client = await setting.client(clientKind, driver, DRIVER_TIMEOUT_MS);
+        await client.addPublication('p', CHANNEL, 1);
+        await driver.kill();
+        await awaitEvent(client, /^error DriverTimeout(Exception|Error)$/);
+        await expectClosed(client);
+      });
 
-    it('a driver that shuts down is noticed at once', async () => {
-      const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
-      const client = await setting.client(clientKind, driver);
-      await client.addPublication('p', CHANNEL, 1);
-      const endedMs = Date.now();
-      await driver.close();
-      await awaitEvent(client, /^error DriverTimeout(Exception|Error)$/);
-      expect(Date.now() - endedMs).toBeLessThan(8 * SECONDS); // the driver timeout is 10 s
-      await expectClosed(client);
-    });
-  });
+      it('a driver that shuts down is noticed at once', async () => {
+        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const client = await setting.client(clientKind, driver);
+        await client.addPublication('p', CHANNEL, 1);
+        const endedMs = Date.now();
+        await driver.close();
+        await awaitEvent(client, /^error DriverTimeout(Exception|Error)$/);
+        expect(Date.now() - endedMs).toBeLessThan(8 * SECONDS); // the driver timeout is 10 s
+        await expectClosed(client);
+      });
+    },
+  );
 });

@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import { streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
@@ -27,7 +28,9 @@ const PAIRS: readonly [DriverKind, DriverKind][] = [
 const run = (first: number, count: number) => ({ first, count, minLength: 0, maxLength: 2048, seed: 7 });
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
+  // Destinations are the work of the sender.
+  const pairs = variants(PAIRS, ([sender]) => sender === 'aeronmd');
+  describe.each(pairs)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 

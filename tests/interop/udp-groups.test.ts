@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
@@ -73,7 +74,9 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
 
-  describe.each(KINDS)('from a driver of kind %s to receivers of both kinds', (from) => {
+  // Flow control is the work of the sender. `udp/from-reference` has our receivers in groups of the reference.
+  const senders = variants(KINDS, (kind) => kind === 'aeronmd');
+  describe.each(senders)('from a driver of kind %s to receivers of both kinds', (from) => {
     let publisher: InteropClient;
     let ours: InteropClient;
     let theirs: InteropClient;

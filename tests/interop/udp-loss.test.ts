@@ -2,6 +2,7 @@
 /** UDP with simulated losses in the driver of either side, in both directions. */
 
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { LOSSES } from './support/losses.ts';
@@ -22,7 +23,9 @@ const CASES: readonly [publisher: DriverKind, subscriber: DriverKind, losing: 'p
 const NAKS_RECEIVED_TYPE_ID = 19;
 
 describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(CASES)('from a driver of kind %s to one of kind %s, the %s losing', (from, to, losing) => {
+  // `udp-transports` has the cases in which our driver loses the datagrams.
+  const cases = variants(CASES, ([from, to, losing]) => (losing === 'publisher' ? from : to) === 'reference');
+  describe.each(cases)('from a driver of kind %s to one of kind %s, the %s losing', (from, to, losing) => {
     const setting = new Setting(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drivers that move to another address with the same name, in both directions. */
+
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { systemCounter } from './support/driver-counters.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
@@ -26,7 +28,7 @@ const run = (seed: number) => ({ first: 0, count: 200, minLength: 0, maxLength: 
 const [newest = ''] = REFERENCE_VERSIONS;
 
 // The intervals of the resolver can be set since 1.50.
-describe.each(PAIRS)(
+describe.each(variants(PAIRS, ([fixed]) => fixed === 'aeronmd'))(
   `against io.aeron:aeron-all:${newest}, a driver of kind %s and one of kind %s that moves`,
   (fixed, moving) => {
     const setting = new Setting(newest);

@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { DETAIL_VERSIONS } from './support/reference-versions.ts';
@@ -44,7 +45,9 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   const run = (first: number) => ({ first, count: COUNT, minLength: 0, maxLength: MAX_LENGTH, seed: streamId });
   const udp = (port: number): string => `aeron:udp?endpoint=127.0.0.1:${port}`;
 
-  describe.each(KINDS)('to a driver of kind %s from both', (to) => {
+  // The receiver merges the sources, and our driver is always one of them.
+  const receiverKinds = variants(KINDS, (kind) => kind === 'aeronmd');
+  describe.each(receiverKinds)('to a driver of kind %s from both', (to) => {
     let subscriber: InteropClient;
 
     beforeAll(() => {

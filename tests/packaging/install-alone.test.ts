@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Installs each package from its tarball into a project of its own. */
+
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { variants } from '../support/variants.ts';
 import { closureOf, entriesOf, MINUTE_MS, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
@@ -10,7 +12,9 @@ describe('packed packages', () => {
   const folder = temporaryFolder();
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.each(PACKAGES.map((each) => [each.manifest.name, each]))(
+  // The smallest and the largest set of dependencies that users install.
+  const packages = variants(PACKAGES, ({ folder }) => folder === 'client' || folder === 'cluster');
+  it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {
       const closure = closureOf(each.folder);

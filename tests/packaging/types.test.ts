@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Compiles a user's TypeScript against the packed packages, with each kind of module resolution. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { variants } from '../support/variants.ts';
 import { MINUTE_MS, packedPackages, root, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { TYPED } from './support/user-programs.ts';
@@ -26,11 +28,12 @@ describe('types', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.each([
+  const resolutions: [string, string, string[]][] = [
     ['node16', 'node16', ['main.ts', 'main.cts']],
     ['nodenext', 'nodenext', ['main.ts', 'main.cts']],
     ['bundler', 'esnext', ['main.ts']],
-  ])(
+  ];
+  it.each(variants(resolutions, ([name]) => name !== 'node16'))(
     'resolve by %s',
     (moduleResolution, module, files) => {
       const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');

@@ -35,7 +35,8 @@ describe('an embedded driver', () => {
 
   const WAYS = ['ends its thread', 'throws'] as const satisfies readonly Way[];
   const crashes = CELLS.flatMap((cell) => WAYS.map((way) => ({ ...cell, way })));
-  it.each(variants(crashes, (_, index) => index % 3 === 0))(
+  // Each cell once, and the ways in turn.
+  it.each(variants(crashes, (_, index) => [0, 3].includes(index % 4)))(
     'with threading mode $threadingMode whose agent $agent $way',
     async ({ threadingMode, agent, way }) => {
       const errors: Error[] = [];

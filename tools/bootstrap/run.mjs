@@ -9,7 +9,7 @@ import { ensureBuilt } from './build.mjs';
 import { bundleSim } from './bundle-sim.mjs';
 import { ensureInstalled } from './install.mjs';
 import { installInto } from './install-into.mjs';
-import { slowTests, thoroughTests } from './thorough-tests.mjs';
+import { slowTests } from './thorough-tests.mjs';
 
 const MINIMUM_NODE = [20, 19];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -53,8 +53,7 @@ function build() {
 function test() {
   ensureBuilt(root, { types: false });
   if (args[0] === '--thorough') {
-    process.env['AERON_TEST_ALL_VARIANTS'] = 'true';
-    return jest([...args.slice(1), '--runTestsByPath', ...thoroughTests(root).map((path) => join(root, path))]);
+    return jest([...args.slice(1), '--runTestsByPath', ...slowTests(root).map((path) => join(root, path))]);
   }
   return jest(args.length > 0 ? args : ['--testPathIgnorePatterns', '/node_modules/', ...slowTests(root)]);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Divides the tests between `npm test`, which has to stay quick, and `npm test -- --thorough`. CI runs both.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The system tests of `npm test`: some for each part and each kind of fault. A new file is thorough until it is listed here. */
@@ -64,10 +64,4 @@ export function slowTests(root) {
   const quick = [...QUICK_SYSTEM_TESTS, ...QUICK_NODE_TESTS];
   const others = [...testsIn('tests/system'), ...testsIn('tests/sim/cluster-nodes')];
   return [...LONG_TESTS, ...others.filter((path) => !quick.includes(path))];
-}
-
-/** @returns the slow files, and the quick ones that have more variants: see tests/support/variants.ts. */
-export function thoroughTests(root) {
-  const hasVariants = (path) => readFileSync(join(root, path), 'utf8').includes('/variants.ts');
-  return [...slowTests(root), ...QUICK_SYSTEM_TESTS.filter(hasVariants)];
 }

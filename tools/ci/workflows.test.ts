@@ -130,3 +130,8 @@ describe('the test of commands', () => {
     ['curl somewhere', 'no such command: curl'],
   ])('finds %s', (command, problem) => expect(problemWith(command)).toBe(problem));
 });
+
+it('the files that only run at night exist', () => {
+  const paths = readFileSync(join(__dirname, 'nightly-tests.mjs'), 'utf8').match(/tests\/\S+\.test\.ts/g);
+  expect(paths?.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});

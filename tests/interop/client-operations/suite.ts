@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when a client dies. */
+import { variants } from '../../support/variants.ts';
 import { type ClientKind, eventually } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
 import type { ConsumeWay, PublishWay } from '../support/interop-client.ts';
@@ -34,7 +35,9 @@ const SIDES: readonly [ClientKind, ClientKind][] = [
 const [version = ''] = REFERENCE_VERSIONS;
 
 export function describeClientOperations(kind: DriverKind): void {
-  describe.each(SIDES)('from a client of kind %s to one of kind %s', (from, to) => {
+  // The acting client is of the other implementation than the driver.
+  const sides = variants(SIDES, ([acting]) => (acting === 'reference') !== (kind === 'reference'));
+  describe.each(sides)('from a client of kind %s to one of kind %s', (from, to) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 

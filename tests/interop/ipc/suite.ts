@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** IPC between clients of both implementations on drivers of both implementations. */
+import { variants } from '../../support/variants.ts';
 import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
 import { isKnown, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
@@ -12,7 +13,9 @@ const ROLES = ['publisher', 'subscriber'] as const;
 const KINDS: readonly InteropClient['kind'][] = ['node', 'reference'];
 
 export function describeIpc(driverKind: DriverKind): void {
-  describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
+  // `older-reference` has the older version on our driver, and our client on its driver.
+  const versions = variants(REFERENCE_VERSIONS, (_, index) => index === 0);
+  describe.each(versions)('against io.aeron:aeron-all:%s', (version) => {
     let driver: InteropDriver;
     // Each role has its own process, because a process of the reference executes one command at a time.
     const clients = new Map<string, InteropClient>();

@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../../support/ports.ts';
+import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { streamCounter, systemCounter } from '../support/driver-counters.ts';
 import type { DriverKind } from '../support/drivers.ts';
@@ -26,6 +27,7 @@ const RECEIVE_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name])
 const SEND_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name]) => !name.includes('receive')));
 
 export function describeGroupLoss(from: DriverKind): void {
+  const receiverKinds = variants(KINDS, (kind) => kind !== from);
   describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     const setting = new Setting(version);
     const clients = new Map<string, InteropClient>();
@@ -113,7 +115,7 @@ export function describeGroupLoss(from: DriverKind): void {
         90 * SECONDS,
       );
 
-      it.each(KINDS)(
+      it.each(receiverKinds)(
         'nak-delay: the receiver of kind %s waits before it sends a NAK',
         async (to) => {
           const delayMs = to === 'reference' ? 20 : 300;
@@ -136,7 +138,7 @@ export function describeGroupLoss(from: DriverKind): void {
         90 * SECONDS,
       );
 
-      it.each(KINDS)(
+      it.each(receiverKinds)(
         'group=true on unicast, group=false on multicast: the receiver of kind %s still recovers all data',
         async (to) => {
           const [publisher, receiver] = [client(from, 'sound'), client(to, 'receives')];

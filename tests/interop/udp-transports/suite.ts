@@ -3,6 +3,7 @@
  * Each datagram transport and threading mode of our driver on the main UDP paths, to and from the reference's driver, also with losses
  * in our driver. The other tests use `SHARED` with the best transport of the machine.
  */
+import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { systemCounter } from '../support/driver-counters.ts';
 import { LOSSES } from '../support/losses.ts';
@@ -33,6 +34,8 @@ const CHOSEN_WAYS = WAYS.filter(
     process.env[ALL_VERSIONS_VARIABLE] === 'true' ||
     ['over batch', 'in SHARED_NETWORK mode', 'in DEDICATED mode over dgram'].includes(name),
 );
+/** Full datagrams, the largest ones, and multicast: there the transports differ. `udp/suite.ts` has all kinds of channel. */
+const CELLS = variants(MAIN_UDP_CELLS, ({ name }) => /1344 bytes|MTU|^multicast/.test(name));
 const ON_LINUX_ONLY = ['batch', 'offload'];
 
 const [version = ''] = REFERENCE_VERSIONS;
@@ -76,18 +79,13 @@ export function describeWays(prefix: string): void {
         expect(labels).toContainEqual(expect.stringMatching(`^Conductor max cycle time doing its work in ns: ${mode}`));
       });
 
-      it.each(MAIN_UDP_CELLS)(
-        'sends to the reference: $name',
-        (cell) => carry(cell, ours, theirs, streamId),
-        60 * SECONDS,
-      );
-      it.each(MAIN_UDP_CELLS)(
-        'receives from the reference: $name',
-        (cell) => carry(cell, theirs, ours, streamId),
-        60 * SECONDS,
-      );
+      it.each(CELLS)('sends to the reference: $name', (cell) => carry(cell, ours, theirs, streamId), 60 * SECONDS);
+      it.each(CELLS)('receives from the reference: $name', (cell) => carry(cell, theirs, ours, streamId), 60 * SECONDS);
 
-      const withLosses = [UNICAST, ...MAIN_UDP_CELLS.filter((cell) => cell.name === MULTICAST)];
+      const withLosses = variants(
+        [UNICAST, ...MAIN_UDP_CELLS.filter((cell) => cell.name === MULTICAST)],
+        (cell) => cell === UNICAST,
+      );
       it.each(withLosses)(
         'delivers everything although it loses sent datagrams: $name',
         async (cell) => {

@@ -2,6 +2,7 @@
 /** UDP between drivers of both implementations: the publisher's client on one, the subscriber's on the other. */
 
 import { freePort } from '../../support/ports.ts';
+import { variants } from '../../support/variants.ts';
 import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
 import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
@@ -73,7 +74,10 @@ const ROUTES: readonly Route[] = [
   },
 ];
 
-const OLD_ROUTES = ['unicast', 'multicast', 'multi-destination cast with dynamic control'];
+const OLD_ROUTES = variants(
+  ['unicast', 'multicast', 'multi-destination cast with dynamic control'],
+  (name) => name === 'unicast',
+);
 /** Against an old version only the main routes. */
 const routesOf = (version: string): readonly Route[] =>
   DETAIL_VERSIONS.includes(version) ? ROUTES : ROUTES.filter(({ name }) => OLD_ROUTES.includes(name));

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { variants } from '../../support/variants.ts';
 import { testOnNode } from './suite.ts';
 
-describe.each([24, 26])('Node %i', testOnNode);
+describe.each(variants([24, 26], (major) => major === 26))('Node %i', testOnNode);
