@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/CHANNELS.md, generated from the table of channel parameters. */
+/** The page docs/reference/CHANNELS.md, generated from the table of channel parameters. */
 import { URI_PARAMETERS } from '../../packages/codecs/src/uri/uri-parameters.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Channels
 
-${GENERATED} Examples of each kind of channel: [IPC](guides/ipc.md), [UDP](guides/udp.md).
+${GENERATED} Examples of each kind of channel: [IPC](../guides/ipc.md), [UDP](../guides/udp.md).
 
 A channel is a URI: \`aeron:ipc\` or \`aeron:udp\`, a question mark, and parameters with \`|\` between them:
 \`aeron:udp?endpoint=224.20.30.39:24326|interface=localhost|term-length=64k\`. A spy has \`aeron-spy:\` in front. \`channelUri({ … })\` and

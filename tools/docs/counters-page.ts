@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
+/** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 import { type CounterFamily, findFamily } from '../../packages/client/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/client/src/metrics/prometheus.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
@@ -32,8 +32,8 @@ const INTRODUCTION = `# Counters
 ${GENERATED} Type ids, labels and keys are those of the reference driver.
 
 Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for people, and a key of at most 112
-bytes for programs. [\`aeron-stat\`](guides/tools.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.
-[Metrics](guides/diagnostics.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
+bytes for programs. [\`aeron-stat\`](../guides/tools.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.
+[Metrics](../guides/diagnostics.md#metrics) export them to Prometheus and OpenTelemetry, under the names in the last column.
 
 A \`count\` only grows. A \`gauge\` can also fall. Metrics convert ns and ms to seconds. Two metrics do not come from counters: \`aeron_up\`, and
 \`aeron_driver_heartbeat_age_seconds\`.`;
@@ -79,7 +79,7 @@ Keys are little-endian. A channel that is too long is truncated.`;
 const APPLICATION = `## Counters of applications
 
 \`aeron.addCounter(typeId, …)\` accepts type ids from ${FIRST_APPLICATION_COUNTER_TYPE_ID} on. These counters become the metric \`aeron_counter\` with labels, or a metric with
-[a name of your choice](guides/diagnostics.md#metrics). Lower type ids belong to parts of Aeron:`;
+[a name of your choice](../guides/diagnostics.md#metrics). Lower type ids belong to parts of Aeron:`;
 
 /** Names of the keys in the page, and their layouts. */
 const KEY_NAMES: Readonly<Record<CounterKeyKind, string>> = {
@@ -113,7 +113,7 @@ export function countersPage(): string {
         doc,
       ]),
     ),
-    `A driver with [transport security](guides/security.md) has these counters, all with the type id ${SECURITY_COUNTER_TYPE_ID}.`,
+    `A driver with [transport security](../guides/security.md) has these counters, all with the type id ${SECURITY_COUNTER_TYPE_ID}.`,
     markdownTable(
       ['label', 'meaning'],
       Object.values(SECURITY_COUNTERS).map(({ label, doc }) => [`\`${label}\``, doc]),

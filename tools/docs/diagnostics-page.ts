@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/DIAGNOSTICS.md, generated from the tables of diagnostics channels. */
+/** The page docs/reference/DIAGNOSTICS.md, generated from the tables of diagnostics channels. */
 import { CLIENT_CHANNELS } from '../../packages/client/src/diagnostics/client-channels.ts';
 import { DRIVER_CHANNELS } from '../../packages/driver/src/diagnostics/driver-diagnostics.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Diagnostics channels
 
-${GENERATED} How to listen: [diagnostics](guides/diagnostics.md).`;
+${GENERATED} How to listen: [diagnostics](../guides/diagnostics.md).`;
 
 const CLIENT = `## Of a client
 

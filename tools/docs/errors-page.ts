@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/ERRORS.md, generated from the tables of error codes and of the error classes themselves. */
+/** The page docs/reference/ERRORS.md, generated from the tables of error codes and of the error classes themselves. */
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../packages/archive/src/errors/archive-error.ts';
 import {
   ChannelEndpointError,
@@ -21,7 +21,7 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors
 
-${GENERATED} What newcomers meet first, and what to do about it: [troubleshooting](guides/troubleshooting.md).`;
+${GENERATED} What newcomers meet first, and what to do about it: [troubleshooting](../guides/troubleshooting.md).`;
 
 const AERON_ERRORS = `## AeronError
 

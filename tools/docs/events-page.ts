@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/EVENTS.md, generated from the tables of log events. */
+/** The page docs/reference/EVENTS.md, generated from the tables of log events. */
 import { EVENT_TABLES } from '../../packages/codecs/src/eventlog/catalogue.ts';
 import type { EventTable, FieldKind, LogEventRow } from '../../packages/codecs/src/eventlog/event-table.ts';
 import { GENERATED } from './markdown.ts';
@@ -7,7 +7,7 @@ import { GENERATED } from './markdown.ts';
 const INTRODUCTION = `# Log events
 
 ${GENERATED} How to switch events on:
-[event logging](guides/event-logging.md).
+[event logging](../guides/event-logging.md).
 
 Ids and names are the reference's and never change. Fields stand in the order of the lines of releases from 1.53 on. The lines of
 releases up to 1.52, and of the C driver, have the same values in the order of the last column; \`{field}\` is the value without its name.`;

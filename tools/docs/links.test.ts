@@ -66,7 +66,10 @@ it('docs/README.md links all guides and generated pages, docs/adr/README.md all 
   const pagesIn = (...folder: string[]) =>
     readdirSync(join(root, 'docs', ...folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
   expect(index('README.md')).toEqual(
-    expect.arrayContaining([...pagesIn(), ...pagesIn('guides').map((n) => `guides/${n}`)]),
+    expect.arrayContaining([
+      ...pagesIn(),
+      ...['guides', 'concepts', 'reference'].flatMap((folder) => pagesIn(folder).map((name) => `${folder}/${name}`)),
+    ]),
   );
   expect(index('adr', 'README.md')).toEqual(expect.arrayContaining(pagesIn('adr')));
 });

@@ -7,8 +7,8 @@ import { PAGES } from './pages.ts';
 
 const root = join(__dirname, '..', '..');
 
-it.each(Object.entries(PAGES))('docs/%s is up to date; if not, run `npm run docs`', (name, page) => {
-  expect(readFileSync(join(root, 'docs', name), 'utf8')).toBe(page());
+it.each(Object.entries(PAGES))('docs/reference/%s is up to date; if not, run `npm run docs`', (name, page) => {
+  expect(readFileSync(join(root, 'docs', 'reference', name), 'utf8')).toBe(page());
 });
 
 it('every error code is used', () => {

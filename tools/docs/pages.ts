@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The generated pages of docs/, by file name. */
+/** The generated pages of docs/reference, by file name. */
 import { channelsPage } from './channels-page.ts';
 import { countersPage } from './counters-page.ts';
 import { diagnosticsPage } from './diagnostics-page.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page docs/CONFIG.md, generated from the settings tables of all packages. */
+/** The page docs/reference/CONFIG.md, generated from the settings tables of all packages. */
 import { agentSettings } from '../../packages/agent/src/config/agent-settings.ts';
 import { archiveClientSettings } from '../../packages/archive/src/client/config/archive-client-settings.ts';
 import { launcherSettings } from '../../packages/archive/src/launcher/launcher-settings.ts';
