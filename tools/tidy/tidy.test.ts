@@ -21,10 +21,10 @@ describe('tidy', () => {
     expect(findingsFor(path, body)).toEqual(expected);
   });
 
-  it('finds import cycles', () => {
+  it.each(['import', 'import type'])('finds a cycle that is closed by %s', (keyword) => {
     const files = [
       parseSource('packages/core/src/a.ts', `${LICENCE}import { b } from './b.ts';`),
-      parseSource('packages/core/src/b.ts', `${LICENCE}import { a } from './a.ts';`),
+      parseSource('packages/core/src/b.ts', `${LICENCE}${keyword} { a } from './a.ts';`),
     ];
     expect(tidy(files).map((finding) => finding.message)).toEqual([
       'import cycle: packages/core/src/a.ts → packages/core/src/b.ts → packages/core/src/a.ts',

@@ -7,9 +7,19 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Scale } from '../workloads/scale.ts';
-import type { PeerRun } from '../workloads/workload.ts';
 import { freePort } from './places.ts';
 import { Program, type Values } from './program.ts';
+
+export interface PeerRun {
+  readonly peer: PeerName;
+  readonly mode: 'rate' | 'round-trips';
+  /** Message length, bytes. */
+  readonly length: number;
+  /** For alternatives with several transports. */
+  readonly transport: 'ipc' | 'network';
+  /** Converts the results of the alternative's program to the values of the workload. */
+  values(result: Values): Values;
+}
 
 export const PEERS = ['dgram', 'MessageChannel', 'zeromq.js', 'NATS'] as const;
 

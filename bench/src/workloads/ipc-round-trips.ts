@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Round trips over IPC between two processes that spin. */
-import { latencyMetrics, latencyValues, type PeerRun, type Workload } from './workload.ts';
+
+import type { PeerRun } from '../contenders/peers.ts';
+import { latencyMetrics, latencyValues, type Workload } from './workload.ts';
 
 const PEERS = ['MessageChannel', 'zeromq.js'] as const;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages per second from publishers to subscribers over IPC. Each is a process that spins. */
-import type { PeerName } from '../contenders/peers.ts';
-import { kiloRate, type Metric, megaRate, namedValue, type PeerRun, type Stage, type Workload } from './workload.ts';
+import type { PeerName, PeerRun } from '../contenders/peers.ts';
+import { kiloRate, type Metric, megaRate, namedValue, type Stage, type Workload } from './workload.ts';
 
 const CHANNEL = 'aeron:ipc';
 const STREAM_ID = 1001;

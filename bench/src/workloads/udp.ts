@@ -3,9 +3,11 @@
  * UDP over loopback. Publisher and subscriber share one thread, which spins. The driver is SHARED and backs off. So there are only
  * as many busy threads as the smallest machine has cores, and the scheduler has no influence.
  */
+
+import type { PeerRun } from '../contenders/peers.ts';
 import { freePort } from '../contenders/places.ts';
 import { TRANSPORTS } from './transports.ts';
-import { kiloRate, latencyMetrics, latencyValues, type Metric, type PeerRun, type Workload } from './workload.ts';
+import { kiloRate, latencyMetrics, latencyValues, type Metric, type Workload } from './workload.ts';
 
 const STREAM_ID = 1001;
 /** Maximum length of a datagram. Messages of the alternatives have no header. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Workloads: the rows are data, and `run` measures one contender once. */
 import type { Contender, DriverProperties, ProgramArguments, ProgramName } from '../contenders/contender.ts';
-import type { PeerName } from '../contenders/peers.ts';
+import type { PeerName, PeerRun } from '../contenders/peers.ts';
 import type { Program, Values } from '../contenders/program.ts';
 import type { Scale } from './scale.ts';
 
@@ -44,17 +44,6 @@ export interface Workload {
   readonly peers?: readonly (PeerRun | { readonly peer: PeerName; run(scale: Scale): Promise<Values> })[];
   /** @returns a value for each metric id. */
   run(stage: Stage): Promise<Values>;
-}
-
-export interface PeerRun {
-  readonly peer: PeerName;
-  readonly mode: 'rate' | 'round-trips';
-  /** Message length, bytes. */
-  readonly length: number;
-  /** For alternatives with several transports. */
-  readonly transport: 'ipc' | 'network';
-  /** Converts the results of the alternative's program to the values of the workload. */
-  values(result: Values): Values;
 }
 
 /** A running driver. */

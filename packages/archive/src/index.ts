@@ -4,6 +4,7 @@ export {
   AeronArchive,
   type AeronArchiveEvents,
 } from './client/aeron-archive.ts';
+export type { RecordingFilter } from './client/archive-access.ts';
 export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
 export type { ArchiveWaitOptions } from './client/archive-operations.ts';
 export {
@@ -16,7 +17,8 @@ export { type ArchiveClientSettings, archiveClientSettings } from './client/conf
 export { AsyncConnect } from './client/connect/async-connect.ts';
 export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
 export type { Checkpoint, CheckpointStore, RecordingProgress } from './client/consuming/checkpoint.ts';
-export type { ConsumeOptions, Consumer } from './client/consuming/consumer.ts';
+export type { ConsumeOptions } from './client/consuming/consume-options.ts';
+export type { Consumer } from './client/consuming/consumer.ts';
 export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
 export type { ArchiveRequest, ArchiveRequestOptions, RequestFollower } from './client/control/archive-request.ts';
 export { ArchiveSession, type ArchiveSessionListener } from './client/control/archive-session.ts';
@@ -25,14 +27,13 @@ export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/follo
 export { type FollowListener, FROM_LIVE } from './client/following/follow-recording.ts';
 export { FOLLOW_STATES, type FollowState } from './client/following/follow-states.ts';
 export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
-export type { RecordingDamage } from './client/integrity.ts';
 export type { PersistentSubscriptionOptions } from './client/persistent-subscription/persistent-options.ts';
 export { PersistentSubscription } from './client/persistent-subscription/persistent-subscription.ts';
-export type { RecordingFilter } from './client/recording/list-recordings.ts';
 export type { PositionWaitOptions } from './client/recording/own-publications.ts';
 export type { RecordOptions, SourceLocationName } from './client/recording/record-options.ts';
 export type { RecordedPublication, ResumeOptions } from './client/recording/recorded-publication.ts';
 export type { StartedRecording } from './client/recording/start-recording.ts';
+export type { RecordingDamage } from './client/recording-damage.ts';
 export type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './client/recording-descriptor.ts';
 export { RecordingEventsAdapter, type RecordingEventsListener } from './client/recording-events-adapter.ts';
 export { RecordingPos } from './client/recording-pos.ts';

@@ -35,9 +35,12 @@ import { ExclusivePublication } from './publication/exclusive-publication.ts';
 import type { RequestChannels } from './request/request-channels.ts';
 import { Requester, type RequesterOptions } from './request/requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './request/responder.ts';
-import { type AeronProgram, runProgram } from './run/run-program.ts';
+import { runProgram } from './run/run-program.ts';
 import { Subscription } from './subscription/subscription.ts';
 import type { Poller } from './waiting/poller.ts';
+
+/** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
+export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
 
 const NO_KEY = new Uint8Array(0);
 

@@ -59,9 +59,10 @@ export {
   NULL_COUNTER_ID,
   ReadableCounter,
 } from '@aeron/core';
+export type { AeronProgram } from './aeron.ts';
 export { Aeron, type CounterDetails } from './aeron.ts';
 export type { AeronEvents } from './conductor/callbacks.ts';
-export type { AvailableImageHandler, UnavailableImageHandler, WaitOptions } from './conductor/ports.ts';
+export type { WaitOptions } from './conductor/ports.ts';
 export type { ImageHandlers } from './conductor/registrations.ts';
 export type {
   AeronOptions,
@@ -99,7 +100,6 @@ export { Publication } from './publication/publication.ts';
 export type { RequestChannels } from './request/request-channels.ts';
 export type { Requester, RequesterOptions } from './request/requester.ts';
 export type { RequestHandler, Responder, ResponderOptions } from './request/responder.ts';
-export type { AeronProgram } from './run/run-program.ts';
 export { ALLOW_ALL_AUTHENTICATOR, type Authenticator, type SessionProxy } from './security/authenticator.ts';
 export {
   ALLOW_ALL,
@@ -131,4 +131,4 @@ export type { Header } from './subscription/header.ts';
 export type { Image } from './subscription/image.ts';
 export { ImageControlledFragmentAssembler } from './subscription/image-controlled-fragment-assembler.ts';
 export { ImageFragmentAssembler } from './subscription/image-fragment-assembler.ts';
-export type { Subscription } from './subscription/subscription.ts';
+export type { AvailableImageHandler, Subscription, UnavailableImageHandler } from './subscription/subscription.ts';

@@ -56,11 +56,10 @@ export type {
 } from './module/extension/consensus-module-extension.ts';
 export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
 export type { ClaimWriter } from './service/claims.ts';
-export { CLUSTER_ROLES, Cluster, type ClusterRole, type ServiceContext } from './service/cluster.ts';
+export { Cluster, type ServiceContext } from './service/cluster.ts';
 export type {
   BackgroundSnapshot,
   ClusteredService,
-  ClusterTimeUnitName,
   LeadershipTerm,
   SessionCloseReason,
   SnapshotContents,
@@ -73,6 +72,8 @@ export type {
 } from './service/config/container-config.ts';
 export { type ContainerSettings, containerSettings } from './service/config/container-settings.ts';
 export type { ContainerOptions, ContainerWiring } from './service/container-options.ts';
+export type { ClusterTimeUnitName } from './service/log-state.ts';
+export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ClientSession } from './service/sessions/client-session.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';

@@ -12,6 +12,6 @@ export {
   type ServiceSimulationOptions,
   simulateService,
 } from './testing/kit/simulate-service.ts';
-export type { SimulatedCluster } from './testing/kit/simulated-cluster.ts';
+export type { SimulatedCluster, SimulationOptions } from './testing/kit/simulated-cluster.ts';
 export type { CrashKind, SimulatedNode } from './testing/kit/simulated-node.ts';
-export type { ServiceFactory, SimulationOptions } from './testing/kit/simulation-options.ts';
+export type { ModuleFactory, ServiceFactory } from './testing/kit/simulation-options.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The functions through which a driver reports to the process that launched it. They may run in another thread than the driver. */
 import type { ErrorHandler } from '@aeron/core/internal';
-import type { TerminationValidator } from './driver-resources.ts';
+import type { TerminationValidator } from './driver-suppliers.ts';
 
 /** Where a text for users is written. */
 export type NoticeStream = 'stdout' | 'stderr';

@@ -16,15 +16,12 @@ import type {
   WakeFile,
 } from '@aeron/core/internal';
 import type { DriverConfig } from './config/driver-config.ts';
-import type { DriverSuppliers } from './driver-suppliers.ts';
+import type { DriverSuppliers, TerminationValidator } from './driver-suppliers.ts';
 import type { DriverEvents } from './events/driver-events.ts';
 import type { CounterMemory, ResolverCounterIds } from './naming/resolver-counters.ts';
 import type { LossReport } from './reports/loss-report.ts';
-import type { SharedSecurity } from './security/driver-security.ts';
+import type { SharedSecurity } from './security/shared-security.ts';
 import type { SystemCounters } from './status/system-counters.ts';
-
-/** Decides whether a client may terminate the driver. @param token sent by the client. */
-export type TerminationValidator = (aeronDirectory: string, token: Uint8Array) => boolean;
 
 /** For every agent. */
 export interface AgentResources {

@@ -6,11 +6,13 @@
 import { ConfigurationError, importConfigured } from '@aeron/core/internal';
 import type { DriverConfig } from './config/driver-config.ts';
 import type { CongestionControlSupplier } from './congestion/congestion-control.ts';
-import type { TerminationValidator } from './driver-resources.ts';
 import type { FlowControlSupplier } from './flow-control/create-flow-control.ts';
 import type { EndpointLoss } from './loss/loss-generator.ts';
 import type { UdpChannel } from './media/udp-channel.ts';
 import type { NameResolverSupplier } from './naming/create-name-resolver.ts';
+
+/** Decides whether a client may terminate the driver. @param token sent by the client. */
+export type TerminationValidator = (aeronDirectory: string, token: Uint8Array) => boolean;
 
 /** Each function is called in the thread of the agent that needs it. */
 export interface DriverSuppliers {

@@ -16,8 +16,7 @@ export {
   type DriverMessage,
 } from './diagnostics/driver-diagnostics.ts';
 export type { NoticeStream } from './driver-hooks.ts';
-export type { TerminationValidator } from './driver-resources.ts';
-export type { DriverSuppliers } from './driver-suppliers.ts';
+export type { DriverSuppliers, TerminationValidator } from './driver-suppliers.ts';
 export type { FlowControlConfig, FlowControlRequest, FlowControlSupplier } from './flow-control/create-flow-control.ts';
 export type { FlowControl, FlowControlListener, ReceiverReport } from './flow-control/flow-control.ts';
 export {

@@ -21,8 +21,7 @@ import { isTerminationAllowed } from './config/termination.ts';
 import { hasAgentThreads } from './config/thread-settings.ts';
 import type { DriverDiagnostics } from './diagnostics/driver-diagnostics.ts';
 import type { DriverHooks, NoticeStream } from './driver-hooks.ts';
-import type { TerminationValidator } from './driver-resources.ts';
-import type { DriverSuppliers } from './driver-suppliers.ts';
+import type { DriverSuppliers, TerminationValidator } from './driver-suppliers.ts';
 import { driverThreadModule } from './threads/driver-thread-module.ts';
 
 /** The options that are code, not data. */

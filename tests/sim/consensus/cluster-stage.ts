@@ -3,8 +3,9 @@
  * A cluster in one thread: members with their disks, the network between them, and time. What happens to it is decided by a script or by the random
  * simulation.
  */
-import type { ConsensusSettings } from '@aeron/cluster/consensus/consensus-rules';
+
 import type { Effect } from '@aeron/cluster/consensus/effects';
+import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import { planRejoin } from '@aeron/cluster/consensus/plan-rejoin';
 import { SeededRandom } from '@aeron/core/testing';
 import type { RunSummary } from '../simulation.ts';

@@ -3,13 +3,10 @@
  * One life of a member: the real consensus rules, and a small adapter that carries out their effects on a simulated disk, log and service. It ends with
  * a crash or in order; then the disk is all that remains.
  */
-import {
-  type ConsensusSettings,
-  type ConsensusView,
-  createConsensusRules,
-} from '@aeron/cluster/consensus/consensus-rules';
+import { type ConsensusView, createConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, JoinLogAsFollower, ReplicateLog } from '@aeron/cluster/consensus/effects';
 import type { ControlAction, Input } from '@aeron/cluster/consensus/inputs';
+import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import { planRecovery } from '@aeron/cluster/consensus/plan-recovery';
 import type { ClusterStage } from './cluster-stage.ts';
 import { ENTRY_LENGTH, type EntryContent, type LogEntry, type Operation } from './log-entry.ts';

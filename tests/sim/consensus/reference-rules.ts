@@ -5,10 +5,11 @@
  *
  * @source aeron-cluster/Election, aeron-cluster/ConsensusModuleAgent
  */
-import type { ConsensusSettings, ConsensusView, RecoveredState } from '@aeron/cluster/consensus/consensus-rules';
+import type { ConsensusView } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect } from '@aeron/cluster/consensus/effects';
 import type { Input } from '@aeron/cluster/consensus/inputs';
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
+import type { ConsensusSettings, RecoveredState } from '@aeron/cluster/consensus/member-setup';
 import type {
   AppendPosition,
   CanvassPosition,

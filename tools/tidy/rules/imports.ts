@@ -34,8 +34,17 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
 
-/** The folders that must not import each other in a cycle. */
+/** The folders that must not import each other's values in a cycle. */
 const LAYERED_FOLDER = /^packages\/cluster\/src\/[^/]+\//;
+
+/**
+ * The one import that may close a cycle. As in the reference, users reach the subscription from its image, and the images from their
+ * subscription. Both are public types.
+ */
+const BACK_REFERENCE = {
+  from: 'packages/client/src/subscription/image-state.ts',
+  to: 'packages/client/src/subscription/subscription.ts',
+};
 
 export const imports: Rule = (files) => {
   const findings: Finding[] = [];
@@ -89,13 +98,19 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
 
 type Edges = ReadonlyMap<string, readonly string[]>;
 
-/** From each file to the files whose values it imports. */
-function importEdges(files: readonly SourceFile[]): Edges {
+/** Imports of types count too, except in `tests`, where a simulation and its actions know each other. */
+function countsTypes(from: string, to: string): boolean {
+  return !from.startsWith('tests/') && !(from === BACK_REFERENCE.from && to === BACK_REFERENCE.to);
+}
+
+/** From each file to the files that it imports. */
+function importEdges(files: readonly SourceFile[], withTypes = countsTypes): Edges {
   const edges = new Map<string, string[]>();
   for (const file of files) {
-    const targets = importsOf(file)
-      .filter(({ specifier, typeOnly }) => specifier.startsWith('.') && !typeOnly)
-      .map(({ specifier }) => posix.join(posix.dirname(file.path), specifier));
+    const targets = importsOf(file).flatMap(({ specifier, typeOnly }) => {
+      const target = posix.join(posix.dirname(file.path), specifier);
+      return specifier.startsWith('.') && (!typeOnly || withTypes(file.path, target)) ? [target] : [];
+    });
     edges.set(file.path, targets);
   }
   return edges;
@@ -103,7 +118,8 @@ function importEdges(files: readonly SourceFile[]): Edges {
 
 function folderEdges(files: readonly SourceFile[]): Edges {
   const edges = new Map<string, string[]>();
-  for (const [path, targets] of importEdges(files.filter(({ isTest }) => !isTest))) {
+  const shipped = files.filter(({ isTest }) => !isTest);
+  for (const [path, targets] of importEdges(shipped, () => false)) {
     const [folder] = LAYERED_FOLDER.exec(path) ?? [];
     if (folder !== undefined) {
       const others = targets.flatMap((target) => LAYERED_FOLDER.exec(target) ?? []).filter((each) => each !== folder);

@@ -8,13 +8,15 @@ import { Aeron, type Message } from '@aeron/client';
 import { delay } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
+import type { RecordingFilter } from './archive-access.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './archive-operations.ts';
 import {
   type ArchiveClientConfig,
   type ArchiveClientOptions,
   resolveArchiveClientOptions,
 } from './config/archive-client-options.ts';
-import { type ConsumeOptions, Consumer } from './consuming/consumer.ts';
+import type { ConsumeOptions } from './consuming/consume-options.ts';
+import { Consumer } from './consuming/consumer.ts';
 import { ArchiveLink } from './control/archive-link.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './control/archive-request.ts';
@@ -23,7 +25,7 @@ import type { DescriptorOf } from './control/listing-requests.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { Polling } from './polling.ts';
 import { awaitDurable } from './recording/await-recorded.ts';
-import { listRecordings, type RecordingFilter } from './recording/list-recordings.ts';
+import { listRecordings } from './recording/list-recordings.ts';
 import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
 import type { RecordOptions, SourceLocationName } from './recording/record-options.ts';
 import {

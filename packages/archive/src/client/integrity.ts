@@ -3,24 +3,12 @@
  * Tasks by which a cluster member has its recordings protected, and learns of damage. The caller polls the session.
  * An archive of the reference protects nothing, and knows of no damage.
  */
-import type { RecordingDamageFlyweight } from '@aeron/codecs/archive';
 import { type Task, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from './control/archive-request.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
+import type { RecordingDamage } from './recording-damage.ts';
 
 const MAX_LISTED_COUNT = 100;
-
-/** Confirmed data that is not intact any more. It is reported until it is truncated or purged. */
-export interface RecordingDamage {
-  /** The damaged recording. */
-  readonly recordingId: number;
-  /** The first frame that is known to be damaged. */
-  readonly intactPosition: number;
-  /** Nothing beyond it was ever confirmed. -1 if that is unknown. */
-  readonly confirmedPosition: number;
-  /** What is wrong, for people. */
-  readonly reason: string;
-}
 
 const support = new WeakMap<ArchiveSession, boolean>();
 
@@ -57,15 +45,6 @@ export function* verifyRecording(
     position = relevantId;
   }
   return undefined;
-}
-
-export function damageOf({
-  recordingId,
-  intactPosition,
-  confirmedPosition,
-  reason,
-}: RecordingDamageFlyweight): RecordingDamage {
-  return { recordingId, intactPosition, confirmedPosition, reason };
 }
 
 function* isSupported(session: ArchiveSession): Task<boolean> {

@@ -16,7 +16,7 @@ import {
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter, type Topic, type Watch } from '@aeron/core/internal';
-import type { ReplayServices } from './replay-session.ts';
+import type { ReplayServices } from './replay-services.ts';
 
 /** @source aeron-client/ExclusivePublication */
 export class ReplayPublication {

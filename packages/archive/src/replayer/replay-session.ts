@@ -17,26 +17,12 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   isPaddingFrame,
 } from '@aeron/codecs/internal';
-import {
-  AeronError,
-  type AtomicBuffer,
-  type Clock,
-  type CountersReader,
-  counterTopic,
-  type FileMapper,
-  type Files,
-  type WakeFile,
-  type Watch,
-  type WatchSet,
-} from '@aeron/core/internal';
-import type { Checksum } from '../checksum/checksum.ts';
+import { AeronError, counterTopic, type Watch } from '@aeron/core/internal';
 import { UNSEALED } from '../checksum/epoch-spans.ts';
 import { findCorruptFrame } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { GuardedCounter } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { SegmentReader } from '../storage/segment-reader.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
@@ -44,26 +30,11 @@ import { enclosingFrame, isFrameOf } from './frame-search.ts';
 import { FreshPages } from './fresh-pages.ts';
 import { rewriteFrames } from './replay-block.ts';
 import { ReplayPublication } from './replay-publication.ts';
+import type { ReplayServices } from './replay-services.ts';
 import type { EpochBegunCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
 
 const FIRST_WORD_LENGTH = 4;
 const HEADER_REST_LENGTH = DATA_HEADER_BLOCK_LENGTH - FIRST_WORD_LENGTH;
-
-/** What all replays share. */
-export interface ReplayServices {
-  readonly files: Files;
-  readonly mapper: FileMapper;
-  readonly clock: Clock;
-  readonly counters: CountersReader;
-  readonly wakeFile?: WakeFile | undefined;
-  readonly watches?: WatchSet | undefined;
-  readonly fileIo?: FileIoCounters;
-  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
-  /** Room for a frame header. */
-  readonly header: AtomicBuffer;
-  /** Verifies each frame, if given. */
-  readonly checksum?: Checksum | undefined;
-}
 
 /** OPENING: waits for the segment file. CONNECTING: waits for a subscriber. */
 export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';

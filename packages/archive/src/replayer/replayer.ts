@@ -16,7 +16,8 @@ import {
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { type ReplayServices, ReplaySession } from './replay-session.ts';
+import type { ReplayServices } from './replay-services.ts';
+import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';
 
 const COMMANDS_PER_CYCLE = 10;

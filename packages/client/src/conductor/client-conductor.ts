@@ -36,6 +36,7 @@ import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
+import type { ConductorParts } from './conductor-parts.ts';
 import { DriverCommands } from './driver-commands.ts';
 import { DriverEventsAdapter } from './driver-events-adapter.ts';
 import { DriverEventsHandler } from './driver-events-handler.ts';
@@ -50,7 +51,7 @@ import { ResourcePort } from './resource-port.ts';
 /** A client that closes because of an error unmaps its memory this much later, so that other code can notice. */
 const TERMINATION_LINGER_MS = 16;
 
-export class ClientConductor implements Agent {
+export class ClientConductor implements Agent, ConductorParts {
   readonly roleName = 'aeron-client';
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;

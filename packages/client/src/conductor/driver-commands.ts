@@ -10,15 +10,16 @@
 
 import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
+import type { ClientConfig } from '../config/client-options.ts';
 import type { Counter } from '../counter/counter.ts';
 import { DriverTimeoutError, RegistrationError } from '../errors/client-errors.ts';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { checkTimeout } from './arguments.ts';
-import type { ClientConductor } from './client-conductor.ts';
+import type { Callbacks } from './callbacks.ts';
 import { delay } from './delay.ts';
-import type { ClientCommandName, CommandFields } from './driver-proxy.ts';
+import type { ClientCommandName, CommandFields, DriverProxy } from './driver-proxy.ts';
 import { onAbort } from './on-abort.ts';
 import type { WaitOptions } from './ports.ts';
 
@@ -57,14 +58,22 @@ interface Waiter {
   dispose(): void;
 }
 
+/** The parts of the conductor that commands use. */
+interface CommandServices {
+  readonly config: ClientConfig;
+  readonly proxy: DriverProxy;
+  readonly callbacks: Callbacks;
+  readonly registrations: { withdraw(command: PendingCommand): void };
+}
+
 export class DriverCommands {
-  readonly #conductor: ClientConductor;
+  readonly #conductor: CommandServices;
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
 
   /** @param wake runs the next duty cycle soon. */
-  constructor(conductor: ClientConductor, wake: () => void) {
+  constructor(conductor: CommandServices, wake: () => void) {
     this.#conductor = conductor;
     this.#wake = wake;
   }

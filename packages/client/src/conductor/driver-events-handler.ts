@@ -10,21 +10,20 @@ import { Counter } from '../counter/counter.ts';
 import { ChannelEndpointError, ClientTimeoutError, RegistrationError } from '../errors/client-errors.ts';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
-import type { Publication } from '../publication/publication.ts';
+import type { Publication, PublicationParameters } from '../publication/publication.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
-import type { ClientConductor } from './client-conductor.ts';
+import type { ConductorParts } from './conductor-parts.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
 import type { EventHandlers } from './driver-events-adapter.ts';
 import { BLOCKED_ADVICE } from './liveness.ts';
-import type { PublicationParameters } from './ports.ts';
 import type { ResourcePort } from './resource-port.ts';
 
 export class DriverEventsHandler implements EventHandlers {
-  readonly #conductor: ClientConductor;
+  readonly #conductor: ConductorParts;
   readonly #port: ResourcePort;
 
-  constructor(conductor: ClientConductor, port: ResourcePort) {
+  constructor(conductor: ConductorParts, port: ResourcePort) {
     this.#conductor = conductor;
     this.#port = port;
   }

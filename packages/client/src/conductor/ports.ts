@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What publications, subscriptions and images may ask of their client, and what they are created with. They see only these
+ * What publications, subscriptions and images may ask of their client. They see only these
  * interfaces, so tests can create them without a client.
  */
 
-import type { LogBuffers } from '@aeron/codecs/internal';
-import type { AtomicBuffer, ErrorHandler } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { Publication } from '../publication/publication.ts';
-import type { Image } from '../subscription/image.ts';
-import type { Subscription } from '../subscription/subscription.ts';
 import type { Poller } from '../waiting/poller.ts';
 
 /** Options of a call that waits. */
@@ -19,12 +14,6 @@ export interface WaitOptions {
   /** Ends the wait with a timeout error. Commands to the driver use `driverTimeoutMs` by default. */
   readonly timeoutMs?: number;
 }
-
-/** Called when a subscription has a new image. Client calls inside the handler fail with REENTRANT_CALL. */
-export type AvailableImageHandler = (image: Image) => void;
-
-/** Called when an image was closed. Its properties still return their last values. */
-export type UnavailableImageHandler = (image: Image) => void;
 
 /** A destination is a channel. REMOVE_DESTINATION also accepts its registration id. */
 export type DestinationChange = readonly [
@@ -56,67 +45,8 @@ export interface ClientPort {
   asyncChangeDestination(change: DestinationChange): number;
 }
 
-/** What a subscription needs of its client. */
-export interface SubscriptionPort extends ClientPort {
-  /**
-   * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends REMOVE_SUBSCRIPTION
-   * without waiting for the answer. A no-op when it is closed already.
-   *
-   * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
-   */
-  releaseSubscription(subscription: Subscription): void;
+/** What an image needs of its client. */
+export interface ImagePort extends ClientPort {
   /** Makes the driver reject an image at `position`. */
   rejectImage(imageCorrelationId: number, position: number, reason: string, options?: WaitOptions): Promise<void>;
-}
-
-/** What a publication needs of its client. */
-export interface PublicationPort extends ClientPort {
-  /**
-   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op when it is closed
-   * already.
-   *
-   * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
-   */
-  releasePublication(publication: Publication): void;
-}
-
-/** The parameters of a new publication. */
-export interface PublicationParameters {
-  readonly conductor: PublicationPort;
-  readonly channel: string;
-  readonly streamId: number;
-  readonly sessionId: number;
-  /** The values of all counters. */
-  readonly counterValues: AtomicBuffer;
-  readonly positionLimitId: number;
-  readonly channelStatusId: number;
-  readonly logBuffers: LogBuffers;
-  readonly originalRegistrationId: number;
-  readonly registrationId: number;
-}
-
-/** The parameters of a new subscription. */
-export interface SubscriptionParameters {
-  readonly conductor: SubscriptionPort;
-  readonly channel: string;
-  readonly streamId: number;
-  readonly registrationId: number;
-  readonly availableImageHandler: AvailableImageHandler | undefined;
-  readonly unavailableImageHandler: UnavailableImageHandler | undefined;
-}
-
-/** The parameters of a new image. */
-export interface ImageParameters {
-  readonly subscription: Subscription;
-  readonly conductor: SubscriptionPort;
-  readonly sessionId: number;
-  /** The values of all counters. */
-  readonly counterValues: AtomicBuffer;
-  readonly subscriberPositionId: number;
-  /** The log, which stays mapped for the linger time after the image has gone. */
-  readonly logBuffers: LogBuffers;
-  /** Receives the errors that fragment handlers throw. If it throws, the poll throws. */
-  readonly subscriberErrorHandler: ErrorHandler;
-  readonly sourceIdentity: string;
-  readonly correlationId: number;
 }

@@ -7,11 +7,11 @@ import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
+import type { AvailableImageHandler, UnavailableImageHandler } from '../subscription/subscription.ts';
 import { Subscription } from '../subscription/subscription.ts';
-import type { ClientConductor } from './client-conductor.ts';
+import type { ConductorParts } from './conductor-parts.ts';
 import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
-import type { AvailableImageHandler, UnavailableImageHandler } from './ports.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';
 import type { ResourcePort } from './resource-port.ts';
 
@@ -22,10 +22,10 @@ export interface ImageHandlers {
 }
 
 export class Registrations {
-  readonly #conductor: ClientConductor;
+  readonly #conductor: ConductorParts;
   readonly #port: ResourcePort;
 
-  constructor(conductor: ClientConductor, port: ResourcePort) {
+  constructor(conductor: ConductorParts, port: ResourcePort) {
     this.#conductor = conductor;
     this.#port = port;
   }

@@ -5,12 +5,12 @@ import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } 
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { Counter, CounterPort } from '../counter/counter.ts';
-import type { Publication } from '../publication/publication.ts';
-import type { Subscription } from '../subscription/subscription.ts';
+import type { Publication, PublicationPort } from '../publication/publication.ts';
+import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
 import type { Poller } from '../waiting/poller.ts';
 import { checkChannel, idOf } from './arguments.ts';
-import type { ClientConductor } from './client-conductor.ts';
-import type { DestinationChange, PublicationPort, SubscriptionPort, WaitOptions } from './ports.ts';
+import type { ConductorParts } from './conductor-parts.ts';
+import type { DestinationChange, WaitOptions } from './ports.ts';
 
 const MAX_REASON_LENGTH = 1023;
 /** How long a log stays mapped after the application has closed its publication or subscription. */
@@ -21,9 +21,9 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
   readonly scheduler: Scheduler;
   readonly poller: Poller;
   readonly isInvoked: boolean;
-  readonly #conductor: ClientConductor;
+  readonly #conductor: ConductorParts;
 
-  constructor(conductor: ClientConductor) {
+  constructor(conductor: ConductorParts) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
     this.poller = conductor.poller;

@@ -20,7 +20,7 @@ import {
   type SettingsOptions,
   splitOptions,
 } from '@aeron/core/internal';
-import type { AvailableImageHandler, UnavailableImageHandler } from '../conductor/ports.ts';
+import type { AvailableImageHandler, UnavailableImageHandler } from '../subscription/subscription.ts';
 import { type ClientSettings, clientSettings } from './client-settings.ts';
 
 /** Called when any client adds a counter. Client calls inside the handler fail with REENTRANT_CALL. */

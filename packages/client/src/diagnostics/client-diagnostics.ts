@@ -7,7 +7,7 @@
  * call the client.
  */
 import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
-import type { PendingCommand } from '../conductor/driver-commands.ts';
+import type { ClientCommandName } from '../conductor/driver-proxy.ts';
 import type { Counter } from '../counter/counter.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication } from '../publication/publication.ts';
@@ -19,6 +19,12 @@ import {
   type ClientDiagnosticMessages,
   type ClientMessage,
 } from './client-channels.ts';
+
+interface RefusedCommand {
+  readonly correlationId: number;
+  readonly name: ClientCommandName;
+  readonly channel: string;
+}
 
 type Facts<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
 
@@ -49,7 +55,7 @@ export class ClientDiagnostics {
     this.#tell('aeron:client:error', () => ({ error }));
   }
 
-  onRefusal({ name, correlationId, channel }: PendingCommand, error: Error): void {
+  onRefusal({ name, correlationId, channel }: RefusedCommand, error: Error): void {
     this.#tell('aeron:client:refusal', () => ({ error, command: name, correlationId, channel }));
   }
 

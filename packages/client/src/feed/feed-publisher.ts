@@ -6,11 +6,11 @@
  * Both streams have the same session id. The reserved value in the frame header of a snapshot is the position of the updates that it
  * contains. With both, a subscriber finds the first update that follows.
  */
-import type { Aeron } from '../aeron.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import { withParameters } from '../request/request-channels.ts';
+import type { StreamOpener } from '../stream-opener.ts';
 
 /** Where a feed is published. Publisher and subscribers use the same values. */
 export interface FeedStreams {
@@ -31,7 +31,7 @@ export class FeedPublisher {
   }
 
   /** @internal For `Aeron.addFeedPublisher`. */
-  static async open(aeron: Aeron, streams: FeedStreams, options: WaitOptions): Promise<FeedPublisher> {
+  static async open(aeron: StreamOpener, streams: FeedStreams, options: WaitOptions): Promise<FeedPublisher> {
     const { channel, updateStreamId, snapshotStreamId } = streams;
     const updates = await aeron.addExclusivePublication(channel, updateStreamId, options);
     try {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The subscriber's side of a feed: a snapshot first, then every update that follows. */
 import type { AtomicBuffer } from '@aeron/core';
-import type { Aeron } from '../aeron.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
+import type { StreamOpener } from '../stream-opener.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
 import type { Message } from '../streams/message.ts';
 import { copyMessage } from '../streams/message-copy.ts';
@@ -22,7 +22,7 @@ const FRAGMENT_LIMIT = 64;
  * @internal For `Aeron.readFeed`.
  */
 export async function* readFeed(
-  aeron: Aeron,
+  aeron: StreamOpener,
   { poller }: ClientConductor,
   { channel, updateStreamId, snapshotStreamId }: FeedStreams,
   options: WaitOptions,

@@ -30,11 +30,11 @@ import {
   tryClaimShortExclusive,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import type { PublicationParameters } from '../conductor/ports.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { ReservedValueSupplier } from './message-types.ts';
 import { CLOSED, MAX_POSITION_EXCEEDED } from './offer-result.ts';
+import type { PublicationParameters } from './publication.ts';
 import { Publication } from './publication.ts';
 
 /**

@@ -9,7 +9,7 @@ import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
 import { onAbort } from '../conductor/on-abort.ts';
-import type { PublicationPort, WaitOptions } from '../conductor/ports.ts';
+import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
 import { Poller } from '../waiting/poller.ts';
@@ -41,7 +41,7 @@ export interface Offering {
   readonly streamId: number;
 }
 
-type OfferQueuePorts = Pick<PublicationPort, 'clock' | 'scheduler'>;
+type OfferQueuePorts = Pick<ClientPort, 'clock' | 'scheduler'>;
 
 interface Entry {
   readonly message: AwaitableMessage;

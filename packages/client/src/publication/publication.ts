@@ -21,9 +21,9 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
 import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/internal';
-import type { PublicationParameters, PublicationPort, WaitOptions } from '../conductor/ports.ts';
+import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
 import { waitFor } from '../streams/wait-for.ts';
-import type { Interest } from '../waiting/interest.ts';
+import type { Interest } from '../waiting/poller.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
@@ -31,6 +31,32 @@ import { MessageText } from './message-text.ts';
 import type { MessageBytes, MessageParts, MessageRange } from './message-types.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
+
+/** What a publication needs of its client. */
+export interface PublicationPort extends ClientPort {
+  /**
+   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op when it is closed
+   * already.
+   *
+   * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
+   */
+  releasePublication(publication: Publication): void;
+}
+
+/** The parameters of a new publication. */
+export interface PublicationParameters {
+  readonly conductor: PublicationPort;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  /** The values of all counters. */
+  readonly counterValues: AtomicBuffer;
+  readonly positionLimitId: number;
+  readonly channelStatusId: number;
+  readonly logBuffers: LogBuffers;
+  readonly originalRegistrationId: number;
+  readonly registrationId: number;
+}
 
 const NULL_STATUS = -1;
 

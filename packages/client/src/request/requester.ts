@@ -5,13 +5,13 @@ import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { Aeron } from '../aeron.ts';
 import { checkTimeout } from '../conductor/arguments.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
+import type { StreamOpener } from '../stream-opener.ts';
 import type { Message } from '../streams/message.ts';
 import { copyMessage } from '../streams/message-copy.ts';
 import type { Polling } from '../streams/polling.ts';
@@ -69,7 +69,7 @@ export class Requester {
 
   /** @internal For `Aeron.addRequester`. */
   static async open(
-    aeron: Aeron,
+    aeron: StreamOpener,
     conductor: ClientConductor,
     channels: RequestChannels,
     options: RequesterOptions,

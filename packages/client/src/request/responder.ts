@@ -2,12 +2,12 @@
 /** The server side of requests and responses: see request-channels.ts for how both are connected. */
 import { AeronError, isAeronError } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
-import type { Aeron } from '../aeron.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import { delay } from '../conductor/delay.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
+import type { StreamOpener } from '../stream-opener.ts';
 import type { Message } from '../streams/message.ts';
 import type { MessageIterator } from '../streams/message-iterator.ts';
 import type { Image } from '../subscription/image.ts';
@@ -43,7 +43,7 @@ export interface ResponderOptions extends WaitOptions {
 export class Responder {
   /** Resolves when the responder was closed. */
   readonly finished: Promise<void>;
-  readonly #aeron: Aeron;
+  readonly #aeron: StreamOpener;
   readonly #conductor: ClientConductor;
   readonly #channels: RequestChannels;
   readonly #subscription: Subscription;
@@ -56,7 +56,7 @@ export class Responder {
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
 
   private constructor(
-    aeron: Aeron,
+    aeron: StreamOpener,
     conductor: ClientConductor,
     channels: RequestChannels,
     subscription: Subscription,
@@ -75,7 +75,7 @@ export class Responder {
 
   /** @internal For `Aeron.addResponder`. */
   static async open(
-    aeron: Aeron,
+    aeron: StreamOpener,
     conductor: ClientConductor,
     channels: RequestChannels,
     handler: RequestHandler,

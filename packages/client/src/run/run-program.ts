@@ -9,19 +9,25 @@
  * ```
  */
 import { AeronError, isAeronError } from '@aeron/core';
-import type { Aeron } from '../aeron.ts';
 
-/** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
-export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
+/** The part of `Aeron` that a run uses. */
+interface RunClient {
+  readonly closeReason: Error | undefined;
+  once(event: 'close', listener: () => void): unknown;
+  off(event: 'close', listener: () => void): unknown;
+  close(): Promise<void>;
+}
+
+type Program<Client, Result> = (aeron: Client, signal: AbortSignal) => Result | Promise<Result>;
 
 /**
  * @param connect connects a client, or rejects when there is no driver in time.
  * @param reportError receives the reason of each failed attempt.
  * @param signal cancels the run.
  */
-export async function runProgram<Result>(
-  connect: () => Promise<Aeron>,
-  program: AeronProgram<Result>,
+export async function runProgram<Client extends RunClient, Result>(
+  connect: () => Promise<Client>,
+  program: Program<Client, Result>,
   reportError: (error: Error) => void,
   signal: AbortSignal | undefined,
 ): Promise<Result> {
@@ -38,10 +44,10 @@ export async function runProgram<Result>(
   }
 }
 
-async function connectOrReport(
-  connect: () => Promise<Aeron>,
+async function connectOrReport<Client>(
+  connect: () => Promise<Client>,
   reportError: (error: Error) => void,
-): Promise<Aeron | undefined> {
+): Promise<Client | undefined> {
   try {
     return await connect();
   } catch (error) {
@@ -54,9 +60,9 @@ async function connectOrReport(
 }
 
 /** @returns undefined when the client has closed because of an error, so that the program must run again. */
-async function runOnce<Result>(
-  aeron: Aeron,
-  program: AeronProgram<Result>,
+async function runOnce<Client extends RunClient, Result>(
+  aeron: Client,
+  program: Program<Client, Result>,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly result: Result } | undefined> {
   const ending = new AbortController();

@@ -5,8 +5,7 @@
  */
 import { BackoffIdleStrategy, type Clock, type IdleStrategy, NS_PER_MS, Spin } from '@aeron/core/internal';
 import { Alarm } from '../waiting/alarm.ts';
-import type { Interest } from '../waiting/interest.ts';
-import type { Poll } from '../waiting/poller.ts';
+import type { Interest, Poll } from '../waiting/poller.ts';
 
 /** How long polls that find work may follow each other directly. */
 const TURN_BUDGET_NS = 1_000_000;

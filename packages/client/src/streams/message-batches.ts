@@ -5,11 +5,10 @@
  */
 
 import { onAbort } from '../conductor/on-abort.ts';
-import type { SubscriptionPort } from '../conductor/ports.ts';
-import type { Subscription } from '../subscription/subscription.ts';
+import type { ClientPort } from '../conductor/ports.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 import type { Message } from './message.ts';
-import type { MessageReader } from './message-reader.ts';
+import type { IteratedSubscription, MessageReader } from './message-reader.ts';
 
 const DEFAULT_MAX_MESSAGES = 256;
 
@@ -23,8 +22,8 @@ export interface BatchesOptions {
 
 /** @internal For `Subscription.batches`. */
 export async function* messageBatches(
-  subscription: Subscription,
-  conductor: SubscriptionPort,
+  subscription: IteratedSubscription,
+  conductor: ClientPort,
   reader: MessageReader,
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
 ): AsyncGenerator<Message[], undefined> {

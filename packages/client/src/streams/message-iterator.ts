@@ -9,11 +9,10 @@
 import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
-import type { SubscriptionPort } from '../conductor/ports.ts';
-import type { Subscription } from '../subscription/subscription.ts';
+import type { ClientPort } from '../conductor/ports.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 import type { Message } from './message.ts';
-import type { MessageReader, ReadMode } from './message-reader.ts';
+import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 64;
 
@@ -45,8 +44,8 @@ const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined 
 
 /** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
 export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
-  readonly #subscription: Subscription;
-  readonly #conductor: SubscriptionPort;
+  readonly #subscription: IteratedSubscription;
+  readonly #conductor: ClientPort;
   readonly #reader: MessageReader;
   readonly #mode: ReadMode;
   readonly #pace: EventLoopPace;
@@ -62,8 +61,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #failure: { readonly reason: unknown } | undefined;
 
   constructor(
-    subscription: Subscription,
-    conductor: SubscriptionPort,
+    subscription: IteratedSubscription,
+    conductor: ClientPort,
     reader: MessageReader,
     options: MessagesOptions = {},
   ) {

@@ -4,9 +4,9 @@
  */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
-import type { SubscriptionPort } from '../conductor/ports.ts';
+import type { ClientPort } from '../conductor/ports.ts';
 import type { FragmentHandler } from '../subscription/handlers.ts';
-import type { Interest } from '../waiting/interest.ts';
+import type { Interest } from '../waiting/poller.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 10;
@@ -39,7 +39,7 @@ export class Polling {
    */
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;
-  readonly #conductor: SubscriptionPort;
+  readonly #conductor: ClientPort;
   readonly #handler: FragmentHandler;
   readonly #fragmentLimit: number;
   readonly #pace: EventLoopPace;
@@ -49,7 +49,7 @@ export class Polling {
   #removeAbortListener: () => void = () => undefined;
   #isRunning = true;
 
-  constructor(pollable: Pollable, conductor: SubscriptionPort, handler: FragmentHandler, options: PollingOptions = {}) {
+  constructor(pollable: Pollable, conductor: ClientPort, handler: FragmentHandler, options: PollingOptions = {}) {
     this.#pollable = pollable;
     this.#conductor = conductor;
     this.#handler = handler;

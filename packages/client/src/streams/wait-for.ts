@@ -10,7 +10,7 @@ import { checkTimeout } from '../conductor/arguments.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
-import type { Interest } from '../waiting/interest.ts';
+import type { Interest } from '../waiting/poller.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 
 /** Options of a wait. */

@@ -12,11 +12,28 @@ import {
   logTopic,
   positionBitsToShift,
 } from '@aeron/codecs/internal';
+import type { ErrorHandler } from '@aeron/core';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
-import type { ImageParameters, SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
+import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
 import { lagAt } from './image-lag.ts';
 import type { Subscription } from './subscription.ts';
+
+/** The parameters of a new image. */
+export interface ImageParameters {
+  readonly subscription: Subscription;
+  readonly conductor: ImagePort;
+  readonly sessionId: number;
+  /** The values of all counters. */
+  readonly counterValues: AtomicBuffer;
+  readonly subscriberPositionId: number;
+  /** The log, which stays mapped for the linger time after the image has gone. */
+  readonly logBuffers: LogBuffers;
+  /** Receives the errors that fragment handlers throw. If it throws, the poll throws. */
+  readonly subscriberErrorHandler: ErrorHandler;
+  readonly sourceIdentity: string;
+  readonly correlationId: number;
+}
 
 const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
@@ -51,7 +68,7 @@ export abstract class ImageState {
   /** Offset of the subscriber position in `counterValues`, in bytes. */
   protected readonly counterOffset: number = 0;
   protected closed = false;
-  readonly #conductor: SubscriptionPort;
+  readonly #conductor: ImagePort;
   #finalPosition = 0;
   #finalEndOfStreamPosition = INT64_MAX_AS_NUMBER;
   #wasRevoked = false;

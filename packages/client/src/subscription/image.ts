@@ -22,11 +22,11 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
-import type { ImageParameters } from '../conductor/ports.ts';
 import { ControlledAction } from './controlled-action.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { Header } from './header.ts';
 import { corruptFrame, corruptPosition } from './image-errors.ts';
+import type { ImageParameters } from './image-state.ts';
 import { ImageState } from './image-state.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;

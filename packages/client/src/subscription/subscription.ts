@@ -9,22 +9,43 @@
  */
 import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import type {
-  AvailableImageHandler,
-  SubscriptionParameters,
-  SubscriptionPort,
-  UnavailableImageHandler,
-  WaitOptions,
-} from '../conductor/ports.ts';
+import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
 import type { Message } from '../streams/message.ts';
 import { type BatchesOptions, messageBatches } from '../streams/message-batches.ts';
 import { MessageIterator, type MessagesOptions } from '../streams/message-iterator.ts';
 import { MessageReader } from '../streams/message-reader.ts';
 import { Polling, type PollingOptions } from '../streams/polling.ts';
 import { type EventWaitOptions, waitFor } from '../streams/wait-for.ts';
-import type { Interest } from '../waiting/interest.ts';
+import type { Interest } from '../waiting/poller.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
+
+/** Called when a subscription has a new image. Client calls inside the handler fail with REENTRANT_CALL. */
+export type AvailableImageHandler = (image: Image) => void;
+
+/** Called when an image was closed. Its properties still return their last values. */
+export type UnavailableImageHandler = (image: Image) => void;
+
+/** What a subscription needs of its client. */
+export interface SubscriptionPort extends ImagePort {
+  /**
+   * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends REMOVE_SUBSCRIPTION
+   * without waiting for the answer. A no-op when it is closed already.
+   *
+   * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
+   */
+  releaseSubscription(subscription: Subscription): void;
+}
+
+/** The parameters of a new subscription. */
+export interface SubscriptionParameters {
+  readonly conductor: SubscriptionPort;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly registrationId: number;
+  readonly availableImageHandler: AvailableImageHandler | undefined;
+  readonly unavailableImageHandler: UnavailableImageHandler | undefined;
+}
 
 const NO_IMAGES: readonly Image[] = [];
 const CHANNEL_ACTIVE = 1;

@@ -4,10 +4,9 @@
  * was read, and raises the flow-control limit.
  */
 import { LogBufferType, putIsConnected } from '@aeron/codecs/internal';
-import type { PublicationParameters, PublicationPort } from '../conductor/ports.ts';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
-import type { Publication } from '../publication/publication.ts';
+import type { Publication, PublicationParameters, PublicationPort } from '../publication/publication.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Image } from '../subscription/image.ts';
 import { Poller } from '../waiting/poller.ts';

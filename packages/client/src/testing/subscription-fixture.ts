@@ -6,8 +6,9 @@
 
 import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { DestinationChange, SubscriptionPort, WaitOptions } from '../conductor/ports.ts';
+import type { DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
+import type { SubscriptionPort } from '../subscription/subscription.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';

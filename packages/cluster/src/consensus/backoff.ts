@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member remembers of its failures, so that it does not repeat them at once. Safety depends on none of it. */
-import type { ConsensusSettings } from './consensus-rules.ts';
+import type { ConsensusSettings } from './member-setup.ts';
 
 export const MOST_BALLOT_DOUBLINGS = 3;
 const MOST_PAUSE_DOUBLINGS = 16;

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member alone with messages. How members act together is in tests/sim/consensus. */
-import {
-  type ConsensusSettings,
-  type ConsensusView,
-  createConsensusRules,
-  type RecoveredState,
-} from './consensus-rules.ts';
+import { type ConsensusView, createConsensusRules } from './consensus-rules.ts';
 import type { Effect } from './effects.ts';
 import type { Input } from './inputs.ts';
+import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import type { CanvassPosition, MemberMessage, NewLeadershipTerm, RequestVote } from './messages.ts';
 
 const REFERENCE_VERSION = 0x10000;

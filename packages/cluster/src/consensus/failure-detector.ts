@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See ADR 100. */
-import type { ConsensusSettings } from './consensus-rules.ts';
+import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;

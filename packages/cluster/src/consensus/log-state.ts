@@ -6,9 +6,9 @@
  */
 import { assert } from '@aeron/core/internal';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
-import type { RecoveredState } from './consensus-rules.ts';
 import type { Effect } from './effects.ts';
 import { type LogTerm, LogTerms, type ReadonlyLogTerms } from './log-terms.ts';
+import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 import type { LogEnd } from './quorum.ts';
 

@@ -6,12 +6,12 @@
 import { assert } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { Backoff } from './backoff.ts';
-import type { ConsensusSettings, RecoveredState } from './consensus-rules.ts';
 import type { Effect } from './effects.ts';
 import { electionStates } from './election/transitions.ts';
 import { FailureDetector } from './failure-detector.ts';
 import type { LocalStatus } from './inputs.ts';
 import { LogState } from './log-state.ts';
+import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import { type CanvassPosition, type HandOver, type MemberMessage, NULL_VALUE } from './messages.ts';
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';

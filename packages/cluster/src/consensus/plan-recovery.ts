@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a member loads and replays when it starts, from what recording.log and the archive have. */
 import { AeronError } from '@aeron/core/internal';
-import type { RecoveredState } from './consensus-rules.ts';
 import { withoutFillers } from './log-terms.ts';
+import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
 /** An entry of recording.log, as far as it matters here. */

@@ -5,7 +5,7 @@
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
-import type { ConsensusSettings } from './consensus-rules.ts';
+import type { ConsensusSettings } from './member-setup.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import { coveredPosition } from './plan-retention.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';

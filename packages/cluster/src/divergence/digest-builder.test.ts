@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LogState } from '../service/cluster.ts';
+import type { LogState } from '../service/log-state.ts';
 import { DigestBuilder } from './digest-builder.ts';
 import { mixBytes } from './rolling-hash.ts';
 import { confirms, findMajorityAgainst, type ServiceDigest } from './service-digest.ts';

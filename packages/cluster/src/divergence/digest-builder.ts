@@ -4,7 +4,7 @@
  * the same as the others. All members make digests at the same positions without talking to each other: behind the last
  * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
  */
-import type { LogState } from '../service/cluster.ts';
+import type { LogState } from '../service/log-state.ts';
 import type { OutputKind } from '../service/observe/service-observer.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
 import { mix, mix64, mixBytes } from './rolling-hash.ts';

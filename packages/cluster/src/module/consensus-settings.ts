@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
-import type { ConsensusSettings } from '../consensus/consensus-rules.ts';
+import type { ConsensusSettings } from '../consensus/member-setup.ts';
 import type { LogFormat } from './log/log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;

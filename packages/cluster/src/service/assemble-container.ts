@@ -27,11 +27,12 @@ import {
 import { hasStateCopy } from '../files/state-directory.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
 import { Readiness } from '../status/readiness.ts';
-import { Cluster, type LogState } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import type { ContainerConfig } from './config/container-config.ts';
 import type { ContainerPlan } from './container-options.ts';
 import { LogEntries } from './log/log-entries.ts';
 import { LogReader } from './log/log-reader.ts';
+import type { LogState } from './log-state.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { ServiceTap } from './observe/service-tap.ts';

@@ -8,30 +8,13 @@ import { ControlToggle } from '../module/control-toggle.ts';
 import { findClusterCounter } from '../status/find-cluster-counter.ts';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
-import type { ClusterTimeUnitName } from './clustered-service.ts';
 import type { ContainerConfig } from './config/container-config.ts';
+import type { ClusterRole, ClusterTimeUnitName, LogState } from './log-state.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
-
-/** What a member is in the cluster. */
-export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
-
-/** One of {@link CLUSTER_ROLES}. */
-export type ClusterRole = (typeof CLUSTER_ROLES)[number];
-
-/** What the log tells a service, up to the entry that it handles. */
-export interface LogState {
-  /** -1 until the node has joined the cluster. */
-  memberId: number;
-  role: ClusterRole;
-  logPosition: number;
-  time: number;
-  timeUnit: ClusterTimeUnitName | undefined;
-  leadershipTermId: number;
-}
 
 /** How the container of a service was launched. It differs between the members, so the replicated state must not depend on it. */
 export interface ServiceContext {

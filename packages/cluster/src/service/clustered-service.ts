@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an application implements to be replicated. */
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
-import type { CloseReason, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import type { CloseReason } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
-import type { Cluster, ClusterRole } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusterRole, ClusterTimeUnitName } from './log-state.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 
 /** Why a session has ended. */
 export type SessionCloseReason = keyof typeof CloseReason;
-
-/** Unit of the cluster's time stamps. */
-export type ClusterTimeUnitName = keyof typeof ClusterTimeUnit;
 
 /** A leadership term that begins. */
 export interface LeadershipTerm {

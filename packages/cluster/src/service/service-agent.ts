@@ -3,7 +3,8 @@
 
 import { type Agent, AgentTerminationError, CounterState } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task, toError } from '@aeron/core/internal';
-import { ServiceLife, type ServiceParts } from './service-life.ts';
+import { ServiceLife } from './service-life.ts';
+import type { ServiceParts } from './service-parts.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
 const SIGN_OF_LIFE_INTERVAL_MS = 1000;

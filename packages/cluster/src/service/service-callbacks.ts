@@ -4,26 +4,10 @@
  * members do the same.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
-import type { ClusteredService } from './clustered-service.ts';
+import type { CallbackName } from './callback-names.ts';
+import { HANDLES_ENTRY } from './callback-names.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceFailures } from './service-failures.ts';
-
-/** Whether each callback handles an entry of the log. */
-const HANDLES_ENTRY = {
-  onStart: false,
-  onSessionOpen: true,
-  onSessionClose: true,
-  onSessionMessage: true,
-  onTimerEvent: true,
-  onNewLeadershipTerm: true,
-  onQuery: false,
-  onTakeSnapshot: false,
-  onRoleChange: false,
-  onTerminate: false,
-  doBackgroundWork: false,
-} as const satisfies Record<keyof ClusteredService, boolean>;
-
-export type CallbackName = keyof ClusteredService;
 
 const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)

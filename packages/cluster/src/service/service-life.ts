@@ -12,37 +12,21 @@
  *
  * @source aeron-cluster/ClusteredServiceAgent
  */
-import { type ArchiveClientConfig, type ArchiveSession, RecordingPos } from '@aeron/archive';
+import { type ArchiveSession, RecordingPos } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
-import { type Aeron, ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
+import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
-import {
-  AeronError,
-  type Clock,
-  type DutyCycleTracker,
-  type ErrorHandler,
-  settledPromise,
-  type Task,
-  toError,
-  until,
-} from '@aeron/core/internal';
+import { AeronError, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { restartOnDamage } from '../recordings/restart-on-damage.ts';
 import { withArchive } from '../recordings/with-archive.ts';
 import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
-import type { Readiness } from '../status/readiness.ts';
-import { CLUSTER_ROLES, type Cluster, type ClusterRole, type LogState } from './cluster.ts';
-import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
-import type { ContainerConfig } from './config/container-config.ts';
-import type { LogEntries } from './log/log-entries.ts';
-import type { LogReader } from './log/log-reader.ts';
-import type { ModuleLink } from './module-link.ts';
-import type { JoinRequest, ModuleRequests } from './module-requests.ts';
-import type { ServiceTap } from './observe/service-tap.ts';
-import type { ServiceCallbacks } from './service-callbacks.ts';
-import type { ClientSessions } from './sessions/client-sessions.ts';
+import type { SnapshotMessages } from './clustered-service.ts';
+import { CLUSTER_ROLES, type ClusterRole } from './log-state.ts';
+import type { JoinRequest } from './module-requests.ts';
+import type { ServiceParts } from './service-parts.ts';
 import { loadSnapshot } from './snapshot/load-snapshot.ts';
 import { ServiceSnapshots } from './snapshot/service-snapshots.ts';
 
@@ -51,30 +35,6 @@ const RETRY_DELAY_NS = 250_000_000;
 /** After this time without the log, the subscription is added again. */
 const IMAGE_TIMEOUT_NS = 10e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
-
-export interface ServiceParts {
-  readonly aeron: Aeron;
-  readonly clock: Clock;
-  readonly config: ContainerConfig;
-  readonly archiveConfig: ArchiveClientConfig;
-  readonly service: ClusteredService;
-  readonly cluster: Cluster;
-  readonly callbacks: ServiceCallbacks;
-  readonly tap: ServiceTap;
-  readonly state: LogState;
-  readonly sessions: ClientSessions;
-  readonly link: ModuleLink;
-  readonly requests: ModuleRequests;
-  readonly entries: LogEntries;
-  readonly reader: LogReader;
-  readonly readiness: Readiness;
-  /** Show in counters how long duty cycles and snapshots take. */
-  readonly cycleTracker: DutyCycleTracker;
-  readonly snapshotTracker: DutyCycleTracker;
-  readonly onError: ErrorHandler;
-  /** Tells tools which member the service belongs to. */
-  readonly onMember: (memberId: number) => void;
-}
 
 /** The log as the service reads it now. */
 interface JoinedLog {

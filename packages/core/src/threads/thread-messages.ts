@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages between a thread that runs agents and the thread that started it. Plain data, because they are copied. */
 import type { ErrorData } from '../errors/error-data.ts';
-import type { ThreadEvent, ThreadRequest } from './thread-relay.ts';
 
 /** From the thread that runs agents. It ends after `failed` and `closed`. */
 export type FromThread =
@@ -27,3 +26,21 @@ export const CLOSE: ToThread = { kind: 'close' };
 export const AGENT_CLOSE_TIMEOUT_MS = 5000;
 /** The same for the thread of a server, which first closes its other threads. */
 export const SERVER_CLOSE_TIMEOUT_MS = 10_000;
+
+/** From the server's thread. `id` identifies the requested thread. */
+export type ThreadRequest =
+  | {
+      readonly step: 'spawn';
+      readonly id: number;
+      readonly name: string;
+      readonly module: string;
+      readonly data: unknown;
+    }
+  | { readonly step: 'post'; readonly id: number; readonly message: unknown }
+  | { readonly step: 'terminate'; readonly id: number };
+
+/** To the server's thread. */
+export type ThreadEvent =
+  | { readonly step: 'message'; readonly id: number; readonly message: unknown }
+  | { readonly step: 'error'; readonly id: number; readonly error: ErrorData }
+  | { readonly step: 'exited'; readonly id: number; readonly exitCode: number };

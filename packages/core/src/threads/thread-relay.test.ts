@@ -2,7 +2,8 @@
 import type { ThreadHandle } from '../platform/ports.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { type PlayedThread, PlayedThreads } from '../testing/played-thread.ts';
-import { RelayedThreads, type ThreadEvent, ThreadRelay } from './thread-relay.ts';
+import type { ThreadEvent } from './thread-messages.ts';
+import { RelayedThreads, ThreadRelay } from './thread-relay.ts';
 
 const DATA = { role: 'test' };
 

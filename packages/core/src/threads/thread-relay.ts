@@ -9,28 +9,11 @@
  *                      ◀──events───
  */
 import { AeronError } from '../errors/aeron-error.ts';
-import { type ErrorData, errorFromData, errorToData } from '../errors/error-data.ts';
+import { errorFromData, errorToData } from '../errors/error-data.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
+import type { ThreadEvent, ThreadRequest } from './thread-messages.ts';
 import { AGENT_CLOSE_TIMEOUT_MS, CLOSE } from './thread-messages.ts';
-
-/** From the server's thread. `id` identifies the requested thread. */
-export type ThreadRequest =
-  | {
-      readonly step: 'spawn';
-      readonly id: number;
-      readonly name: string;
-      readonly module: string;
-      readonly data: unknown;
-    }
-  | { readonly step: 'post'; readonly id: number; readonly message: unknown }
-  | { readonly step: 'terminate'; readonly id: number };
-
-/** To the server's thread. */
-export type ThreadEvent =
-  | { readonly step: 'message'; readonly id: number; readonly message: unknown }
-  | { readonly step: 'error'; readonly id: number; readonly error: ErrorData }
-  | { readonly step: 'exited'; readonly id: number; readonly exitCode: number };
 
 /** Replaces the platform's threads in the server's thread. */
 export class RelayedThreads implements Threads {

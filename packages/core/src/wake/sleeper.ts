@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The owner of one doorbell: the thread of an agent, or the poller of a client. It passes signals on to its watches. */
 import type { Doorbell } from '../platform/ports.ts';
-import type { Berth, WakeFile } from './wake-file.ts';
+import type { Berth, TopicFile } from './topic.ts';
 
 const KEYS_PER_FALLBACK_INTERVAL = 200;
 const MAX_FALLBACK_FACTOR = 5;
@@ -23,7 +23,7 @@ export class Sleeper {
   }
 
   /** Claims a doorbell at the first call. @returns its slot, or -1 if the topics of this file can't wake this sleeper. */
-  slotIn(file: WakeFile | undefined): number {
+  slotIn(file: TopicFile | undefined): number {
     if (this.#mayClaim && file !== undefined) {
       this.#mayClaim = false;
       this.#berth = file.claim();

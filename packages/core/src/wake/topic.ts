@@ -13,7 +13,25 @@
  * @hot
  */
 import { fullFence } from '../buffer/fence.ts';
-import type { WakeFile } from './wake-file.ts';
+import type { Doorbell } from '../platform/ports.ts';
+
+/** A claimed doorbell. */
+export interface Berth {
+  readonly file: TopicFile;
+  readonly slot: number;
+  readonly doorbell: Doorbell;
+}
+
+/** A wake file, as topics and sleepers use it. `WakeFile` describes the calls. */
+export interface TopicFile {
+  readonly directory: string;
+  declareClient(clientId: number): void;
+  claim(): Berth | undefined;
+  wake(slot: number, key: number): void;
+  fallAsleep(slot: number): boolean;
+  takeKeys(slot: number, onKey: (key: number) => void): boolean;
+  close(): void;
+}
 
 /** Bytes of a topic: a cache line. */
 export const TOPIC_LENGTH = 64;
@@ -36,14 +54,14 @@ const NO_WORDS = new Int32Array(TOPIC_LENGTH >> 2);
 
 export class Topic {
   /** Undefined if nobody can be woken. */
-  readonly file: WakeFile | undefined;
+  readonly file: TopicFile | undefined;
   readonly key: number = 0;
   readonly #words: Int32Array = NO_WORDS;
   readonly #token: number = 0;
   #unheardCount = 0;
 
   /** @param token tells apart the topics that use the same memory. Not 0. */
-  constructor(file: WakeFile | undefined, words: Int32Array, key: number, token = 1) {
+  constructor(file: TopicFile | undefined, words: Int32Array, key: number, token = 1) {
     this.file = file;
     this.key = key & (KEY_COUNT - 1);
     this.#words = words;

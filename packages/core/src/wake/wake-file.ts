@@ -8,7 +8,8 @@
 import { loadInt32Acquire } from '../buffer/memory-order.ts';
 import type { CountersReader } from '../counters/counters-reader.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
-import type { BellPush, Doorbell, MappedFile, Platform } from '../platform/ports.ts';
+import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';
+import type { Berth, TopicFile } from './topic.ts';
 import { KEY_COUNT, lowestBit, NO_TOPIC, SLEEPER_COUNT, TOPIC_LENGTH, Topic } from './topic.ts';
 
 export const WAKE_DIRECTORY = 'wake';
@@ -35,14 +36,7 @@ const SIGNALLED = 2;
 
 type Ports = Pick<Platform, 'files' | 'mapper' | 'doorbells'>;
 
-/** A claimed doorbell. */
-export interface Berth {
-  readonly file: WakeFile;
-  readonly slot: number;
-  readonly doorbell: Doorbell;
-}
-
-export class WakeFile {
+export class WakeFile implements TopicFile {
   /** Canonical path of the folder. */
   readonly directory: string;
   readonly #ports: Ports;

@@ -1,25 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates the name resolver according to the settings. Runs in the thread of the native-resource agent, which polls it. */
 import { SystemCounterId } from '@aeron/codecs/internal';
-import {
-  AtomicCounter,
-  type Clock,
-  type Datagrams,
-  DutyCycleTracker,
-  type ErrorHandler,
-  type Names,
-} from '@aeron/core/internal';
-import type { DriverEvents } from '../events/driver-events.ts';
+import { AtomicCounter, DutyCycleTracker } from '@aeron/core/internal';
 import { CsvNameResolver, parseCsvTable } from './csv-name-resolver.ts';
 import { DefaultNameResolver } from './default-name-resolver.ts';
-import { DriverNameResolver, type DriverNameResolverConfig } from './driver-name-resolver.ts';
+import { DriverNameResolver } from './driver-name-resolver.ts';
 import type { NameResolver, NameResolverAgent } from './name-resolver.ts';
-import {
-  type CounterMemory,
-  type ResolverCounterConfig,
-  type ResolverCounterIds,
-  ResolverCounters,
-} from './resolver-counters.ts';
+import { type ResolverCounterConfig, type ResolverCounterIds, ResolverCounters } from './resolver-counters.ts';
+import type { DriverNameResolverConfig, NameResolverServices } from './resolver-services.ts';
 import { TimeTrackingNameResolver } from './time-tracking-name-resolver.ts';
 
 export interface NameResolverConfig
@@ -27,15 +15,6 @@ export interface NameResolverConfig
     Omit<DriverNameResolverConfig, 'resolverName' | 'resolverInterface'> {
   /** Resolutions that take longer are counted. */
   readonly nameResolverThresholdNs: number;
-}
-
-export interface NameResolverServices {
-  readonly clock: Clock;
-  readonly names: Names;
-  readonly datagrams: Pick<Datagrams, 'open'>;
-  readonly counters: CounterMemory;
-  readonly events: DriverEvents;
-  readonly onError: ErrorHandler;
 }
 
 /** For applications with their own name resolution. @param hosts resolves names with the operating system. */

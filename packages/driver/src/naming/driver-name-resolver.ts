@@ -19,12 +19,10 @@ import {
 import { type AtomicBuffer, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
 import { isMulticastAddress, isWildcardAddress } from '../media/ip-addresses.ts';
 import { BootstrapNeighbor } from './bootstrap-neighbor.ts';
-import type { NameResolverServices } from './create-name-resolver.ts';
 import { GossipSocket } from './gossip-socket.ts';
 import {
   type NameParameter,
   type NameResolution,
-  type NameResolver,
   type NameResolverAgent,
   type ResolvedAddress,
   settledResolution,
@@ -32,28 +30,9 @@ import {
 import { NeighborTable } from './neighbor-table.ts';
 import { readResolutionFrame, writeResolutionFrames } from './resolution-frames.ts';
 import { ResolverCache } from './resolver-cache.ts';
-import type { ResolverCounters } from './resolver-counters.ts';
+import type { DriverNameResolverConfig, DriverNameResolverServices } from './resolver-services.ts';
 
 const WORK_INTERVAL_NS = 10_000_000;
-
-export interface DriverNameResolverConfig {
-  readonly resolverName: string;
-  readonly resolverInterface: string;
-  readonly resolverBootstrapNeighbor: readonly string[];
-  readonly resolverNeighborTimeoutNs: number;
-  readonly resolverSelfResolutionIntervalNs: number;
-  readonly resolverNeighborResolutionIntervalNs: number;
-  readonly resolverBootstrapNeighborResolutionIntervalNs: number;
-  readonly mtuLength: number;
-  readonly socketSendBufferLength: number;
-  readonly socketReceiveBufferLength: number;
-}
-
-export interface DriverNameResolverServices extends NameResolverServices {
-  /** Resolves the names of hosts. */
-  readonly hosts: NameResolver;
-  readonly status: ResolverCounters;
-}
 
 /** @source aeron-driver/DriverNameResolver */
 export class DriverNameResolver implements NameResolverAgent {

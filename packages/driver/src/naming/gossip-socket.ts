@@ -11,8 +11,8 @@ import {
 } from '@aeron/core/internal';
 import { type InterfaceText, parseInterfaceText } from '../media/interface-search.ts';
 import { withSocketAdvice } from '../media/socket-problem.ts';
-import type { DriverNameResolverConfig, DriverNameResolverServices } from './driver-name-resolver.ts';
 import type { NameResolution } from './name-resolver.ts';
+import type { DriverNameResolverConfig, DriverNameResolverServices } from './resolver-services.ts';
 
 /** Datagrams per poll. */
 const RECEIVE_LIMIT = 16;

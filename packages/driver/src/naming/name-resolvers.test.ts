@@ -6,11 +6,11 @@ import { GOSSIP_DEFAULTS, GossipNode } from '../testing/gossip-harness.ts';
 import { createNameResolver } from './create-name-resolver.ts';
 import { CsvNameResolver, CsvToggle, MAX_CSV_ROWS, parseCsvTable } from './csv-name-resolver.ts';
 import { DefaultNameResolver, NAME_LOOKUP_TIMEOUT_NS, preferredAddress } from './default-name-resolver.ts';
-import type { DriverNameResolverServices } from './driver-name-resolver.ts';
 import { GossipSocket } from './gossip-socket.ts';
 import type { NameResolution } from './name-resolver.ts';
 import { MAX_NEIGHBORS, NeighborTable } from './neighbor-table.ts';
 import { ResolverCache } from './resolver-cache.ts';
+import type { DriverNameResolverServices } from './resolver-services.ts';
 import { TimeTrackingNameResolver } from './time-tracking-name-resolver.ts';
 
 const S = 1e9;

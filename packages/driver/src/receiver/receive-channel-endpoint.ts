@@ -18,7 +18,6 @@ import {
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
 import type { CycleTime, DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
-import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
@@ -29,12 +28,11 @@ import type { ImageConnections } from './image-connections.ts';
 import { type ReceiveTransport, sendError } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverServices } from './receiver-services.ts';
+import type { OpenEndpointCommand } from './transport-table.ts';
 import { TransportTable } from './transport-table.ts';
 
 /** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
 const MAX_LENGTH_PER_POLL = 128 * 1024;
-
-export type OpenEndpointCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
 
 /** One of the frames of `ControlFrames`. */
 interface Frame {

@@ -5,11 +5,13 @@
  */
 
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
+import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { TransportSlots } from './image-connections.ts';
-import type { OpenEndpointCommand } from './receive-channel-endpoint.ts';
 import { ReceiveTransport, type TransportOptions, transportSocketOptions } from './receive-transport.ts';
 import type { ReceiverServices } from './receiver-services.ts';
+
+export type OpenEndpointCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
 
 /** Maximum number of destinations of one multi-destination subscription. */
 export const MAX_RECEIVE_DESTINATIONS = 1024;

@@ -9,16 +9,8 @@ import { KeyFileWatch, type KeyPaths, type Keys, readKeys } from './key-files.ts
 import { KEY_FILE_CHECK_MS } from './limits.ts';
 import type { SecurityCounters } from './security-context.ts';
 import { SharedKeys } from './shared-keys.ts';
+import type { CounterName, SharedSecurity } from './shared-security.ts';
 import { TransportSecurity } from './transport-security.ts';
-
-type CounterName = keyof typeof SECURITY_COUNTERS;
-
-/** What the agents of a driver with keys share. It can be sent to a thread. */
-export interface SharedSecurity {
-  readonly paths: KeyPaths;
-  readonly keyMemory: SharedArrayBuffer;
-  readonly counterIds: Readonly<Record<CounterName, number>>;
-}
 
 /** @returns undefined for a driver without keys. */
 export function keyPaths({ securityKeyFile, securityPeersFile }: DriverConfig): KeyPaths | undefined {

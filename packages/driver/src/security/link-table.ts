@@ -3,10 +3,9 @@
 import { type DatagramSocket, type SocketAddress, toError } from '@aeron/core/internal';
 import type { Audience } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
-import { Link, linkName, NEVER } from './link.ts';
+import { Link, linkName, NEVER, Session, type SessionFacts } from './link.ts';
 import type { TransportKeys } from './noise.ts';
 import type { SecurityContext } from './security-context.ts';
-import { Session, type SessionFacts } from './session.ts';
 import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
 
 export interface SocketPolicy {

@@ -5,11 +5,11 @@ import type { Initiator } from './initiator.ts';
 import { fingerprintOf } from './key-text.ts';
 import type { OwnKey } from './keyring.ts';
 import { SESSIONS_PER_KEY } from './limits.ts';
+import type { SessionFacts } from './link.ts';
 import { type Link, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './security-context.ts';
-import type { SessionFacts } from './session.ts';
 import {
   decodeOffer,
   encodeAnswer,

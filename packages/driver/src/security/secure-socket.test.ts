@@ -5,7 +5,7 @@ import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/secu
 import { putMac, readCookie } from './flood-guard.ts';
 import { Peer } from './keyring.ts';
 import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
-import { Session } from './session.ts';
+import { Session } from './link.ts';
 import {
   bytesOf,
   header,

@@ -21,9 +21,9 @@ import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from './multi-destination.ts';
 import type { SendTimestamp } from './send-timestamp.ts';
-import type { SenderShared } from './sender-commands.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
+import type { SenderShared } from './sender-shared.ts';
 import { TermRun } from './term-run.ts';
 
 /** Maximum number of control datagrams that one endpoint processes in a pass, unless it has more publications. */

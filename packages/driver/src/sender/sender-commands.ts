@@ -7,12 +7,10 @@
  */
 
 import { ChannelUri, LogBuffers, logTopic } from '@aeron/codecs/internal';
-import { AeronError, AtomicCounter, type CachedClock } from '@aeron/core/internal';
+import { AeronError, AtomicCounter } from '@aeron/core/internal';
 import type { SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF, NO_COUNTER } from '../agents/agent-commands.ts';
-import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { SenderResources } from '../agents/network-resources.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
 import { createFlowControl } from '../flow-control/create-flow-control.ts';
 import type { FlowControl, FlowControlListener } from '../flow-control/flow-control.ts';
 import { NO_LOSS } from '../loss/loss-generator.ts';
@@ -23,21 +21,12 @@ import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
 import { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SendTimestamp } from './send-timestamp.ts';
-import type { SenderCounters } from './sender-counters.ts';
 import { SenderPublication } from './sender-publication.ts';
+import type { SenderShared } from './sender-shared.ts';
 import { StreamOutput } from './stream-output.ts';
 
 type ResolvedCommand = Extract<SenderCommand, { kind: 'send-endpoint-resolved' }>;
 type OpenCommand = Extract<SenderCommand, { kind: 'open-send-endpoint' }>;
-
-/** Services shared by the parts of the sender. */
-export interface SenderShared {
-  /** The time of this pass. */
-  readonly clock: CachedClock;
-  readonly counters: SenderCounters;
-  readonly outbox: ConductorOutbox;
-  readonly events: DriverEvents;
-}
 
 export class SenderCommands {
   readonly publications: SenderPublication[] = [];

@@ -38,8 +38,8 @@ import { DataSender } from './data-sender.ts';
 import { ReceiverLiveness } from './receiver-liveness.ts';
 import { Resender } from './resender.ts';
 import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
-import type { SenderShared } from './sender-commands.ts';
 import type { SenderCounters } from './sender-counters.ts';
+import type { SenderShared } from './sender-shared.ts';
 import { HeartbeatFlags, StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 

@@ -6,15 +6,31 @@
  * @hot
  */
 import type { AtomicBuffer, SocketAddress } from '@aeron/core/internal';
-import type { SendChannelEndpoint } from './send-channel-endpoint.ts';
+import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { UdpChannel } from '../media/udp-channel.ts';
+import type { EndpointSockets } from './endpoint-sockets.ts';
 import type { TermRun } from './term-run.ts';
 
+/** A `SendChannelEndpoint`, as its publications see it. */
+export interface OutputEndpoint {
+  readonly channel: UdpChannel;
+  readonly sockets: EndpointSockets;
+  readonly isOpen: boolean;
+  readonly multicastTtl: number;
+  readonly runLimit: number;
+  send(buffer: AtomicBuffer, offset: number, length: number): number;
+  sendTo(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
+  sendRun(buffer: AtomicBuffer, offset: number, run: TermRun): number;
+  sendRunTo(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number;
+  removePublication(publication: { readonly spec: SenderPublicationSpec }): void;
+}
+
 export class StreamOutput {
-  readonly endpoint: SendChannelEndpoint;
+  readonly endpoint: OutputEndpoint;
   readonly isResponse: boolean;
   #requester: SocketAddress | undefined;
 
-  constructor(endpoint: SendChannelEndpoint, isResponse: boolean) {
+  constructor(endpoint: OutputEndpoint, isResponse: boolean) {
     this.endpoint = endpoint;
     this.isResponse = isResponse;
     this.#requester = undefined;

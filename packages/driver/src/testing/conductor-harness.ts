@@ -32,7 +32,8 @@ import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aer
 import type { QueueContents } from '../agents/driver-queues.ts';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { type DriverConfig, type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
-import type { DriverResources, TerminationValidator } from '../driver-resources.ts';
+import type { DriverResources } from '../driver-resources.ts';
+import type { TerminationValidator } from '../driver-suppliers.ts';
 import { findDriverEvents } from '../events/driver-events.ts';
 import { allocateResolverCounters } from '../naming/resolver-counters.ts';
 import { createLossReportFile, LossReport } from '../reports/loss-report.ts';

@@ -27,7 +27,7 @@ import type { AgentResources } from '../driver-resources.ts';
 import type { DriverSuppliers } from '../driver-suppliers.ts';
 import { findDriverEvents } from '../events/driver-events.ts';
 import type { ResolverCounterIds } from '../naming/resolver-counters.ts';
-import type { SharedSecurity } from '../security/driver-security.ts';
+import type { SharedSecurity } from '../security/shared-security.ts';
 import { agentThreadModule } from './driver-thread-module.ts';
 
 /** What all agent threads of a driver share. */

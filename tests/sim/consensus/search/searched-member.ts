@@ -3,11 +3,12 @@
  * The real rules of one member, on an adapter whose operations end at once. Time stands still between timeouts.
  * Each member calls itself 0, and the next two in the ring 1 and 2. So all three share one graph of local states.
  */
-import { ConsensusRules, type ConsensusSettings } from '@aeron/cluster/consensus/consensus-rules';
+import { ConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, Send } from '@aeron/cluster/consensus/effects';
 import type { Input } from '@aeron/cluster/consensus/inputs';
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import { Member } from '@aeron/cluster/consensus/member';
+import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 
 export interface Disk {

@@ -2,17 +2,17 @@
 /** One of the recordings that a consumer reads. */
 import type { Message } from '@aeron/client';
 import type { Task } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import { RecordingFollower } from '../following/follow-recording.ts';
 import type { FollowState } from '../following/follow-states.ts';
 import { MessageStream } from '../following/message-stream.ts';
 import { FRAGMENT_LIMIT, replayAddress } from '../following/recording-messages.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import type { RecordingProgress } from './checkpoint.ts';
-import type { ConsumeOptions } from './consumer.ts';
+import type { ConsumeOptions } from './consume-options.ts';
 
 export class ConsumedRecording {
-  readonly #client: ArchiveClient;
+  readonly #client: ArchiveAccess;
   readonly #options: ConsumeOptions;
   readonly #stream: MessageStream;
   #descriptor: RecordingDescriptor;
@@ -22,7 +22,7 @@ export class ConsumedRecording {
   #dealtWithPosition: number;
 
   /** @param position where to begin. */
-  constructor(client: ArchiveClient, options: ConsumeOptions, descriptor: RecordingDescriptor, position: number) {
+  constructor(client: ArchiveAccess, options: ConsumeOptions, descriptor: RecordingDescriptor, position: number) {
     this.#client = client;
     this.#options = options;
     this.#descriptor = descriptor;

@@ -4,7 +4,7 @@ import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
 import { type Checkpoint, CheckpointFiles, type CheckpointStore } from './checkpoint.ts';
-import type { ConsumeOptions } from './consumer.ts';
+import type { ConsumeOptions } from './consume-options.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;

@@ -7,14 +7,12 @@
  */
 import type { Message } from '@aeron/client';
 import { isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess, RecordingFilter } from '../archive-access.ts';
 import { FollowError } from '../following/follow-error.ts';
-import type { FollowListener, LiveChannel } from '../following/follow-recording.ts';
 import { pullMessages } from '../following/pull-messages.ts';
-import type { ReplayAddress } from '../following/recording-messages.ts';
-import type { RecordingFilter } from '../recording/list-recordings.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import { type Checkpoint, CheckpointFiles, type CheckpointStore } from './checkpoint.ts';
+import type { ConsumeOptions } from './consume-options.ts';
 import { ConsumedRecording } from './consumed-recording.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
@@ -24,35 +22,12 @@ const DISCOVERY_INTERVAL_MS = 250;
 /** How many recordings to remember that have stopped. Older ones are not expected to go on. */
 const MAX_REMEMBERED = 50;
 
-export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /** Identifies the consumer. It goes on where the last one with this name has ended. */
-  readonly name: string;
-  readonly streamId: number;
-  /** A text that the channels of the recordings contain. By default all channels of this stream count. */
-  readonly channel?: string | undefined;
-  /**
-   * Where a new consumer begins: with the oldest recording (`start`, the default), with what is recorded from now on (`now`), or with what
-   * was recorded since a point in time.
-   */
-  readonly from?: 'start' | 'now' | Date | undefined;
-  /** Where the stream is published, to read it there as soon as everything older was read. By default all comes from the archive. */
-  readonly live?: LiveChannel | undefined;
-  /** Where it is kept how far consumers have got: a directory, `aeron-consumers` by default, or a store of the application. */
-  readonly checkpoints?: string | CheckpointStore | undefined;
-  /** How often the checkpoint is saved. After a crash, messages of this time come again. Default 1000. */
-  readonly saveIntervalMs?: number | undefined;
-  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
-  readonly copy?: boolean | undefined;
-  /** Ends the iteration, which then rejects with the reason of the signal. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /**
  * Iterate it to consume. A message counts as dealt with when the next one is requested; after a break or an error, it comes again at the
  * next start.
  */
 export class Consumer implements AsyncIterable<Message> {
-  readonly #client: ArchiveClient;
+  readonly #client: ArchiveAccess;
   readonly #options: ConsumeOptions;
   readonly #store: CheckpointStore;
   /** By recording id, from old to new. */
@@ -73,7 +48,7 @@ export class Consumer implements AsyncIterable<Message> {
   #saving: Promise<void> = Promise.resolve();
   #failure: Error | undefined;
 
-  constructor(client: ArchiveClient, options: ConsumeOptions) {
+  constructor(client: ArchiveAccess, options: ConsumeOptions) {
     const { checkpoints = DEFAULT_DIRECTORY } = options;
     this.#client = client;
     this.#options = options;

@@ -18,7 +18,7 @@ import {
   archiveErrorCode,
 } from '../../errors/archive-error.ts';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
-import { damageOf } from '../integrity.ts';
+import { damageOf } from '../recording-damage.ts';
 import { descriptorOf } from '../recording-descriptor.ts';
 import { type RecordingSignalEvent, signalEventOf } from '../recording-signal.ts';
 import { retentionResultOf } from '../retention.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
 
-import type { RecordingDamage } from '../integrity.ts';
+import type { RecordingDamage } from '../recording-damage.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from '../recording-descriptor.ts';
 import type { RetentionResult } from '../retention.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';

@@ -5,8 +5,17 @@ import { composeVersion, formatVersion } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import { REPLAY_ALL_AND_STOP } from '../replay/replay-params.ts';
 import type { ArchiveRequestName } from './archive-proxy.ts';
-import type { ArchiveRequest } from './archive-request.ts';
-import type { ArchiveSession } from './archive-session.ts';
+import type { ArchiveRequest, ArchiveRequestOptions } from './archive-request.ts';
+
+/** The part of a session that asks an older archive. */
+interface OlderSession {
+  readonly archiveVersion: number;
+  request(
+    name: 'RecordingPositionRequest' | 'StopPositionRequest',
+    fields: { recordingId: number },
+    options: ArchiveRequestOptions,
+  ): unknown;
+}
 
 /** The first protocol version with a request. The reference has 1.11 from release 1.44 on, and 1.12 from 1.49 on. */
 const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
@@ -32,7 +41,7 @@ export function neededVersion(name: ArchiveRequestName, fields: object): number 
 
 /** Answers a request by older ones, or fails it with both versions. */
 export function settleForOlderArchive(
-  session: ArchiveSession,
+  session: OlderSession,
   request: ArchiveRequest<unknown>,
   fields: object,
   timeoutNs: number | undefined,

@@ -5,7 +5,7 @@
  */
 import type { Message } from '@aeron/client';
 import { DeadlineTimer, EventLoopPace, onAbort } from '@aeron/client/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import { hasInvokedAgents } from '../polling.ts';
 
 /** A source has timers and promises that nobody signals. They are rare while messages arrive. */
@@ -22,7 +22,7 @@ export interface MessageSource {
 }
 
 export async function* pullMessages(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   source: MessageSource,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {

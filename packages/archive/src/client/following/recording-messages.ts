@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages of a recording. If the replay is lost, a new one starts behind the last message. */
 import type { Message } from '@aeron/client';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import { FROM_START } from '../replay/replay-params.ts';
 import { type FollowListener, FROM_LIVE, type LiveChannel, RecordingFollower } from './follow-recording.ts';
 import { MessageStream } from './message-stream.ts';
@@ -41,7 +41,7 @@ export interface RecordingMessagesOptions extends FollowListener, ReplayAddress 
 
 /** @throws FollowError if the recording can't be read on without a gap. */
 export async function* recordingMessages(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   options: RecordingMessagesOptions,
 ): AsyncGenerator<Message, undefined> {
@@ -61,7 +61,7 @@ export async function* recordingMessages(
 
 /** Where the archive replays to this client. */
 export function replayAddress(
-  { config }: ArchiveClient,
+  { config }: ArchiveAccess,
   { replayChannel, replayStreamId }: ReplayAddress,
 ): { readonly replayChannel: string; readonly replayStreamId: number } {
   if (replayChannel !== undefined) {
@@ -74,7 +74,7 @@ export function replayAddress(
 }
 
 async function startPosition(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   { from = 'start', signal }: RecordingMessagesOptions,
 ): Promise<number> {
@@ -85,7 +85,7 @@ async function startPosition(
 }
 
 async function endOf(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   { end = 'now', signal }: RecordingMessagesOptions,
 ): Promise<number | 'stopped' | undefined> {

@@ -2,14 +2,14 @@
 /** Waits until an archive has written a stream up to a position, or until that would survive a power failure. */
 import { NULL_VALUE } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { queryUntil } from './query-until.ts';
 
 /** @param session in which the wait began. @returns how far the recording has got, at least `position`. */
 export async function queryRecorded(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
@@ -41,7 +41,7 @@ export function notRecordedInTime(
 
 /** @returns how much of the recording is durable, at least up to `position`. */
 export async function awaitDurable(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
@@ -62,7 +62,7 @@ export async function awaitDurable(
 
 /** An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer proves nothing. */
 function withinOneSession<T>(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   facts: string,
   query: () => Promise<T>,
   first = client.session,

@@ -5,7 +5,7 @@
  */
 import { DeadlineTimer, onAbort } from '@aeron/client/internal';
 import { counterTopic, NS_PER_MS, type Watch } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordingPos } from '../recording-pos.ts';
@@ -21,7 +21,7 @@ interface Waiter {
 }
 
 export class CountedRecording {
-  readonly #client: ArchiveClient;
+  readonly #client: ArchiveAccess;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   readonly #counterId: number;
@@ -30,7 +30,7 @@ export class CountedRecording {
   /** By position. */
   #waiters: Waiter[] = [];
 
-  constructor(client: ArchiveClient, session: ArchiveSession, recordingId: number, counterId: number) {
+  constructor(client: ArchiveAccess, session: ArchiveSession, recordingId: number, counterId: number) {
     const { poller, countersReader } = session.aeron;
     this.#client = client;
     this.#session = session;

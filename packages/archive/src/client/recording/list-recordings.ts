@@ -1,23 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Goes through the recordings of an archive, however many there are. */
-import type { ArchiveClient } from '../archive-client.ts';
-import type { ArchiveWaitOptions } from '../archive-operations.ts';
+
+import type { ArchiveAccess, RecordingFilter } from '../archive-access.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 
 const PAGE_LENGTH = 100;
 
-/** Which recordings to find. What is left out does not matter. */
-export interface RecordingFilter extends ArchiveWaitOptions {
-  readonly fromRecordingId?: number | undefined;
-  readonly streamId?: number | undefined;
-  /** A text that the channel contains. */
-  readonly channel?: string | undefined;
-  readonly sessionId?: number | undefined;
-}
-
 /** In the order of their ids, that is, of their start. The archive is asked for more only when more are wanted. */
 export async function* listRecordings(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   { fromRecordingId = 0, streamId, channel = '', sessionId, ...options }: RecordingFilter,
 ): AsyncGenerator<RecordingDescriptor, undefined> {
   let nextId = fromRecordingId;

@@ -5,7 +5,7 @@
  */
 import type { Publication } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import type { RecordedPublication } from './recorded-publication.ts';
@@ -20,14 +20,14 @@ export interface PositionWaitOptions extends ArchiveWaitOptions {
 }
 
 export class OwnPublications {
-  readonly #client: ArchiveClient;
+  readonly #client: ArchiveAccess;
   /** By recording id. */
   readonly #last = new Map<
     number,
     { readonly publication: Publication; readonly session: ArchiveSession | undefined }
   >();
 
-  constructor(client: ArchiveClient) {
+  constructor(client: ArchiveAccess) {
     this.#client = client;
   }
 

@@ -3,7 +3,7 @@
 
 import { delay } from '@aeron/client/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 
 const FIRST_INTERVAL_MS = 1;
@@ -14,7 +14,7 @@ const MAX_INTERVAL_MS = 50;
  * @param timeoutError made when `timeoutMs` is over. Without `timeoutMs` it never is.
  */
 export async function queryUntil<T>(
-  { config }: ArchiveClient,
+  { config }: ArchiveAccess,
   query: () => Promise<T | undefined>,
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: ArchiveWaitOptions,
   timeoutError: () => Error,

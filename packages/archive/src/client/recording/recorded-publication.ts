@@ -5,7 +5,7 @@ import { type ExclusivePublication, NULL_VALUE } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import { checkNotControlStream } from '../config/control-channels.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
@@ -28,7 +28,7 @@ const OWN_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] 
 
 /** Adds a publication. @returns when it is being recorded. */
 export async function addRecordedPublication(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   channel: string,
   streamId: number,
   options: ArchiveWaitOptions & { readonly recordingId?: number },
@@ -60,7 +60,7 @@ function withArchiveAsSubscriber(channel: string): string {
 
 /** Adds a publication that continues a recording. @returns when the archive goes on with the recording. */
 export async function resumeRecording(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   options: ResumeOptions,
 ): Promise<RecordedPublication> {
@@ -76,7 +76,7 @@ export async function resumeRecording(
 
 /** After a crash of the last publisher it takes a while until the archive notices. */
 async function awaitStopped(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   recordingId: number,
   options: ArchiveWaitOptions,
 ): Promise<RecordingDescriptor> {

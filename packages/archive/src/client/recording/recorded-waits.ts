@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The pending calls of `awaitRecorded`. They follow the counter of their recording if there is one, and ask otherwise. */
 import { NULL_COUNTER_ID } from '@aeron/core';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordingPos } from '../recording-pos.ts';
@@ -11,12 +11,12 @@ import { CountedRecording } from './counted-recording.ts';
 export class RecordedWaits {
   /** Whether somebody waits for a counter, as of the last call. */
   isAwaited = false;
-  readonly #client: ArchiveClient;
+  readonly #client: ArchiveAccess;
   /** By recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CountedRecording>();
   #session: ArchiveSession | undefined;
 
-  constructor(client: ArchiveClient) {
+  constructor(client: ArchiveAccess) {
     this.#client = client;
   }
 

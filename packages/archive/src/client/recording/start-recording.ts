@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Starts recordings and waits until they have begun, so that nothing that is published afterwards is missing. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveAccess } from '../archive-access.ts';
 import { checkNotControlStream } from '../config/control-channels.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import { pollUntil } from '../poll-until.ts';
@@ -28,7 +28,7 @@ export interface StartedRecording {
 
 /** @returns the recording as soon as there is a publisher. If that fails, the archive stops listening for one. */
 export async function startRecording(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   target: RecordTarget,
   options: RecordOptions,
 ): Promise<StartedRecording> {
@@ -74,9 +74,9 @@ export async function startRecording(
 }
 
 function requestRecording(
-  client: ArchiveClient,
+  client: ArchiveAccess,
   { recordingId, channel, streamId, sourceLocation }: RecordTarget,
-  options: Parameters<ArchiveClient['request']>[2] & RecordOptions,
+  options: Parameters<ArchiveAccess['request']>[2] & RecordOptions,
 ): Promise<ArchiveRequest> {
   const fields = recordFields(channel, streamId, sourceLocation, options);
   return recordingId === undefined
@@ -84,7 +84,7 @@ function requestRecording(
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
 }
 
-function notStarted(client: ArchiveClient, { channel, streamId }: RecordTarget, timeoutMs: number): AeronError {
+function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, timeoutMs: number): AeronError {
   const facts = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return client.isConnected
     ? new AeronError(

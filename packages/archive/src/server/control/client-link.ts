@@ -1,11 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The resources that a control session holds at the media driver: the publication to the client, and a counter with facts about the client. */
+
+import type { Image } from '@aeron/client';
 import { type Counter, type ExclusivePublication, setCounterReferenceId } from '@aeron/client';
 import { addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
 import { controlSessionCounter } from '../../status/archive-counter-details.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import { ControlResponses } from './control-responses.ts';
-import type { ControlSessionFacts } from './control-session.ts';
+
+/** A client that wants to connect. */
+export interface ControlSessionFacts {
+  readonly controlSessionId: number;
+  /** Of the connect request. */
+  readonly correlationId: number | bigint;
+  /** Where the requests of the client come from. */
+  readonly image: Image;
+  readonly responseChannel: string;
+  readonly responseStreamId: number;
+  readonly clientInfo: string;
+  /** Why the archive can't serve this client at all. */
+  readonly problem: string | undefined;
+}
 
 export class ClientLink {
   readonly #services: ArchiveServices;

@@ -14,12 +14,13 @@
  * @source aeron-archive/ControlSession
  */
 
-import type { Image, SessionProxy } from '@aeron/client';
+import type { SessionProxy } from '@aeron/client';
 import { Authentication } from '@aeron/client/internal';
 import { AeronError, assert, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ControlSessionFacts } from './client-link.ts';
 import { ClientLink } from './client-link.ts';
 import type { ControlResponses } from './control-responses.ts';
 import { RequestOrder } from './request-order.ts';
@@ -42,20 +43,6 @@ const RESEND_INTERVAL_NS = 200_000_000;
 const NOT_CONNECTED = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
 const NO_PRINCIPAL = new Uint8Array(0);
-
-/** A client that wants to connect. */
-export interface ControlSessionFacts {
-  readonly controlSessionId: number;
-  /** Of the connect request. */
-  readonly correlationId: number | bigint;
-  /** Where the requests of the client come from. */
-  readonly image: Image;
-  readonly responseChannel: string;
-  readonly responseStreamId: number;
-  readonly clientInfo: string;
-  /** Why the archive can't serve this client at all. */
-  readonly problem: string | undefined;
-}
 
 export class ControlSession implements Session, SessionProxy {
   readonly facts: ControlSessionFacts;

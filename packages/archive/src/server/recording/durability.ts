@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
+
+import type { AgentOutbox } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
+import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
+import type { Catalog } from '../../storage/catalog.ts';
 import { FrameCursor } from '../../storage/frame-cursor.ts';
 import { findIntactEnd } from '../../storage/intact-end.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
 import { verifyFrames } from '../../storage/verify-frames.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 
-type Services = Pick<ArchiveServices, 'catalog' | 'recorder' | 'store'>;
+interface Services {
+  readonly catalog: Catalog;
+  readonly recorder: AgentOutbox<RecorderCommand>;
+  readonly store: SegmentStore;
+}
 
 export class Durability {
   readonly #services: Services;

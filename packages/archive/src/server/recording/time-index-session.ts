@@ -3,19 +3,25 @@
 import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
-import type { ActiveRecording } from './active-recording.ts';
+
+/** The part of an active recording that its index reads. */
+interface IndexedRecording {
+  readonly recordingId: number;
+  readonly position: number;
+  readonly isDone: boolean;
+}
 
 const INTERVAL_NS = 1e9;
 
 export class TimeIndexSession implements Session {
   readonly isDormant = true;
   readonly #services: ArchiveServices;
-  readonly #recording: ActiveRecording;
+  readonly #recording: IndexedRecording;
   readonly #joinPosition: number;
   #index: TimeIndexWriter | undefined;
   #nextNs = 0;
 
-  constructor(services: ArchiveServices, recording: ActiveRecording) {
+  constructor(services: ArchiveServices, recording: IndexedRecording) {
     this.#services = services;
     this.#recording = recording;
     this.#joinPosition = recording.position;

@@ -3,12 +3,9 @@
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
 import type { ArchiveServices } from '../archive-services.ts';
-import type { ControlRequest } from '../control/control-request.ts';
 import type { PendingDeletion } from './pending-changes.ts';
+import type { DeletionClient } from './segment-deletion.ts';
 import { SegmentDeletion } from './segment-deletion.ts';
-
-/** Receives the DELETE signal, or an error. */
-export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;

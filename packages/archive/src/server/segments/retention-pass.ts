@@ -12,7 +12,7 @@ import {
   retainedRecording,
 } from '../../storage/retention-plan.ts';
 import type { ServerOperations } from '../server-operations.ts';
-import type { DeletionClient } from './deletions.ts';
+import type { DeletionClient } from './segment-deletion.ts';
 
 /** No client waits for these deletions. Their errors are reported to the operator anyway. */
 const NOBODY: DeletionClient = { fail: () => undefined, signal: () => undefined };

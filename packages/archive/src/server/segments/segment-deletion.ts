@@ -4,7 +4,10 @@ import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
-import type { DeletionClient } from './deletions.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+
+/** Receives the DELETE signal, or an error. */
+export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
 
 export interface DeletionFacts {
   readonly recordingId: number;

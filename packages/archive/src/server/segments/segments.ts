@@ -15,9 +15,10 @@ import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import { checkMigration, checkNewStart, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
-import type { DeletionClient, Deletions } from './deletions.ts';
+import type { Deletions } from './deletions.ts';
 import { findDetached } from './detached-segments.ts';
 import { applyMigration, checkFiles, planMigration, undoMigration } from './migration.ts';
+import type { DeletionClient } from './segment-deletion.ts';
 
 export interface SegmentsParts {
   readonly recordings: Recordings;

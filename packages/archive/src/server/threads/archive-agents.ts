@@ -21,7 +21,6 @@ import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-com
 import { Replayer } from '../../replayer/replayer.ts';
 import type { ReplayerCommand, ReplayerReply } from '../../replayer/replayer-commands.ts';
 import { FileIoCounters } from '../../status/file-io-counters.ts';
-import type { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ServerCounters } from '../status/server-counters.ts';
 
@@ -87,7 +86,7 @@ export function createReplayer({
 }
 
 /** All agents as one, for the modes with a single thread. */
-export function createSharedAgent(services: AgentServices, conductor: ArchiveConductor): Agent {
+export function createSharedAgent(services: AgentServices, conductor: Agent & { readonly isPausing: boolean }): Agent {
   const replayer = createReplayer(services);
   const recorder = createRecorder(services, () => conductor.isPausing && !replayer.hasSessions);
   // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have ended.

@@ -5,8 +5,8 @@ import type { AeronArchive } from '@aeron/archive';
 import type { Aeron, AuthorisationService, Header } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import type { ClusterRole } from '../../service/cluster.ts';
 import type { SessionCloseReason } from '../../service/clustered-service.ts';
+import type { ClusterRole } from '../../service/log-state.ts';
 
 /**
  * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members apply what is committed.

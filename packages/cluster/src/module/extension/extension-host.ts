@@ -6,6 +6,7 @@
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive';
+import type { Aeron } from '@aeron/client';
 import {
   ControlledAction,
   type FragmentHandler,
@@ -17,6 +18,7 @@ import {
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
+import type { ErrorHandler, Platform } from '@aeron/core/internal';
 import {
   AgentTerminationError,
   type AtomicBuffer,
@@ -26,19 +28,24 @@ import {
   toError,
   until,
 } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
 import { enumNames } from '../../enum-names.ts';
-import type { ServiceLog } from '../log/join-services.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ServiceLog } from '../log/service-log.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
 import { isForeignMessage } from './foreign-message.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 const closeReasonName = enumNames(CloseReason);
 
-type HostServices = Pick<ModuleServices, 'aeron' | 'config' | 'onError' | 'platform'>;
+interface HostServices {
+  readonly aeron: Aeron;
+  readonly config: ConsensusModuleConfig;
+  readonly platform: Platform;
+  readonly onError: ErrorHandler;
+}
 
 export class ExtensionHost {
   /** Takes each fragment of the committed log once. */

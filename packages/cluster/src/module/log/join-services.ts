@@ -1,23 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets the services read a log, and waits until all of them do. */
 import { AeronError, type Task, until } from '@aeron/core/internal';
-import { ROLES, type Role } from '../../consensus/states.ts';
+import { ROLES } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
 import type { LogContext } from './log-context.ts';
+import type { ServiceLog } from './service-log.ts';
 
 /** The log has no end that is known. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
-
-export interface ServiceLog {
-  readonly channel: string;
-  readonly streamId: number;
-  readonly sessionId: number;
-  /** Where the services begin. They have applied everything before. */
-  readonly position: number;
-  readonly maxPosition: number;
-  readonly isStartup: boolean;
-  readonly role: Role;
-}
 
 /** @throws AeronError if a service acknowledges another position. */
 export function* joinServices(

@@ -4,7 +4,7 @@ import type { ArchiveSession } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/internal';
 import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
-import type { RecoveredState } from '../../consensus/consensus-rules.ts';
+import type { RecoveredState } from '../../consensus/member-setup.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
 import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';

@@ -22,8 +22,8 @@ import { AeronError, type AtomicBuffer, type ErrorHandler } from '@aeron/core/in
 import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
-import type { LogState } from '../cluster.ts';
 import type { ClusteredService } from '../clustered-service.ts';
+import type { LogState } from '../log-state.ts';
 import type { ModuleLink } from '../module-link.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
 import type { ServiceCallbacks } from '../service-callbacks.ts';

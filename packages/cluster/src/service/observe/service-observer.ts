@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sees what goes into a service and what comes out of it. All of that must be the same on all members. */
-import type { CallbackName } from '../service-callbacks.ts';
+import type { CallbackName } from '../callback-names.ts';
 
 /** The calls by which a service acts, and the failure of a callback. */
 export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'throw';

@@ -4,9 +4,9 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import { viewOf } from '../../copy-of.ts';
 import type { DigestBuilder } from '../../divergence/digest-builder.ts';
+import type { CallbackName } from '../callback-names.ts';
 import type { ClaimWriter } from '../claims.ts';
-import type { LogState } from '../cluster.ts';
-import type { CallbackName } from '../service-callbacks.ts';
+import type { LogState } from '../log-state.ts';
 import type { OutputKind, ServiceObserver } from './service-observer.ts';
 
 const EMPTY: Uint8Array = new Uint8Array(0);

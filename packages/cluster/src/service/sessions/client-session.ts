@@ -2,16 +2,7 @@
 /** A client of the cluster, as a service sees it. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import type { ClaimWriter } from '../claims.ts';
-import type { SessionEgress } from './session-egress.ts';
-
-/** What the log says about a client. */
-export interface ClientSessionFacts {
-  readonly clusterSessionId: number;
-  readonly responseStreamId: number;
-  readonly responseChannel: string;
-  /** Who the client is, from the authenticator. */
-  readonly encodedPrincipal: Uint8Array;
-}
+import type { ClientSessionFacts, SessionEgress } from './session-egress.ts';
 
 /** A client of the cluster, as a service sees it. @source aeron-cluster/ClientSession */
 export class ClientSession {

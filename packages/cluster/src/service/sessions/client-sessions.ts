@@ -3,7 +3,8 @@
 import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import type { ModuleLink } from '../module-link.ts';
-import { ClientSession, type ClientSessionFacts } from './client-session.ts';
+import { ClientSession } from './client-session.ts';
+import type { ClientSessionFacts } from './session-egress.ts';
 import { type EgressServices, SessionEgress } from './session-egress.ts';
 
 interface Entry {

@@ -17,9 +17,17 @@ import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
 import { newSessionHeader, offerBehind } from '../../session-header.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
-import type { LogState } from '../cluster.ts';
+import type { LogState } from '../log-state.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
-import type { ClientSessionFacts } from './client-session.ts';
+
+/** What the log says about a client. */
+export interface ClientSessionFacts {
+  readonly clusterSessionId: number;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  /** Who the client is, from the authenticator. */
+  readonly encodedPrincipal: Uint8Array;
+}
 
 /** A session that the service closes waits this long for a client that reads nothing. */
 const CLOSE_TIMEOUT_NS = 10e9;

@@ -21,8 +21,9 @@ import { AeronError, type Task } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
 import { stoppedPosition } from '../../recordings/archive-calls.ts';
-import type { ClusterTimeUnitName, SnapshotMessages } from '../clustered-service.ts';
-import type { ClientSessionFacts } from '../sessions/client-session.ts';
+import type { SnapshotMessages } from '../clustered-service.ts';
+import type { ClusterTimeUnitName } from '../log-state.ts';
+import type { ClientSessionFacts } from '../sessions/session-egress.ts';
 import { SERVICE_SNAPSHOT_TYPE_ID } from './take-snapshot.ts';
 
 const FRAGMENT_LIMIT = 10;

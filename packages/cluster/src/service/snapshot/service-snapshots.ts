@@ -4,7 +4,7 @@
 import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { withArchive } from '../../recordings/with-archive.ts';
-import type { ServiceParts } from '../service-life.ts';
+import type { ServiceParts } from '../service-parts.ts';
 import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snapshot-contents.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 

@@ -19,7 +19,7 @@ import { addPublication } from '@aeron/client/internal';
 import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer, settledPromise, type Task, until } from '@aeron/core/internal';
 import { type Recording, recordPublication } from '../../recordings/recording.ts';
-import type { LogState } from '../cluster.ts';
+import type { LogState } from '../log-state.ts';
 import type { ClientSession } from '../sessions/client-session.ts';
 import type { SnapshotSequence } from './snapshot-contents.ts';
 

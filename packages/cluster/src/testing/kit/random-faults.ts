@@ -4,8 +4,26 @@ import type { MessageBytes } from '@aeron/client';
 import { ConfigurationError } from '@aeron/core';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
+
+/** The part of a `SimulatedCluster` that faults and load use. */
+interface FaultedCluster {
+  readonly nodes: readonly SimulatedNode[];
+  readonly leader: SimulatedNode | undefined;
+  readonly random: SeededRandom;
+  readonly nowMs: number;
+  connect(): Promise<ClusterClient>;
+  inject(fault: FaultName, victim: SimulatedNode): Promise<void>;
+  advance(durationMs: number): Promise<void>;
+  until(condition: () => boolean, limitMs?: number): Promise<void>;
+  requestSnapshot(): boolean;
+  snapshot(): Promise<void>;
+  cut(from: SimulatedNode | 'clients', to: SimulatedNode | 'clients'): void;
+  partition(...group: readonly SimulatedNode[]): void;
+  disturb(rate: number): void;
+  heal(): void;
+  recover(): Promise<void>;
+}
 
 /** What can go wrong at random. */
 export type FaultName =
@@ -32,7 +50,7 @@ export interface FaultOptions {
   readonly faults?: readonly FaultName[];
 }
 
-export const FAULTS: Readonly<Record<FaultName, (cluster: SimulatedCluster, victim: SimulatedNode) => unknown>> = {
+export const FAULTS: Readonly<Record<FaultName, (cluster: FaultedCluster, victim: SimulatedNode) => unknown>> = {
   kill: (_, victim) => victim.kill(),
   stop: (_, victim) => victim.stop(),
   move: (_, victim) => victim.move(),
@@ -57,7 +75,7 @@ const MAX_CALM_MS = 2500;
 const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
-export async function runFaults(cluster: SimulatedCluster, options: FaultOptions): Promise<void> {
+export async function runFaults(cluster: FaultedCluster, options: FaultOptions): Promise<void> {
   const {
     message,
     clients: clientCount = 2,
@@ -85,7 +103,7 @@ export async function runFaults(cluster: SimulatedCluster, options: FaultOptions
 }
 
 /** A calm time, one or two faults, and their repair. The next round does not wait until the cluster has recovered. */
-async function runRound(cluster: SimulatedCluster, faults: readonly FaultName[]): Promise<void> {
+async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
   await cluster.advance(random.nextBetween(1, MAX_CALM_MS));
   if (random.chance(0.4) && cluster.requestSnapshot()) {
@@ -105,7 +123,7 @@ async function runRound(cluster: SimulatedCluster, faults: readonly FaultName[])
 }
 
 /** State that a snapshot leaves out shows only if one member has loaded the snapshot and another has not. */
-async function restartFromSnapshot(cluster: SimulatedCluster): Promise<void> {
+async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
   await cluster.advance(LAST_LOAD_MS);
   await cluster.snapshot();
   cluster.nodes.find(({ role }) => role === 'FOLLOWER')?.kill();
@@ -113,7 +131,7 @@ async function restartFromSnapshot(cluster: SimulatedCluster): Promise<void> {
 }
 
 async function send(
-  cluster: SimulatedCluster,
+  cluster: FaultedCluster,
   clients: readonly ClusterClient[],
   message: NonNullable<FaultOptions['message']>,
   isOver: () => boolean,

@@ -10,9 +10,8 @@ import type { TableStore } from '../../typed/state/tables.ts';
 import { CallError } from '../../typed/wire/call-error.ts';
 import type { FaultOptions } from './random-faults.ts';
 import { type SimulationReport, simulate } from './simulate.ts';
-import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { SimulatedCluster, SimulationOptions } from './simulated-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import type { SimulationOptions } from './simulation-options.ts';
 
 /** Fits the messages of the simulation's short terms. */
 const EVENT_BATCH_LENGTH = 4096;

@@ -11,7 +11,7 @@ import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { DATA_DIRECTORY, NodeDisk } from './node-disk.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
 import type { ServiceHistory } from './service-history.ts';
-import type { ServiceFactory, SimulationOptions } from './simulation-options.ts';
+import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
 
 /** Whether only the process ends, or the machine loses power. */
@@ -24,7 +24,7 @@ export interface NodeSetup<Service extends ClusteredService> {
   readonly timeline: Timeline;
   readonly properties: Readonly<Record<string, string>>;
   readonly services: readonly { readonly create: ServiceFactory<Service>; readonly history: ServiceHistory }[];
-  readonly module: SimulationOptions['module'];
+  readonly module: ModuleFactory | undefined;
   readonly allowsNodeFailures: boolean;
   readonly allowsServiceErrors: boolean;
 }

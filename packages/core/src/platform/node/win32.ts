@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The calls of Windows that stand in for mmap(2) and flock(2), through koffi. */
 import { bindKoffi } from './bind-koffi.ts';
-import type { NativeMemory } from './mapping/native-memory.ts';
+import type { NativeMemory } from './mapping/memory-calls.ts';
 
 type Call = (...values: unknown[]) => unknown;
 

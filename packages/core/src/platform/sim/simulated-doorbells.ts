@@ -2,7 +2,7 @@
 /** The doorbells of a simulated process. A ring takes one turn of the sleeper's event loop. */
 import type { BellPush, Doorbell, Doorbells, Scheduler } from '../ports.ts';
 import { canonicalPath } from './sim-path.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedProcess } from './simulated-host.ts';
 
 export class SimulatedDoorbells implements Doorbells {
   /** With Infinity, a lost wake-up is lost for good. Set it before the process sleeps for the first time. */

@@ -5,7 +5,7 @@ import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '.
 import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedProcess } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
 /** A slow sync looks at this interval whether the disk has become faster. */

@@ -5,7 +5,7 @@ import { asFileError, checkedMapRange, checkNewLength } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../ports.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedProcess } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
 /** Length of a memory page in bytes. */

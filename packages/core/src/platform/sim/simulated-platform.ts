@@ -25,9 +25,9 @@ import { type NonceLedger, SimulatedCryptography } from './simulated-cryptograph
 import { SimulatedDiagnostics } from './simulated-diagnostics.ts';
 import { SimulatedDoorbells } from './simulated-doorbells.ts';
 import { SimulatedFiles } from './simulated-files.ts';
+import type { SimulatedProcess } from './simulated-host.ts';
 import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
 import type { SimulatedNameService } from './simulated-names.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
 import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
 

@@ -2,7 +2,6 @@
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
 import type { DatagramHandler, DatagramOptions, DatagramSocket, SocketAddress } from '../ports.ts';
 import { sendEach } from '../send-each.ts';
-import type { SimulatedNetwork } from './network.ts';
 import { isLoopback, isMulticast, isWildcard } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
@@ -19,6 +18,15 @@ export interface BufferBounds {
   readonly lengthMax: number;
 }
 
+/** The part of the network that a socket uses. */
+interface SocketNetwork {
+  readonly runLimit: number;
+  readonly burstLength: number;
+  readonly datagramLengthMax: number;
+  readonly sockets: { bind(socket: SimulatedSocket): number | undefined; unbind(socket: SimulatedSocket): void };
+  send(socket: SimulatedSocket, content: Uint8Array, target: SocketAddress): number;
+}
+
 /** Bound by the world, filled by the network, polled by its process. */
 export class SimulatedSocket implements DatagramSocket {
   readonly host: SimulatedHost;
@@ -33,7 +41,7 @@ export class SimulatedSocket implements DatagramSocket {
   reconnectError: Error | undefined = undefined;
   /** The connected address. */
   peer: SocketAddress | undefined = undefined;
-  readonly #network: SimulatedNetwork;
+  readonly #network: SocketNetwork;
   readonly #waiting: Received[] = [];
   #waitingLength = 0;
   #isRefused = false;
@@ -47,7 +55,7 @@ export class SimulatedSocket implements DatagramSocket {
     return this.#network.burstLength;
   }
 
-  constructor(network: SimulatedNetwork, host: SimulatedHost, options: DatagramOptions, bounds: BufferBounds) {
+  constructor(network: SocketNetwork, host: SimulatedHost, options: DatagramOptions, bounds: BufferBounds) {
     this.#network = network;
     this.host = host;
     this.options = options;

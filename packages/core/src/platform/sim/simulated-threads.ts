@@ -4,7 +4,7 @@
  * copied, as between real threads, and delivered in virtual time.
  */
 import type { Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedProcess } from './simulated-host.ts';
 
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {

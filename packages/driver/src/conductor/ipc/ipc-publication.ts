@@ -3,10 +3,10 @@
 
 import { ErrorCode, NO_CHANNEL_STATUS_ID, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { linkSubscriptions, notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
+import type { StreamServices } from '../streams/stream-services.ts';
 import { IpcFlow } from './ipc-flow.ts';
 
 /** All IPC channels are the same channel. */
@@ -21,7 +21,7 @@ export class IpcPublication extends Publication<IpcFlow> {
   /** After a rejection no subscription is linked until then. */
   #coolDownDeadlineNs: number | undefined;
 
-  constructor(fields: PublicationFields, services: ConductorServices) {
+  constructor(fields: PublicationFields, services: StreamServices) {
     super(fields, new IpcFlow(publisherFlowFields(fields)), services);
   }
 

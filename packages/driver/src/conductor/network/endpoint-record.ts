@@ -3,7 +3,7 @@
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { SocketBufferLengths } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { EndpointStatus } from './endpoint-status.ts';
 
 export abstract class EndpointRecord {
@@ -14,7 +14,7 @@ export abstract class EndpointRecord {
   /** Whether no stream uses it. */
   abstract readonly isUnused: boolean;
 
-  constructor(channel: UdpChannel, status: AtomicCounter, services: ConductorServices) {
+  constructor(channel: UdpChannel, status: AtomicCounter, services: BaseServices) {
     this.endpointId = services.nextId();
     this.channel = channel;
     this.status = new EndpointStatus(status, channel.uri);
@@ -32,7 +32,7 @@ export abstract class EndpointRecord {
 }
 
 /** The lengths that an endpoint of this channel has: those in the URI, else the settings. */
-export function bufferLengthsOf(channel: UdpChannel, { config }: ConductorServices): SocketBufferLengths {
+export function bufferLengthsOf(channel: UdpChannel, { config }: BaseServices): SocketBufferLengths {
   return {
     socketSendBufferLength: channel.socketSendBufferLength || config.socketSendBufferLength,
     socketReceiveBufferLength: channel.socketReceiveBufferLength || config.socketReceiveBufferLength,

@@ -7,19 +7,19 @@
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { closeEach } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { checkSameSecurity } from '../rules/channel-security.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
-  protected readonly services: ConductorServices;
+  protected readonly services: BaseServices;
   readonly #name: string;
   readonly #endpoints: Endpoint[] = [];
 
   /** @param name of an endpoint in error messages. */
-  constructor(services: ConductorServices, name: string) {
+  constructor(services: BaseServices, name: string) {
     this.services = services;
     this.#name = name;
   }

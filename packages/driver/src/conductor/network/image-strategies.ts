@@ -17,7 +17,7 @@ import {
   StaticDelayGenerator,
 } from '../../loss/feedback-delay.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { congestionControlName } from '../rules/network-subscription-rules.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
@@ -62,8 +62,8 @@ export type CongestionStream = Omit<CongestionControlRequest, 'maxWindowLength' 
 
 type CubicCounterRow = typeof DRIVER_COUNTERS.CUBIC_RTT | typeof DRIVER_COUNTERS.CUBIC_WINDOW;
 
-interface CongestionServices extends Pick<ConductorServices, 'config' | 'clock'> {
-  readonly resources: Pick<ConductorServices['resources'], 'suppliers'>;
+interface CongestionServices extends Pick<BaseServices, 'config' | 'clock'> {
+  readonly resources: Pick<BaseServices['resources'], 'suppliers'>;
 }
 
 /**

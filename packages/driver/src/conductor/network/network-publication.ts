@@ -9,10 +9,10 @@
 import { unblockLog } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
+import type { StreamServices } from '../streams/stream-services.ts';
 import { PublicationFlow } from './publication-flow.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
@@ -42,7 +42,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   #lingerDeadlineNs = 0;
   #isSenderReleased = false;
 
-  constructor(fields: NetworkPublicationFields, services: ConductorServices) {
+  constructor(fields: NetworkPublicationFields, services: StreamServices) {
     const { counters, state } = fields;
     const flow = new PublicationFlow({
       ...publisherFlowFields(fields),

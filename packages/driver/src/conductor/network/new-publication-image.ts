@@ -5,36 +5,21 @@
  */
 import { computePosition, DRIVER_COUNTERS, type DriverCounterRow, initialiseLog } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
-import type { ImageSetup, ReceiverImageSpec } from '../../agents/agent-commands.ts';
+import type { ReceiverImageSpec } from '../../agents/agent-commands.ts';
 import { LossDetector } from '../../loss/loss-detector.ts';
 import { WindowLossDetector } from '../../loss/window-loss-detector.ts';
-import type { MappedLog } from '../../resources/mapped-log.ts';
 import { SharedImageState } from '../../shared-state/shared-image-state.ts';
 import { stateSlot } from '../../shared-state/state-table.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import { allOrNothing, type Keep } from '../all-or-nothing.ts';
 import type { ConductorServices } from '../conductor-services.ts';
-import type { SubscriptionLink } from '../registry/subscription-link.ts';
-import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { linkAt, newPosition } from '../streams/link-subscriptions.ts';
 import { imageLogParameters } from '../streams/log-parameters.ts';
 import { ImageFlow } from './image-flow.ts';
 import { ImageLossRecord } from './image-loss-record.ts';
-import { createCongestionControl, feedbackDelay, type LossTreatment, requestsAllGaps } from './image-strategies.ts';
+import { createCongestionControl, feedbackDelay, requestsAllGaps } from './image-strategies.ts';
+import type { NewImageSpec } from './publication-image.ts';
 import { PublicationImage } from './publication-image.ts';
-import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
-
-export interface NewImageSpec extends LossTreatment {
-  readonly setup: ImageSetup;
-  readonly correlationId: number;
-  readonly endpoint: ReceiveEndpointRecord;
-  /** From the channel of the endpoint. */
-  readonly params: SubscriptionParams;
-  readonly isSparse: boolean;
-  readonly log: MappedLog;
-  /** The matching subscriptions, at least one. */
-  readonly links: readonly SubscriptionLink[];
-}
 
 /** Owner of counters without client. */
 const NO_CLIENT = -1;

@@ -11,19 +11,37 @@
 
 import { consumedStepLength, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
+import type { ImageSetup } from '../../agents/agent-commands.ts';
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { NO_CHANGE, type SharedImageState } from '../../shared-state/shared-image-state.ts';
 import { closeEach } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
+import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
+import type { StreamServices } from '../streams/stream-services.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
 import { StreamTopics } from '../streams/stream-topics.ts';
 import type { ImageFlow } from './image-flow.ts';
-import type { NewImageSpec } from './new-publication-image.ts';
+import type { LossTreatment } from './image-strategies.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+
+interface ImageServices extends StreamServices {
+  readonly images: { readonly items: readonly PublicationImage[] };
+}
+
+export interface NewImageSpec extends LossTreatment {
+  readonly setup: ImageSetup;
+  readonly correlationId: number;
+  readonly endpoint: ReceiveEndpointRecord;
+  /** From the channel of the endpoint. */
+  readonly params: SubscriptionParams;
+  readonly isSparse: boolean;
+  readonly log: MappedLog;
+  /** The matching subscriptions, at least one. */
+  readonly links: readonly SubscriptionLink[];
+}
 
 export type PublicationImageState = 'INIT' | 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
@@ -60,7 +78,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly log: MappedLog;
   readonly stateIndex: number;
   idlePasses = 0;
-  readonly #services: ConductorServices;
+  readonly #services: ImageServices;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
@@ -76,7 +94,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   #isEndOfStream = false;
   #isReceiverReleased = false;
 
-  constructor(fields: PublicationImageFields, services: ConductorServices) {
+  constructor(fields: PublicationImageFields, services: ImageServices) {
     this.registrationId = fields.correlationId;
     this.endpoint = fields.endpoint;
     this.streamId = fields.setup.streamId;

@@ -8,7 +8,7 @@ import { type AtomicCounter, assert, type SocketAddress } from '@aeron/core/inte
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
 import type { Keep } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
 import { EndpointRecord } from './endpoint-record.ts';
 import type { ReceiveDestination } from './receive-destination.ts';
@@ -25,7 +25,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   #imageCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, services: ConductorServices, keep: Keep) {
+  constructor(channel: UdpChannel, registrationId: number, services: BaseServices, keep: Keep) {
     const { counters } = services;
     const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, services);

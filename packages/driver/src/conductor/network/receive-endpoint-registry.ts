@@ -9,7 +9,7 @@ import { ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { ReceiveDestination } from './receive-destination.ts';
 import { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -22,7 +22,7 @@ const INT32_BITS = 32n;
 export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRecord> {
   #nextReceiverId: bigint;
 
-  constructor(services: ConductorServices) {
+  constructor(services: BaseServices) {
     super(services, 'ReceiveChannelEndpoint');
     this.#nextReceiverId = (BigInt(services.randomInt32()) << INT32_BITS) | BigInt(services.randomInt32() >>> 0);
   }

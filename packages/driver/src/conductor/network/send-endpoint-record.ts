@@ -8,7 +8,7 @@ import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
 import { isMultiDestination, type UdpChannel } from '../../media/udp-channel.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
 import type { Keep } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
 import { EndpointRecord } from './endpoint-record.ts';
 
@@ -24,7 +24,7 @@ export class SendEndpointRecord extends EndpointRecord {
   #refCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, services: ConductorServices, keep: Keep) {
+  constructor(channel: UdpChannel, registrationId: number, services: BaseServices, keep: Keep) {
     const { counters } = services;
     const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
     super(channel, status, services);

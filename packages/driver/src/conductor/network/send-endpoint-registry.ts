@@ -6,7 +6,7 @@ import { NO_COUNTER } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
 import { securityOf } from '../rules/channel-security.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
@@ -16,7 +16,7 @@ type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 /** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
 export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
-  constructor(services: ConductorServices) {
+  constructor(services: BaseServices) {
     super(services, 'SendChannelEndpoint');
   }
 

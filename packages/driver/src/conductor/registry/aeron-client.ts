@@ -6,7 +6,7 @@
  */
 import { hasClientThreadEnded } from '@aeron/codecs/internal';
 import { type AtomicCounter, type ManagedResource, NO_TOPIC, NS_PER_MS, type Watch } from '@aeron/core/internal';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
@@ -18,7 +18,7 @@ export class AeronClient implements ManagedResource {
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
   readonly #heartbeat: AtomicCounter;
-  readonly #services: ConductorServices;
+  readonly #services: BaseServices;
   /** The heartbeat when it was last looked at. */
   #heartbeatMs: number;
   #lookedAtNs: number;
@@ -28,7 +28,7 @@ export class AeronClient implements ManagedResource {
   #isClosedByCommand = false;
   #hasThreadEnded = false;
 
-  constructor(clientId: number, heartbeat: AtomicCounter, services: ConductorServices) {
+  constructor(clientId: number, heartbeat: AtomicCounter, services: BaseServices) {
     this.clientId = clientId;
     this.isSignalling = services.resources.wakeFile?.isClientDeclared(clientId) === true;
     this.#polling = this.isSignalling ? undefined : services.watches?.add(NO_TOPIC);

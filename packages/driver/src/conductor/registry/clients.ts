@@ -2,13 +2,13 @@
 /** The clients of the driver. A client is added with its first command that needs it. Conductor only. */
 import { ManagedResources } from '@aeron/core/internal';
 import { newClientHeartbeat } from '../../status/driver-counters.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { BaseServices } from '../base-services.ts';
 import { AeronClient } from './aeron-client.ts';
 
 export class Clients extends ManagedResources<AeronClient> {
-  readonly #services: ConductorServices;
+  readonly #services: BaseServices;
 
-  constructor(services: ConductorServices) {
+  constructor(services: BaseServices) {
     super(services.onError);
     this.#services = services;
   }

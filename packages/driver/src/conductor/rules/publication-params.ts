@@ -9,9 +9,16 @@
 import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
 import type { DriverConfig } from '../../config/driver-config.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
-import type { SharedPublication } from './shared-publication.ts';
 import { type StreamPosition, streamPosition } from './stream-position.ts';
 import { type UntetheredSettings, type UntetheredTimeouts, untetheredTimeouts } from './untethered-timeouts.ts';
+
+export interface SharedPublication {
+  readonly channel: string;
+  readonly sessionId: number;
+  readonly params: Pick<PublicationParams, 'mtuLength' | 'termLength'>;
+  /** The start of the stream, not its current position. */
+  readonly start: StreamPosition;
+}
 
 /** A publication without entity tag. */
 export const NO_ENTITY_TAG = -1n;

@@ -2,16 +2,7 @@
 /** Decides whether a client can share an existing publication: the parameters in its URI must agree. Pure. */
 
 import type { ChannelUri } from '@aeron/codecs/internal';
-import type { PublicationParams } from './publication-params.ts';
-import type { StreamPosition } from './stream-position.ts';
-
-export interface SharedPublication {
-  readonly channel: string;
-  readonly sessionId: number;
-  readonly params: Pick<PublicationParams, 'mtuLength' | 'termLength'>;
-  /** The start of the stream, not its current position. */
-  readonly start: StreamPosition;
-}
+import type { PublicationParams, SharedPublication } from './publication-params.ts';
 
 /**
  * @returns an error message for the first parameter in the URI that differs, or undefined.

@@ -2,15 +2,15 @@
 /** Connects subscriptions with the streams that they match, and tells the clients about available and unavailable images. Conductor only. */
 import { type AtomicCounter, toError } from '@aeron/core/internal';
 import { newSubscriberPosition } from '../../status/driver-counters.ts';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
+import type { StreamServices } from './stream-services.ts';
 
 /**
  * Links the stream to all subscriptions that match it.
  *
  * @source aeron-driver/DriverConductor (linkIpcSubscriptions, linkSpies)
  */
-export function linkSubscriptions(stream: Subscribable, services: ConductorServices): void {
+export function linkSubscriptions(stream: Subscribable, services: StreamServices): void {
   for (const link of services.subscriptionLinks.items) {
     linkIfMatching(stream, link, services);
   }
@@ -21,17 +21,13 @@ export function linkSubscriptions(stream: Subscribable, services: ConductorServi
  *
  * @source aeron-driver/DriverConductor (linkMatchingImages, linkSpies)
  */
-export function linkStreams(
-  link: SubscriptionLink,
-  streams: readonly Subscribable[],
-  services: ConductorServices,
-): void {
+export function linkStreams(link: SubscriptionLink, streams: readonly Subscribable[], services: StreamServices): void {
   for (const stream of streams) {
     linkIfMatching(stream, link, services);
   }
 }
 
-function linkIfMatching(stream: Subscribable, link: SubscriptionLink, services: ConductorServices): void {
+function linkIfMatching(stream: Subscribable, link: SubscriptionLink, services: StreamServices): void {
   if (!stream.isWantedBy(link) || link.isLinked(stream) || !stream.isAcceptingSubscriptions) {
     return;
   }
@@ -48,7 +44,7 @@ export function newPosition(
   { registrationId: referenceId, sessionId }: Pick<Subscribable, 'registrationId' | 'sessionId'>,
   { client, registrationId, streamId, channel }: SubscriptionLink,
   joinPosition: number,
-  { counters }: ConductorServices,
+  { counters }: StreamServices,
 ): AtomicCounter {
   const identity = { registrationId, sessionId, streamId, channel, joinPosition, referenceId };
   const position = newSubscriberPosition(counters, client.clientId, identity);
@@ -60,7 +56,7 @@ export function linkAt(
   position: AtomicCounter,
   stream: Subscribable,
   link: SubscriptionLink,
-  services: ConductorServices,
+  services: StreamServices,
 ): void {
   link.link(stream, position);
   stream.addSubscriber(link, position);
@@ -68,20 +64,20 @@ export function linkAt(
 }
 
 /** Tells all subscriptions of the stream that it has ended. They stay linked, so that they can read the rest. */
-export function notifyAllUnavailable(stream: Subscribable, services: ConductorServices): void {
+export function notifyAllUnavailable(stream: Subscribable, services: StreamServices): void {
   for (const link of linksOf(stream, services)) {
     notifyUnavailable(stream, link, services);
   }
 }
 
 /** @source aeron-driver/DriverConductor (unlinkIpcSubscriptions, cleanupImage) */
-export function unlinkSubscriptions(stream: Subscribable, services: ConductorServices): void {
+export function unlinkSubscriptions(stream: Subscribable, services: StreamServices): void {
   for (const link of linksOf(stream, services)) {
     link.unlink(stream);
   }
 }
 
-export function linksOf(stream: Subscribable, { subscriptionLinks }: ConductorServices): readonly SubscriptionLink[] {
+export function linksOf(stream: Subscribable, { subscriptionLinks }: StreamServices): readonly SubscriptionLink[] {
   return subscriptionLinks.items.filter((link) => link.isLinked(stream));
 }
 
@@ -90,7 +86,7 @@ export function notifyAvailable(
   position: AtomicCounter,
   stream: Subscribable,
   link: SubscriptionLink,
-  { clientProxy }: ConductorServices,
+  { clientProxy }: StreamServices,
 ): void {
   clientProxy.send('ON_AVAILABLE_IMAGE', {
     correlationId: stream.registrationId,
@@ -107,7 +103,7 @@ export function notifyAvailable(
 export function notifyUnavailable(
   { registrationId: correlationId }: Subscribable,
   { registrationId: subscriptionRegistrationId, streamId, channel }: SubscriptionLink,
-  { clientProxy }: ConductorServices,
+  { clientProxy }: StreamServices,
 ): void {
   clientProxy.send('ON_UNAVAILABLE_IMAGE', { correlationId, subscriptionRegistrationId, streamId, channel });
 }

@@ -17,7 +17,6 @@ import { type AtomicCounter, StateMachine, type Transitions, toError } from '@ae
 import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { closeEach } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
@@ -26,6 +25,7 @@ import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { TrackedStream } from './stream-list.ts';
+import type { StreamServices } from './stream-services.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import { StreamTopics } from './stream-topics.ts';
 
@@ -67,7 +67,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly publisherLimitCounterId: number;
   readonly sourceIdentity = 'aeron:ipc';
   idlePasses = 0;
-  protected readonly services: ConductorServices;
+  protected readonly services: StreamServices;
   protected readonly flow: Flow;
   protected readonly subscribers: StreamSubscribers;
   protected readonly blockedCheck: BlockedPublisherCheck;
@@ -81,7 +81,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   #silentCount = 0;
   #isConnected = false;
 
-  constructor(fields: PublicationFields, flow: Flow, services: ConductorServices) {
+  constructor(fields: PublicationFields, flow: Flow, services: StreamServices) {
     const { registrationId, params, log } = fields;
     const { config, clock } = services;
     this.registrationId = registrationId;

@@ -6,10 +6,10 @@
 
 import type { AtomicCounter } from '@aeron/core/internal';
 import { closeEach } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
 import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
+import type { StreamServices } from './stream-services.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
 import { UntetheredSubscriptions } from './untethered-subscriptions.ts';
 
@@ -17,14 +17,14 @@ import { UntetheredSubscriptions } from './untethered-subscriptions.ts';
 export class StreamSubscribers {
   readonly #stream: Subscribable;
   readonly #flow: SubscribedFlow;
-  readonly #services: ConductorServices;
+  readonly #services: StreamServices;
   readonly #timeouts: UntetheredTimeouts;
   readonly #untethered: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
   /** Includes resting subscribers, which flow control ignores. */
   readonly #positions = new Set<AtomicCounter>();
 
   /** @param timeouts apply to untethered subscriptions whose URI does not set them. */
-  constructor(stream: Subscribable, flow: SubscribedFlow, timeouts: UntetheredTimeouts, services: ConductorServices) {
+  constructor(stream: Subscribable, flow: SubscribedFlow, timeouts: UntetheredTimeouts, services: StreamServices) {
     this.#stream = stream;
     this.#flow = flow;
     this.#services = services;

@@ -9,7 +9,8 @@ import { AeronError } from '../../../errors/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
-import { type NativeMemory, nativeMemory } from './native-memory.ts';
+import type { NativeMemory } from './memory-calls.ts';
+import { nativeMemory } from './native-memory.ts';
 
 interface Region {
   readonly native: NativeMemory;

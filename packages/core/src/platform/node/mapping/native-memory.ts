@@ -5,32 +5,7 @@
  */
 import { bindKoffi } from '../bind-koffi.ts';
 import { win32 } from '../win32.ts';
-
-/** Functions of the C library. Addresses are bigints. Failures are returned, not thrown. */
-export interface NativeMemory {
-  /** @returns the address; undefined if it failed, see `errorCode`. */
-  map(length: number, access: { readonly isWritable: boolean }, descriptor: number, offset: number): bigint | undefined;
-  unmap(address: bigint, length: number): boolean;
-  /**
-   * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the memory stay valid, but read
-   * zeros.
-   *
-   * @param memory address or buffer of the mapping.
-   * @returns false if the platform can't do that.
-   */
-  release(memory: bigint | Buffer, length: number): boolean;
-  sync(address: bigint, length: number): boolean;
-  /**
-   * Reserves disk space for the first `length` bytes of the file, and extends a shorter file.
-   *
-   * @returns undefined on success, else the code of the failure (`ENOSPC`) or `unsupported`.
-   */
-  reserve(descriptor: number, length: number): string | undefined;
-  view(address: bigint, length: number): ArrayBuffer;
-  pageSize(): number;
-  /** Name of the last error (`EINVAL`). Call it directly after the function that failed. */
-  errorCode(): string;
-}
+import type { NativeMemory } from './memory-calls.ts';
 
 /** Values of mmap(2) that are the same on all platforms. */
 const PROTECTION_READ = 1;

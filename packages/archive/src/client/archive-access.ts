@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An `ArchiveClient` as its parts see it: the operations of the archive, and the connection of the moment. */
+import type { EventEmitter } from 'node:events';
+import type { Aeron } from '@aeron/client';
+import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations.ts';
+import type { ArchiveClientConfig } from './config/archive-client-options.ts';
+import type { ArchiveSession } from './control/archive-session.ts';
+import type { RecordingDescriptor } from './recording-descriptor.ts';
+
+/** Which recordings to find. What is left out does not matter. */
+export interface RecordingFilter extends ArchiveWaitOptions {
+  readonly fromRecordingId?: number | undefined;
+  readonly streamId?: number | undefined;
+  /** A text that the channel contains. */
+  readonly channel?: string | undefined;
+  readonly sessionId?: number | undefined;
+}
+
+export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof EventEmitter> {
+  readonly config: ArchiveClientConfig;
+  /** It is another one after the media driver was restarted. */
+  readonly aeron: Aeron;
+  /** Undefined while there is no connection. */
+  readonly session: ArchiveSession | undefined;
+  readonly isConnected: boolean;
+  readonly isClosed: boolean;
+  recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
+  /** @returns work count. */
+  poll(): number;
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Damage that an archive has found in a recording. */
+import type { RecordingDamageFlyweight } from '@aeron/codecs/archive';
+
+/** Confirmed data that is not intact any more. It is reported until it is truncated or purged. */
+export interface RecordingDamage {
+  /** The damaged recording. */
+  readonly recordingId: number;
+  /** The first frame that is known to be damaged. */
+  readonly intactPosition: number;
+  /** Nothing beyond it was ever confirmed. -1 if that is unknown. */
+  readonly confirmedPosition: number;
+  /** What is wrong, for people. */
+  readonly reason: string;
+}
+
+export function damageOf({
+  recordingId,
+  intactPosition,
+  confirmedPosition,
+  reason,
+}: RecordingDamageFlyweight): RecordingDamage {
+  return { recordingId, intactPosition, confirmedPosition, reason };
+}

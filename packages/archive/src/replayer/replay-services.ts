@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the replays of one replayer share. */
+import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile, WatchSet } from '@aeron/core/internal';
+import type { Checksum } from '../checksum/checksum.ts';
+import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import type { FileIoCounters } from '../status/file-io-counters.ts';
+
+/** What all replays share. */
+export interface ReplayServices {
+  readonly files: Files;
+  readonly mapper: FileMapper;
+  readonly clock: Clock;
+  readonly counters: CountersReader;
+  readonly wakeFile?: WakeFile | undefined;
+  readonly watches?: WatchSet | undefined;
+  readonly fileIo?: FileIoCounters;
+  readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
+  /** Room for a frame header. */
+  readonly header: AtomicBuffer;
+  /** Verifies each frame, if given. */
+  readonly checksum?: Checksum | undefined;
+}

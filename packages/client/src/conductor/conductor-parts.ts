@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The conductor as the classes around it see it: the services that they share. */
+
+import type { DriverVersions } from '@aeron/codecs/internal';
+import type { CountersReader } from '@aeron/core';
+import type { ClientConfig } from '../config/client-options.ts';
+import type { Poller } from '../waiting/poller.ts';
+import type { Callbacks } from './callbacks.ts';
+import type { DriverCommands } from './driver-commands.ts';
+import type { DriverProxy } from './driver-proxy.ts';
+import type { LogBuffersRegistry } from './log-buffers-registry.ts';
+import type { ResourceMap } from './resource-map.ts';
+
+export interface ConductorParts {
+  readonly config: ClientConfig;
+  readonly proxy: DriverProxy;
+  readonly poller: Poller;
+  readonly counters: CountersReader;
+  readonly driverVersions: DriverVersions;
+  readonly callbacks: Callbacks;
+  readonly commands: DriverCommands;
+  readonly resources: ResourceMap;
+  readonly logs: LogBuffersRegistry;
+  /** Runs one duty cycle, unless one is running. @returns work count. */
+  service(): number;
+  /** Closes the client because of an error. */
+  terminate(reason: Error): void;
+}

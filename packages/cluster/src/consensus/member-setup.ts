@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the rules of a member begin with: its settings, and the state from its disk. */
+import type { LogTerm } from './log-terms.ts';
+
+/** Times are in milliseconds of a monotonic clock. */
+export interface ConsensusSettings {
+  readonly memberId: number;
+  /** Of all members, this one included. */
+  readonly memberIds: readonly number[];
+  /** The only member that may lead, or -1. */
+  readonly appointedLeaderId: number;
+  readonly startupCanvassTimeoutMs: number;
+  /** Takes its place if the member has a log, and knows of no peer of the reference. */
+  readonly restartCanvassTimeoutMs?: number;
+  readonly electionTimeoutMs: number;
+  readonly electionStatusIntervalMs: number;
+  readonly leaderHeartbeatTimeoutMs: number;
+  /** Among our own members, a leader is given up this early while nothing is slow. Unset: the timeout is fixed. */
+  readonly shortestLeaderTimeoutMs?: number;
+  readonly leaderHeartbeatIntervalMs: number;
+  readonly terminationTimeoutMs: number;
+  /** How long the services may take to join a log. */
+  readonly serviceJoinTimeoutMs: number;
+  /** Distance to the live log at which a follower that catches up joins it, in bytes. */
+  readonly liveLogWindow: number;
+  /** Random number from 0 to below 1. */
+  readonly random: () => number;
+}
+
+/** What a member finds on its disk when it starts; see `planRecovery`. */
+export interface RecoveredState {
+  /** Highest term for which the member has voted or stood. */
+  readonly candidateTermId: number;
+  readonly terms: readonly LogTerm[];
+  /** End of the recording of the log. */
+  readonly appendPosition: number;
+  /** Position of the snapshot that the services have loaded, or 0. Only up to there the log is known to be committed. */
+  readonly commitPosition: number;
+  /** The member has lost its disk, and has not completed an election since. Its log may lack entries that it once confirmed. */
+  readonly isRejoining?: boolean;
+  /** The member has already waited for the members that are silent. */
+  readonly hasAwaitedMembers?: boolean;
+}

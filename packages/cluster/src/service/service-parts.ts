@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The parts of a running service. */
+import type { ArchiveClientConfig } from '@aeron/archive';
+import type { Aeron } from '@aeron/client';
+import type { Clock, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
+import type { Readiness } from '../status/readiness.ts';
+import type { Cluster } from './cluster.ts';
+import type { ClusteredService } from './clustered-service.ts';
+import type { ContainerConfig } from './config/container-config.ts';
+import type { LogEntries } from './log/log-entries.ts';
+import type { LogReader } from './log/log-reader.ts';
+import type { LogState } from './log-state.ts';
+import type { ModuleLink } from './module-link.ts';
+import type { ModuleRequests } from './module-requests.ts';
+import type { ServiceTap } from './observe/service-tap.ts';
+import type { ServiceCallbacks } from './service-callbacks.ts';
+import type { ClientSessions } from './sessions/client-sessions.ts';
+
+export interface ServiceParts {
+  readonly aeron: Aeron;
+  readonly clock: Clock;
+  readonly config: ContainerConfig;
+  readonly archiveConfig: ArchiveClientConfig;
+  readonly service: ClusteredService;
+  readonly cluster: Cluster;
+  readonly callbacks: ServiceCallbacks;
+  readonly tap: ServiceTap;
+  readonly state: LogState;
+  readonly sessions: ClientSessions;
+  readonly link: ModuleLink;
+  readonly requests: ModuleRequests;
+  readonly entries: LogEntries;
+  readonly reader: LogReader;
+  readonly readiness: Readiness;
+  /** Show in counters how long duty cycles and snapshots take. */
+  readonly cycleTracker: DutyCycleTracker;
+  readonly snapshotTracker: DutyCycleTracker;
+  readonly onError: ErrorHandler;
+  /** Tells tools which member the service belongs to. */
+  readonly onMember: (memberId: number) => void;
+}

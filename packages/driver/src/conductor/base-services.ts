@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The services of the conductor that know no client, stream or endpoint: the driver's resources, the other agents, and the timer.
+ * The records take these, so they do not depend on the lists that hold them. Conductor only.
+ */
+import type { SystemCounterName } from '@aeron/codecs/internal';
+import {
+  AgentOutbox,
+  CachedClock,
+  type CountersManager,
+  type ErrorHandler,
+  namedTopic,
+  threadWatches,
+  type WatchSet,
+} from '@aeron/core/internal';
+import type { ReceiverCommand, SenderCommand } from '../agents/agent-commands.ts';
+import type { DriverQueues } from '../agents/driver-queues.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import type { DriverResources } from '../driver-resources.ts';
+import type { DriverEvents } from '../events/driver-events.ts';
+import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
+import { StateSlots } from '../shared-state/state-table.ts';
+import { ClientProxy } from './client-proxy.ts';
+
+const MIN_TICK_INTERVAL_NS = 1_000_000;
+
+export class BaseServices {
+  readonly resources: DriverResources;
+  readonly config: DriverConfig;
+  readonly counters: CountersManager;
+  readonly events: DriverEvents;
+  readonly onError: ErrorHandler;
+  /** Updated once per duty cycle. */
+  readonly clock = new CachedClock();
+
+  /** What wakes the conductor's thread. */
+  readonly watches: WatchSet | undefined;
+  readonly clientProxy: ClientProxy;
+  readonly sender: AgentOutbox<SenderCommand>;
+  readonly receiver: AgentOutbox<ReceiverCommand>;
+  readonly natives: NativeResourceProxy;
+
+  readonly stateSlots: StateSlots;
+  /** When the next timer tick is due. */
+  nextTickNs = 0;
+  /** Whether `tickWithin` has moved that tick forward. */
+  isTickEarly = false;
+
+  constructor(resources: DriverResources, queues: DriverQueues) {
+    const { config, stateMemory, onError } = resources;
+    this.resources = resources;
+    this.config = config;
+    this.counters = resources.counters;
+    this.events = resources.events;
+    this.onError = onError;
+    this.clientProxy = new ClientProxy(resources.toClients, resources.events, namedTopic(resources.wakeFile, 'events'));
+    this.watches = threadWatches(resources.platform);
+    this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
+    this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
+    this.natives = new NativeResourceProxy(resources, queues);
+    this.stateSlots = new StateSlots(stateMemory);
+  }
+
+  /** Whether another agent has no room for commands. Then the conductor takes no client command, since it might need that agent. */
+  get isApplyingBackPressure(): boolean {
+    return (
+      this.natives.isApplyingBackPressure || this.sender.isApplyingBackPressure || this.receiver.isApplyingBackPressure
+    );
+  }
+
+  /** Limits the time until the next timer tick, for a timeout that is shorter than the timer interval. */
+  tickWithin(durationNs: number): void {
+    this.isTickEarly ||= durationNs < this.config.timerIntervalNs;
+    this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
+  }
+
+  /** An id that is unique in the driver and its clients. */
+  nextId(): number {
+    return this.resources.toDriver.nextCorrelationId();
+  }
+
+  randomInt32(): number {
+    return this.resources.platform.host.randomInt32();
+  }
+
+  /** Adds 1 to a system counter. */
+  increment(name: SystemCounterName): void {
+    this.resources.systemCounters.get(name).incrementRelease();
+  }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the name resolvers are created with. */
+
+import type { Clock, Datagrams, ErrorHandler, Names } from '@aeron/core/internal';
+import type { DriverEvents } from '../events/driver-events.ts';
+import type { NameResolver } from './name-resolver.ts';
+import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
+
+export interface NameResolverServices {
+  readonly clock: Clock;
+  readonly names: Names;
+  readonly datagrams: Pick<Datagrams, 'open'>;
+  readonly counters: CounterMemory;
+  readonly events: DriverEvents;
+  readonly onError: ErrorHandler;
+}
+
+export interface DriverNameResolverConfig {
+  readonly resolverName: string;
+  readonly resolverInterface: string;
+  readonly resolverBootstrapNeighbor: readonly string[];
+  readonly resolverNeighborTimeoutNs: number;
+  readonly resolverSelfResolutionIntervalNs: number;
+  readonly resolverNeighborResolutionIntervalNs: number;
+  readonly resolverBootstrapNeighborResolutionIntervalNs: number;
+  readonly mtuLength: number;
+  readonly socketSendBufferLength: number;
+  readonly socketReceiveBufferLength: number;
+}
+
+export interface DriverNameResolverServices extends NameResolverServices {
+  /** Resolves the names of hosts. */
+  readonly hosts: NameResolver;
+  readonly status: ResolverCounters;
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the parts of the sender share. Sender only. */
+import type { CachedClock } from '@aeron/core/internal';
+import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
+import type { DriverEvents } from '../events/driver-events.ts';
+import type { SenderCounters } from './sender-counters.ts';
+
+/** Services shared by the parts of the sender. */
+export interface SenderShared {
+  /** The time of this pass. */
+  readonly clock: CachedClock;
+  readonly counters: SenderCounters;
+  readonly outbox: ConductorOutbox;
+  readonly events: DriverEvents;
+}
