@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
+        os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest]
         node: [20, 22, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
@@ -23,6 +23,20 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
+
+  # Many other tests of `npm test` use signals or paths that only POSIX has.
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm start
+      - run: npm start -- cluster
+      - run: npm test -- conformance
 
   everything:
     runs-on: ubuntu-latest

@@ -175,7 +175,7 @@ export class CatalogFile {
     const newPath = writeReplacement(this.#files, this.#path, content.bytes);
     const file = this.#files.open(newPath, 'read-write');
     try {
-      this.#files.rename(newPath, this.#path);
+      this.#renameIntoPlace(newPath);
     } catch (error) {
       file.close();
       throw error;
@@ -186,6 +186,25 @@ export class CatalogFile {
     this.#content = content;
     if (content.capacity !== oldCapacity) {
       this.#onResize?.(oldCapacity, content.capacity);
+    }
+  }
+
+  /** Windows refuses to replace a file that is open. Elsewhere it stays open, so that a failure changes nothing. */
+  #renameIntoPlace(newPath: string): void {
+    try {
+      this.#files.rename(newPath, this.#path);
+      return;
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code !== 'EPERM') {
+        throw error;
+      }
+    }
+    this.#file.close();
+    try {
+      this.#files.rename(newPath, this.#path);
+    } catch (error) {
+      this.#file = this.#files.open(this.#path, 'read-write');
+      throw error;
     }
   }
 

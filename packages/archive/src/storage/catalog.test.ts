@@ -158,6 +158,21 @@ describe('a catalog', () => {
     expect(catalog.add(RECORDING).recordingId).toBe(1200);
   });
 
+  it('is compacted also where an open file can not be replaced, as on Windows', () => {
+    const catalog = open();
+    for (let id = 0; id < 1200; id++) {
+      catalog.add(RECORDING);
+    }
+    world.host('archive').disk.faults.failNext({ operation: 'rename' }, 'EPERM');
+    for (let id = 0; id < 700; id++) {
+      catalog.update(id, { state: RecordingState.DELETED });
+      catalog.compactIfWorthwhile();
+    }
+    catalog.close();
+    expect(world.host('archive').disk.faults.isPending).toBe(false);
+    expect(open().entries.length).toBeLessThan(700);
+  });
+
   it('may change while it is listed', () => {
     const catalog = open();
     for (let count = 0; count < 4; count++) {

@@ -136,9 +136,8 @@ async function runDevCluster({
   console.log(`ingress endpoints: ${cluster.ingressEndpoints}`);
   const revive = () => signal.aborted || cluster.revive();
   process.on('SIGUSR2', revive);
-  // Windows has no SIGUSR2 and no orderly SIGTERM, so a parent process can send 'revive' or 'close' instead.
-  process.on('message', (message) => (message === 'revive' ? revive() : message === 'close' && void cluster.close()));
-  process.channel?.unref(); // the channel to the parent must not keep this process alive
+  // Windows has no SIGUSR2, so a parent process can send 'revive' instead.
+  process.on('message', (message) => message === 'revive' && revive());
   signal.addEventListener('abort', () => void cluster.close());
   return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;
 }

@@ -74,7 +74,7 @@ export class DevCluster {
   /** Ends all nodes in order, or by force if that takes too long. */
   async close(): Promise<void> {
     for (const node of this.#nodes) {
-      node.kill('SIGTERM');
+      node.send('close', () => undefined); // fails only if the node is ending already
     }
     const timer = setTimeout(() => this.#nodes.forEach((node) => void node.kill('SIGKILL')), KILL_AFTER_MS);
     await this.ended;
@@ -112,7 +112,7 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
   );
   const [command = process.execPath, ...args] = program;
   const node = spawn(command, [...args, ...defines], {
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     // Ctrl-C must not reach the nodes: this process ends them, and a second signal would not let them end in order.
     detached: true,
     windowsHide: true,

@@ -2,6 +2,9 @@
 /** Changes of whole files that survive a power failure. */
 import type { FileSync, Files } from './ports.ts';
 
+/** Windows reports a missing permission as EPERM. */
+const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
+
 /** Replaces a file, and returns when that is on the disk. After a crash it has either its old or its new content. */
 export function replaceFile(files: Files, path: string, content: Uint8Array): void {
   files.rename(writeReplacement(files, path, content), path);
@@ -49,7 +52,7 @@ export function syncNamesAbove(files: Files, directory: string): void {
     try {
       files.syncDirectory(directory.slice(0, end) || '/');
     } catch (error) {
-      if ((error as { readonly code?: unknown }).code === 'EACCES') {
+      if (REFUSAL_CODES.has((error as { readonly code?: unknown }).code)) {
         return; // it belongs to somebody else, so it was there before
       }
       throw error;

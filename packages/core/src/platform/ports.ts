@@ -34,7 +34,7 @@ export interface OpenFile {
   readonly path: string;
   /** Bytes. */
   length(): number;
-  /** Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. */
+  /** Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows may not tell. */
   linkCount(): number;
   /**
    * Finds where the first part at or behind `position` begins that was never written, in units of the file system's blocks. After a
@@ -103,10 +103,14 @@ export interface Files {
   createDirectories(path: string): void;
   /** Names in the directory, sorted. */
   list(path: string): string[];
+  /** Windows refuses a file that a process maps, with EPERM. */
   deleteFile(path: string): void;
   /** Deletes a directory with everything in it. A no-op if it does not exist. */
   deleteTree(path: string): void;
-  /** Atomic within one file system: replaces `to` if that exists, and others see either the old or the new file. */
+  /**
+   * Atomic within one file system: replaces `to` if that exists, and others see either the old or the new file.
+   * Windows refuses to replace a file that is open, with EPERM.
+   */
   rename(from: string, to: string): void;
   /** Returns once the names in the directory are on the disk: files created, renamed and deleted in it. */
   syncDirectory(path: string): void;
@@ -125,7 +129,7 @@ export interface Files {
   usableSpace(path: string): number;
   /** Size of that file system in bytes, used or not. Infinity if it has no limit. */
   totalSpace(path: string): number;
-  /** Absolute path with symbolic links resolved as far as the path exists. */
+  /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
 }
 

@@ -18,6 +18,7 @@ export function toolSignalStatus(signalNumber: number): number {
 
 /**
  * The first signal aborts `stopping`, so that the program ends in order. The second one ends the process at once.
+ * Windows has no orderly SIGTERM, so a parent with a channel to this process can send the message 'close' instead.
  *
  * @param statusOf exit status by the number of the signal.
  */
@@ -32,6 +33,8 @@ export function stopOnSignals(stopping: AbortController, statusOf: (signalNumber
       stopping.abort();
     });
   }
+  process.on('message', (message) => message === 'close' && stopping.abort());
+  process.channel?.unref(); // the channel must not keep this process alive
 }
 
 /**

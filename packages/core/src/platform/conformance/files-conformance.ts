@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tests that every implementation of the files port must pass. */
 import type { OpenFile } from '../ports.ts';
-import { codeOf, eventually, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
+import { codeOf, eventually, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 
 /** Covers names, contents, open files, directories and error codes. */
 export function filesConformance(name: string, make: MakeSubject): void {
@@ -18,6 +18,10 @@ const BLOCK = 64 * 1024;
 
 function at({ directory }: Subject, name: string): string {
   return `${directory}/${name}`;
+}
+
+function belowFileCode(subject: Subject): string {
+  return isOnWindows(subject) ? 'ENOENT' : 'ENOTDIR';
 }
 
 function names(make: MakeSubject): void {
@@ -112,7 +116,7 @@ function contents(make: MakeSubject): void {
     expect(codeOf(() => files.open(at(subject, 'file'), 'create'))).toBe('EEXIST');
     expect(codeOf(() => files.list(at(subject, 'file')))).toBe('ENOTDIR');
     expect(codeOf(() => files.read(subject.directory))).toBe('EISDIR');
-    expect(codeOf(() => files.write(at(subject, 'file/below'), pattern(1)))).toBe('ENOTDIR');
+    expect(codeOf(() => files.write(at(subject, 'file/below'), pattern(1)))).toBe(belowFileCode(subject));
   });
 }
 
@@ -236,8 +240,16 @@ function openFiles(make: MakeSubject): void {
     ) as [OpenFile, OpenFile, OpenFile];
     expect([deleted, replaced, renamed].map((file) => file.linkCount())).toEqual([1, 1, 1]);
     files.deleteFile(at(subject, 'deleted'));
-    files.rename(at(subject, 'renamed'), at(subject, 'replaced'));
-    expect([deleted, replaced, renamed].map((file) => file.linkCount())).toEqual([0, 0, 1]);
+    const replace = () => files.rename(at(subject, 'renamed'), at(subject, 'replaced'));
+    if (isOnWindows(subject)) {
+      expect(codeOf(replace)).toBe('EPERM');
+      replaced.close();
+      replace();
+    } else {
+      replace();
+      expect([deleted.linkCount(), replaced.linkCount()]).toEqual([0, 0]);
+    }
+    expect(renamed.linkCount()).toBe(1);
     for (const file of [deleted, replaced, renamed]) {
       file.close();
     }
@@ -291,7 +303,7 @@ function directories(make: MakeSubject): void {
     expect(files.kind(at(subject, 'a/b/c'))).toBe('directory');
     files.write(at(subject, 'file'), pattern(1));
     expect(codeOf(() => files.createDirectories(at(subject, 'file')))).toBe('EEXIST');
-    expect(codeOf(() => files.createDirectories(at(subject, 'file/below')))).toBe('ENOTDIR');
+    expect(codeOf(() => files.createDirectories(at(subject, 'file/below')))).toBe(belowFileCode(subject));
   });
 
   test('lists the names of one directory in order', (subject) => {

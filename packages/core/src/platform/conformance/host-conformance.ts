@@ -44,7 +44,8 @@ export function hostConformance(name: string, make: MakeSubject): void {
       expect(host.userName).not.toBe('');
       expect(host.bootId).not.toBe('');
       expect(files.kind(host.temporaryDirectory)).toBe('directory');
-      expect(files.kind('/dev/shm') === 'directory').toBe(host.hasSharedMemoryDirectory);
+      const isLinux = host.operatingSystem === 'linux';
+      expect(host.hasSharedMemoryDirectory).toBe(isLinux && files.kind('/dev/shm') === 'directory');
     });
   });
 }

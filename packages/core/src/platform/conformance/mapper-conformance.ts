@@ -2,7 +2,7 @@
 /** Requirements for every implementation of the mapping port. */
 import { SeededRandom } from '../../testing/seeded-random.ts';
 import type { MapOptions, MappedFile } from '../ports.ts';
-import { codeOf, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
+import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 
 const PAGES = 4;
 
@@ -223,6 +223,10 @@ function unmapping(make: MakeSubject): void {
   test('a mapping remains after its file is deleted, and is independent of a new file of that name', (subject) => {
     const { mapper, files } = subject.platform;
     const old = bytesOf(create(subject));
+    if (isOnWindows(subject)) {
+      expect(codeOf(() => files.deleteFile(pathOf(subject)))).toBe('EPERM');
+      return;
+    }
     files.deleteFile(pathOf(subject));
     const fresh = bytesOf(create(subject));
     old[0] = 1;

@@ -8,6 +8,7 @@ import type { DatagramTransportName } from '../node/datagram/choose-transport.ts
 import { type ChooseMapperOptions, chooseMapper } from '../node/mapping/choose-mapper.ts';
 import { loadMmapIo } from '../node/mapping/mmap-io-mapper.ts';
 import { nodePlatform } from '../node/node-platform.ts';
+import type { FileMapper, MappedFile } from '../ports.ts';
 import { clockConformance, schedulerConformance } from './clock-conformance.ts';
 import { datagramsConformance } from './datagrams-conformance.ts';
 import { diagnosticsConformance } from './diagnostics-conformance.ts';
@@ -27,11 +28,25 @@ function nodeSubject(
 ): MakeSubject {
   return () => {
     const directory = mkdtempSync(join(parent, 'aeron-conformance-'));
+    const platform = nodePlatform({ mapping, datagrams: { transport } });
+    // Windows deletes no file that is still mapped.
+    const mappings: MappedFile[] = [];
+    const kept = (mapped: MappedFile) => mappings[mappings.push(mapped) - 1] as MappedFile;
+    const mapper: FileMapper = {
+      name: platform.mapper.name,
+      map: (...args) => kept(platform.mapper.map(...args)),
+      create: (...args) => kept(platform.mapper.create(...args)),
+    };
     return {
-      platform: nodePlatform({ mapping, datagrams: { transport } }),
+      platform: { ...platform, mapper },
       directory,
       pass: () => delay(1),
-      dispose: () => rmSync(directory, { recursive: true, force: true }),
+      dispose: () => {
+        for (const mapped of mappings) {
+          mapped.unmap();
+        }
+        rmSync(directory, { recursive: true, force: true });
+      },
     };
   };
 }

@@ -47,6 +47,11 @@ export function withSubject(
   };
 }
 
+/** The ports say where Windows differs. */
+export function isOnWindows({ platform }: Subject): boolean {
+  return platform.host.operatingSystem === 'win32';
+}
+
 /** The `code` of the error that the call throws; undefined when it returns. */
 export function codeOf(call: () => unknown): unknown {
   try {

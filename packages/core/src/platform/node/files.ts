@@ -84,10 +84,7 @@ export class NodeFiles implements Files {
   }
 
   startDirectorySync(name: string): FileSync {
-    if (process.platform === 'win32') {
-      return { state: 'done', error: undefined };
-    }
-    const descriptor = fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
+    const descriptor = openDirectory(name);
     try {
       return this.#syncs.start(descriptor, true);
     } finally {
@@ -96,10 +93,7 @@ export class NodeFiles implements Files {
   }
 
   syncDirectory(name: string): void {
-    if (process.platform === 'win32') {
-      return; // Windows has no such call: NTFS writes names to its journal
-    }
-    const descriptor = fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
+    const descriptor = openDirectory(name);
     try {
       fs.fsyncSync(descriptor);
     } finally {
@@ -137,8 +131,17 @@ export class NodeFiles implements Files {
   canonical(name: string): string {
     const absolute = path.resolve(name);
     const existing = nearestExisting(absolute);
-    return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute));
+    return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute)).replaceAll(path.sep, '/');
   }
+}
+
+/** @returns a descriptor that can be synced. */
+function openDirectory(name: string): number {
+  if (process.platform !== 'win32') {
+    return fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
+  }
+  fs.opendirSync(name).closeSync(); // in place of O_DIRECTORY
+  return fs.openSync(name, 'r+'); // Windows flushes only what is open for writing
 }
 
 function statsOf(name: string): fs.Stats | undefined {

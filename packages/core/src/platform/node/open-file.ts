@@ -13,6 +13,7 @@ export class NodeOpenFile implements OpenFile {
   readonly path: string;
   readonly #syncs: BackgroundSyncs;
   #descriptor: number;
+  #isLocked = false;
 
   constructor(path: string, descriptor: number, syncs: BackgroundSyncs) {
     this.path = path;
@@ -76,13 +77,16 @@ export class NodeOpenFile implements OpenFile {
   }
 
   tryLock(): 'locked' | 'busy' | 'unsupported' {
-    return tryLock(this.#descriptor);
+    const result = this.#isLocked ? 'locked' : tryLock(this.#descriptor); // Windows refuses a lock even to its holder
+    this.#isLocked = result === 'locked';
+    return result;
   }
 
   close(): void {
     if (this.#descriptor >= 0) {
       const descriptor = this.#descriptor;
       this.#descriptor = -1; // a second close could close another file with the same number
+      this.#isLocked = false;
       this.#syncs.close(descriptor);
     }
   }

@@ -4,6 +4,7 @@
  * `poll`. The socket does not keep the process alive.
  */
 import { createSocket, type Socket } from 'node:dgram';
+import { SocketAddress as NetAddress } from 'node:net';
 import {
   type DatagramHandler,
   type DatagramOptions,
@@ -30,6 +31,12 @@ export interface DgramLimits {
 const PORT_TRIES = 4; // another process can take the port before it is bound
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
+/**
+ * On Windows, Node stops reading a socket for good after most errors. A connected socket gets one whenever its peer does not listen yet. So
+ * there the socket stays unconnected: it names its target in each send, and drops the datagrams of others.
+ */
+const CAN_CONNECT = process.platform !== 'win32';
+
 type LookupCallback = (error: Error | null, address: string, family: number) => void;
 
 /**
@@ -55,6 +62,8 @@ export class DgramSocket implements DatagramSocket {
   readonly #payloadLengthMax: number;
   #target: SocketAddress | undefined;
   #isConnected = false;
+  /** In place of a connection: the target, with its address written as dgram reports sources. */
+  #peer: SocketAddress | undefined = undefined;
   #lateError: Error | undefined = undefined;
   #isRefused = false;
   #onBindFailed: (() => void) | undefined = undefined;
@@ -129,7 +138,9 @@ export class DgramSocket implements DatagramSocket {
   }
 
   #sendSlot(content: Uint8Array, completion: Completion, target: SocketAddress | undefined): void {
-    if (this.#isConnected) {
+    if (this.#peer !== undefined) {
+      this.#socket.send(content, this.#peer.port, this.#peer.address, completion);
+    } else if (this.#isConnected) {
       this.#socket.send(content, completion);
     } else if (target === undefined) {
       throw new Error('a socket that is not connected needs a target address');
@@ -220,24 +231,33 @@ export class DgramSocket implements DatagramSocket {
     if (target === undefined) {
       return;
     }
+    if (!CAN_CONNECT) {
+      this.#peer = asReported(target);
+      this.#onConnected(target, undefined);
+      return;
+    }
     if (this.#isConnected) {
       this.#isConnected = false;
       this.#socket.disconnect();
     }
-    this.#socket.connect(target.port, target.address, (error?: Error | null) => {
-      if (this.state === 'closed') {
-        return;
-      }
-      this.#isConnected = error === undefined || error === null;
-      if (this.state === 'opening') {
-        this.#isConnected ? this.#finishOpening() : this.#fail(error as Error);
-      } else if (this.#target !== target) {
-        this.#connect();
-      } else {
-        this.isReconnecting = false;
-        this.reconnectError = error ?? undefined;
-      }
-    });
+    this.#socket.connect(target.port, target.address, (error?: Error | null) =>
+      this.#onConnected(target, error ?? undefined),
+    );
+  }
+
+  #onConnected(target: SocketAddress, error: Error | undefined): void {
+    if (this.state === 'closed') {
+      return;
+    }
+    this.#isConnected = error === undefined;
+    if (this.state === 'opening') {
+      error === undefined ? this.#finishOpening() : this.#fail(error);
+    } else if (this.#target !== target) {
+      this.#connect();
+    } else {
+      this.isReconnecting = false;
+      this.reconnectError = error;
+    }
   }
 
   #finishOpening(): void {
@@ -269,6 +289,9 @@ export class DgramSocket implements DatagramSocket {
   }
 
   #onDatagram(datagram: Uint8Array, address: string, port: number): void {
+    if (this.#peer !== undefined && (port !== this.#peer.port || address !== this.#peer.address)) {
+      return;
+    }
     const wasEmpty = this.#ring.count === 0;
     if (!this.#ring.push(datagram, address, port)) {
       this.droppedCount++;
@@ -302,6 +325,15 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
   // Linux refuses an interface-local or link-local group without its interface.
   const scope = scoped(multicast).split('%')[1];
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
+}
+
+/** An IPv6 address can be written in several ways. */
+function asReported(target: SocketAddress): SocketAddress {
+  if (target.family === 'IPv4') {
+    return target;
+  }
+  const [address, ...scope] = target.address.split('%');
+  return { ...target, address: [new NetAddress({ address, family: 'ipv6' }).address, ...scope].join('%') };
 }
 
 function scoped(multicast: { readonly interfaceAddress: string; readonly interfaceName?: string }): string {
