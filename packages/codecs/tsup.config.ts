@@ -8,8 +8,6 @@ export default defineConfig(
     internal: 'src/internal.ts',
     archive: 'src/archive.ts',
     cluster: 'src/cluster.ts',
-    findings: 'src/findings.ts',
-    observe: 'src/observe.ts',
     sbe: 'src/sbe.ts',
   }),
 );

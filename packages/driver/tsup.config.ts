@@ -6,6 +6,8 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
+    findings: 'src/findings.ts',
+    observe: 'src/observe.ts',
     // Beside the index: the entries of threads are found in the folder of who starts them.
     'driver-thread': 'src/bin/driver-thread.ts',
     'agent-thread': 'src/bin/agent-thread.ts',

@@ -6,7 +6,7 @@ import * as archive from '@aeron/codecs/archive';
 import * as cluster from '@aeron/codecs/cluster';
 import type { SbeFlyweight, SbeMessageRow, SbeSchema } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
-import * as extensions from '../../packages/codecs/src/archive/extensions.layout.ts';
+import * as extensions from '../../tools/codegen/tables/archive/extensions.layout.ts';
 
 type Value = number | bigint | boolean | string | Uint8Array | readonly Fields[];
 type Fields = { readonly [name: string]: Value };

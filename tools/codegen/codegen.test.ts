@@ -27,7 +27,7 @@ describe('generated code', () => {
 
   it('has a table for every layout file', () => {
     const tables = TABLES.map(({ folder, table }) => `${folder}/${table}`);
-    const source = join(root, 'packages/codecs/src');
+    const source = join(root, 'tools/codegen/tables');
     const found = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((path) =>
       path.endsWith('.layout.ts'),
     );

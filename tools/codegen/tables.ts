@@ -1,31 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The layout tables there are. A new table is one import and one row here. */
-import * as archiveCommon from '../../packages/codecs/src/archive/common.layout.ts';
-import * as archiveExtensions from '../../packages/codecs/src/archive/extensions.layout.ts';
-import * as archiveReplication from '../../packages/codecs/src/archive/replication.layout.ts';
-import * as archiveRequests from '../../packages/codecs/src/archive/requests.layout.ts';
-import * as archiveResponses from '../../packages/codecs/src/archive/responses.layout.ts';
-import * as archiveStorage from '../../packages/codecs/src/archive/storage.layout.ts';
-import * as clusterBackup from '../../packages/codecs/src/cluster/backup.layout.ts';
-import * as clusterCommon from '../../packages/codecs/src/cluster/common.layout.ts';
-import * as clusterConsensus from '../../packages/codecs/src/cluster/consensus.layout.ts';
-import * as clusterDigest from '../../packages/codecs/src/cluster/digest.layout.ts';
-import * as clusterFiles from '../../packages/codecs/src/cluster/files.layout.ts';
-import * as clusterLog from '../../packages/codecs/src/cluster/log.layout.ts';
-import * as clusterOwn from '../../packages/codecs/src/cluster/own.layout.ts';
-import * as clusterQuery from '../../packages/codecs/src/cluster/query.layout.ts';
-import * as clusterRetired from '../../packages/codecs/src/cluster/retired.layout.ts';
-import * as clusterService from '../../packages/codecs/src/cluster/service.layout.ts';
-import * as clusterSession from '../../packages/codecs/src/cluster/session.layout.ts';
-import * as clusterSnapshot from '../../packages/codecs/src/cluster/snapshot.layout.ts';
-import * as cnc from '../../packages/codecs/src/cnc/cnc.layout.ts';
-import * as lossReport from '../../packages/codecs/src/cnc/loss-report.layout.ts';
-import * as commands from '../../packages/codecs/src/command/commands.layout.ts';
-import * as events from '../../packages/codecs/src/command/events.layout.ts';
-import * as logbuffer from '../../packages/codecs/src/logbuffer/log-metadata.layout.ts';
-import * as frames from '../../packages/codecs/src/protocol/frames.layout.ts';
-import * as keys from '../../packages/codecs/src/status/counter-keys.layout.ts';
+
 import type { TableSource } from './generate.ts';
+import * as archiveCommon from './tables/archive/common.layout.ts';
+import * as archiveExtensions from './tables/archive/extensions.layout.ts';
+import * as archiveReplication from './tables/archive/replication.layout.ts';
+import * as archiveRequests from './tables/archive/requests.layout.ts';
+import * as archiveResponses from './tables/archive/responses.layout.ts';
+import * as archiveStorage from './tables/archive/storage.layout.ts';
+import * as clusterBackup from './tables/cluster/backup.layout.ts';
+import * as clusterCommon from './tables/cluster/common.layout.ts';
+import * as clusterConsensus from './tables/cluster/consensus.layout.ts';
+import * as clusterDigest from './tables/cluster/digest.layout.ts';
+import * as clusterFiles from './tables/cluster/files.layout.ts';
+import * as clusterLog from './tables/cluster/log.layout.ts';
+import * as clusterOwn from './tables/cluster/own.layout.ts';
+import * as clusterQuery from './tables/cluster/query.layout.ts';
+import * as clusterRetired from './tables/cluster/retired.layout.ts';
+import * as clusterService from './tables/cluster/service.layout.ts';
+import * as clusterSession from './tables/cluster/session.layout.ts';
+import * as clusterSnapshot from './tables/cluster/snapshot.layout.ts';
+import * as cnc from './tables/cnc/cnc.layout.ts';
+import * as lossReport from './tables/cnc/loss-report.layout.ts';
+import * as commands from './tables/command/commands.layout.ts';
+import * as events from './tables/command/events.layout.ts';
+import * as logbuffer from './tables/logbuffer/log-metadata.layout.ts';
+import * as frames from './tables/protocol/frames.layout.ts';
+import * as keys from './tables/status/counter-keys.layout.ts';
 
 export const TABLES: readonly TableSource[] = [
   { folder: 'archive', table: 'common.layout.ts', exports: archiveCommon },

@@ -8,7 +8,6 @@ import {
   type ArchiveCounterKeyKind,
   type ArchiveCounterRow,
 } from '../../packages/codecs/src/status/archive-counters.ts';
-import * as keyLayouts from '../../packages/codecs/src/status/counter-keys.layout.ts';
 import type { CounterKind, CounterUnit } from '../../packages/codecs/src/status/counter-kinds.ts';
 import {
   COUNTER_TYPE_RANGES,
@@ -25,6 +24,7 @@ import { NAME_ENTRY_COUNTER } from '../../packages/driver/src/naming/resolver-co
 import { DATAGRAM_TRANSPORT_COUNTER } from '../../packages/driver/src/status/datagram-transport-counter.ts';
 import { diagram } from '../codegen/diagram.ts';
 import type { MessageLayout } from '../codegen/model.ts';
+import * as keyLayouts from '../codegen/tables/status/counter-keys.layout.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Counters

@@ -8,7 +8,7 @@ import {
   type DriverState,
   driverText,
   durationText,
-} from '@aeron/codecs/findings';
+} from '@aeron/driver/findings';
 import { Card, channelText, Empty, Facts, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';

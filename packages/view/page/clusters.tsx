@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of clusters: members, their timeline, and sessions. */
-import { type DriverState, driverText, type MemberState, memberText } from '@aeron/codecs/findings';
+import { type DriverState, driverText, type MemberState, memberText } from '@aeron/driver/findings';
 import { useContext } from 'preact/hooks';
 import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
 import { Card, clockText, Empty, Facts, percent, rateText, Table, useFirst } from './parts.tsx';

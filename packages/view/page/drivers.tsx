@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of drivers: network, loss, memory, duty cycles and errors. */
-import { bytesText, type DriverState, driverText, durationText } from '@aeron/codecs/findings';
+import { bytesText, type DriverState, driverText, durationText } from '@aeron/driver/findings';
 import { Card, Facts, frequencyText, numberText, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';

@@ -14,6 +14,9 @@ const DOORS = new Set(PACKAGES.flatMap(({ folder, doors }) => doors.map((door) =
 /** Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included. */
 const LAUNCHER = /^packages\/[a-z]+\/src\/(bin|launcher|testing)\//;
 
+/** Entries of the driver that only read files, and so work with any driver. */
+const OBSERVING_DOORS = new Set(['observe', 'findings']);
+
 /** Code that only tests use. */
 const TEST_SUPPORT = /\/testing\//;
 
@@ -75,7 +78,7 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     if (sister[2]?.startsWith('testing/') && !TEST_SUPPORT.test(file.path)) {
       return `only tests import test support: ${specifier}`;
     }
-    if (sister[1] === 'driver' && !LAUNCHER.test(file.path)) {
+    if (sister[1] === 'driver' && !OBSERVING_DOORS.has(sister[2] ?? '') && !LAUNCHER.test(file.path)) {
       return `only launchers import the driver: ${specifier}`;
     }
     const allowed = ALLOWED.get(owner) ?? [];
@@ -88,6 +91,9 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
       return `relative imports name the file with .ts: ${specifier}`;
     }
     const target = posix.join(posix.dirname(file.path), specifier);
+    if (!file.isTest && !target.startsWith(`packages/${owner}/`)) {
+      return `a relative import must stay in its package: ${specifier}`;
+    }
     return DOORS.has(target) && !DOORS.has(file.path) ? `import the file itself, not the door ${specifier}` : undefined;
   }
   if (HARMLESS_MODULES.has(specifier) || file.isTest || MAY_TOUCH_SYSTEM.some((allowed) => allowed.test(file.path))) {

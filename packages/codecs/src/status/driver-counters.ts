@@ -6,7 +6,7 @@
 
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
-/** Layout of the key: see counter-keys.layout.ts. `empty` and `index` belong to the name resolver. */
+/** Layout of the key: see tools/codegen/tables/status. `empty` and `index` belong to the name resolver. */
 export type CounterKeyKind = 'stream' | 'channel' | 'localSocketAddress' | 'heartbeat' | 'empty' | 'index';
 
 /** Owner according to the counter's owner id: a client, or the driver (0 or -1). */

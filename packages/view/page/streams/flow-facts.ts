@@ -8,7 +8,7 @@ import {
   type Flow,
   type FlowReader,
   LASTING_MS,
-} from '@aeron/codecs/findings';
+} from '@aeron/driver/findings';
 import type { Scene } from '../scene.ts';
 
 const STATE_WORDS: Readonly<Record<string, string>> = {

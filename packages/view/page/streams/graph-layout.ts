@@ -7,7 +7,7 @@ import {
   type Flow,
   LASTING_MS,
   processText,
-} from '@aeron/codecs/findings';
+} from '@aeron/driver/findings';
 import type { Scene } from '../scene.ts';
 import { culpritOf, stateOf } from './flow-facts.ts';
 

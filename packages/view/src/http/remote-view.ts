@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fetches the drivers of another machine from its view. That view is not trusted. */
-import type { DriverState } from '@aeron/codecs/findings';
+
 import { AeronError, toError } from '@aeron/core/internal';
+import type { DriverState } from '@aeron/driver/findings';
 import { parseDrivers } from '../snapshot/snapshot-schema.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;

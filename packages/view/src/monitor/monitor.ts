@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes samples and keeps their history. Requests cause samples. Without requests, a slow timer does. */
-import type { DriverState } from '@aeron/codecs/findings';
-import type { MachineObserver } from '@aeron/codecs/observe';
+
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+import type { DriverState } from '@aeron/driver/findings';
+import type { MachineObserver } from '@aeron/driver/observe';
 import type { RemoteView } from '../http/remote-view.ts';
 import { flowOfSeries, measure } from '../snapshot/series.ts';
 import { SNAPSHOT_FORMAT, type Snapshot } from '../snapshot/snapshot.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { DriverState } from '@aeron/codecs/findings';
+import type { DriverState } from '@aeron/driver/findings';
 import { Timeline } from './timeline.ts';
 
 function leaderIn(termId: number): DriverState[] {

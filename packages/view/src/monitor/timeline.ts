@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What each cluster member was during the last hour. */
-import type { DriverState } from '@aeron/codecs/findings';
+import type { DriverState } from '@aeron/driver/findings';
 import { HOUR_MS, phaseOf, type Span } from '../snapshot/snapshot.ts';
 
 const SPANS_MAX = 5000;

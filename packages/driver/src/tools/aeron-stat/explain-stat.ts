@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-stat --explain`: watches a driver for a moment, and prints the findings that aeron-view shows. */
-import { countText, explain, type Finding, flowsOf, LASTING_MS } from '@aeron/codecs/findings';
-import { MachineObserver } from '@aeron/codecs/observe';
+
+import { explain } from '../../findings/explain.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { LASTING_MS } from '../../findings/finding.ts';
+import { flowsOf } from '../../findings/flows.ts';
+import { countText } from '../../findings/wording.ts';
+import { MachineObserver } from '../../observe/machine-observer.ts';
 import { openCncFile, pause } from '../driver-files.ts';
 import { jsonLine } from '../text/json.ts';
 import { printable } from '../text/printable.ts';

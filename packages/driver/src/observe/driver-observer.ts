@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Samples one driver's directory. It opens the files anew each time, so it follows restarts and holds on to nothing. */
+
+import { cncFilePath, formatVersion, lossReportPath, readLossReport, SYSTEM_COUNTERS } from '@aeron/codecs/internal';
+import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
+import type { Count, DriverState } from '../findings/driver-state.ts';
+import { copyUsed, ifReadable, withFile } from './file-copies.ts';
+import { readAgents } from './read-agents.ts';
+import { readArchives } from './read-archives.ts';
+import { type Clients, readClients } from './read-clients.ts';
+import { copyCounters, copyErrorLog, type ObserverPorts, readCncHeader } from './read-cnc.ts';
+import { readErrors } from './read-errors.ts';
+import type { Mark } from './read-marks.ts';
+import { readMembers } from './read-members.ts';
+import { readImages, readPublications } from './read-streams.ts';
+import type { Sample } from './sample.ts';
+import { Trends } from './trends.ts';
+
+const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
+
+export class DriverObserver {
+  readonly #ports: ObserverPorts;
+  readonly #id: string;
+  readonly #directory: string;
+  #startTimestampMs = 0;
+  #trends = new Trends();
+  #clients: Clients = new Map();
+
+  constructor(ports: ObserverPorts, id: string, directory: string) {
+    this.#ports = ports;
+    this.#id = id;
+    this.#directory = directory;
+  }
+
+  /** Never throws: a failure is part of the state. */
+  sample(marks: readonly Mark[]): DriverState {
+    try {
+      return withFile(this.#ports.files, cncFilePath(this.#directory), (file) => this.#read(file, marks));
+    } catch (error) {
+      return unreadableDriver(this.#id, this.#directory, toError(error).message);
+    }
+  }
+
+  #read(file: OpenFile, marks: readonly Mark[]): DriverState {
+    const { files, clock } = this.#ports;
+    const directory = this.#directory;
+    const header = readCncHeader(this.#ports, file);
+    if (header.startTimestampMs !== this.#startTimestampMs) {
+      this.#startTimestampMs = header.startTimestampMs;
+      this.#trends = new Trends();
+      this.#clients = new Map();
+    }
+    const table = copyCounters(file, header);
+    this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
+    this.#clients = readClients(this.#ports, table, this.#clients);
+    const sample = { table, marks, trends: this.#trends, clients: this.#clients };
+    const losses = ifReadable(() =>
+      withFile(files, lossReportPath(directory), (report) =>
+        readLossReport(copyUsed(report, 0, LOSS_REPORT_LENGTH_MAX)),
+      ),
+    );
+    const counters = readSystemCounters(sample);
+    const streams = { publications: readPublications(sample), images: readImages(sample, losses ?? []) };
+    return {
+      id: this.#id,
+      machine: '',
+      directory,
+      status: header.isRunning ? 'running' : 'stopped',
+      problem: '',
+      pid: header.pid,
+      version: formatVersion(counters['AERON_VERSION']?.value ?? 0),
+      freeBytes: ifReadable(() => files.usableSpace(directory)) ?? null,
+      counters,
+      ...streams,
+      agents: readAgents(sample, counters),
+      errors: [
+        ...readErrors(copyErrorLog(file, header), 'driver', clock.epochMs()),
+        ...marks.flatMap(({ errors }) => errors),
+      ],
+      archives: readArchives(sample, files, streams.publications),
+      members: readMembers(sample, streams),
+    };
+  }
+}
+
+function readSystemCounters({ table, trends }: Sample): Record<string, Count> {
+  const values = new Map(table.of({ typeId: 0 }).map(({ id, value }) => [id, value]));
+  return Object.fromEntries(SYSTEM_COUNTERS.map(({ id, name }) => [name, trends.count(name, values.get(id))]));
+}
+
+function unreadableDriver(id: string, directory: string, problem: string): DriverState {
+  return {
+    id,
+    machine: '',
+    directory,
+    status: 'unreadable',
+    problem,
+    pid: 0,
+    version: '',
+    freeBytes: null,
+    counters: {},
+    publications: [],
+    images: [],
+    agents: [],
+    errors: [],
+    archives: [],
+    members: [],
+  };
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Finds the drivers of this machine, with their archives and cluster members, and samples them. It only reads. */
+
+import { cncFilePath } from '@aeron/codecs/internal';
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { DriverState } from '../findings/driver-state.ts';
+import { DriverObserver } from './driver-observer.ts';
+import { ifReadable, withFile } from './file-copies.ts';
+import { findFilesBelow, findMappedFiles, usualCncFiles } from './find-files.ts';
+import { type ObserverPorts, readCncHeader } from './read-cnc.ts';
+import { type Mark, parentOf, readMark } from './read-marks.ts';
+
+/** Searching all processes costs more than a sample. It waits for both limits, unless an archive or a member has appeared. */
+const SEARCH_AFTER_SAMPLES = 15;
+const SEARCH_AFTER_MS = 15_000;
+
+export class MachineObserver {
+  readonly #ports: ObserverPorts;
+  readonly #roots: readonly string[];
+  readonly #observers = new Map<string, DriverObserver>();
+  /** Kept as long as they exist, so that the error log of a crashed server stays visible. */
+  #mappedFiles: string[] = [];
+  #nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
+  #servers = '';
+  #sampleCount = 0;
+  #nextId = 1;
+
+  /** @param directories of drivers, archives or clusters, or directories above them. Empty: every running driver. */
+  constructor(ports: ObserverPorts, directories: readonly string[]) {
+    this.#ports = ports;
+    this.#roots = directories.map((directory) => this.#canonical(directory));
+  }
+
+  /** Rates and durations refer to the earlier calls. */
+  sample(): DriverState[] {
+    const { files, clock } = this.#ports;
+    this.#searchProcesses();
+    const named = this.#roots.flatMap((root) => {
+      const found = findFilesBelow(files, root);
+      return found.length > 0 ? found : [cncFilePath(root)]; // reported as unreadable
+    });
+    const markPaths = new Set([...named, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
+    const marks = [...markPaths].flatMap((path) => readMark(files, path, clock.epochMs()) ?? []);
+    const directories = new Set(this.#roots.length > 0 ? this.#namedDrivers(named, marks) : this.#foundDrivers());
+    for (const directory of this.#observers.keys()) {
+      if (!directories.has(directory)) {
+        this.#observers.delete(directory);
+      }
+    }
+    const drivers = [...directories]
+      .sort()
+      .map((directory) =>
+        this.#observerOf(directory).sample(marks.filter((mark) => mark.driverDirectory === directory)),
+      );
+    this.#noticeNewServers(drivers);
+    return drivers;
+  }
+
+  #searchProcesses(): void {
+    const nowMs = this.#ports.clock.nanoTime() / NS_PER_MS;
+    if (++this.#sampleCount >= this.#nextSearch.sample && nowMs >= this.#nextSearch.timeMs) {
+      const paths = new Set([...findMappedFiles(this.#ports.files), ...this.#mappedFiles]);
+      this.#mappedFiles = [...paths].filter((path) => this.#exists(path));
+      this.#nextSearch = { sample: this.#sampleCount + SEARCH_AFTER_SAMPLES, timeMs: nowMs + SEARCH_AFTER_MS };
+    }
+  }
+
+  #noticeNewServers(drivers: readonly DriverState[]): void {
+    const servers = drivers
+      .flatMap(({ id, archives, members }) => [...archives.map((archive) => archive.id), ...members.map(() => id)])
+      .join();
+    if (servers !== this.#servers) {
+      this.#servers = servers;
+      this.#nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
+    }
+  }
+
+  #namedDrivers(paths: readonly string[], marks: readonly Mark[]): string[] {
+    const parents = new Set(paths.map(parentOf));
+    return [
+      ...paths.filter(isCncFile).map((path) => this.#canonical(parentOf(path))),
+      ...marks.filter(({ directory }) => parents.has(directory)).map(({ driverDirectory }) => driverDirectory),
+    ];
+  }
+
+  /** Ignores what drivers have left behind earlier. One that stops while it is observed stays. */
+  #foundDrivers(): string[] {
+    const ports = this.#ports;
+    const known = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
+    const running = [...usualCncFiles(ports), ...this.#mappedFiles.filter(isCncFile)]
+      .filter((path) => !this.#observers.has(parentOf(path)) && this.#exists(path))
+      .filter((path) => ifReadable(() => withFile(ports.files, path, (file) => readCncHeader(ports, file).isRunning)));
+    return [...known, ...running.map((path) => this.#canonical(parentOf(path)))];
+  }
+
+  #observerOf(directory: string): DriverObserver {
+    const observer = this.#observers.get(directory) ?? new DriverObserver(this.#ports, `d${this.#nextId++}`, directory);
+    this.#observers.set(directory, observer);
+    return observer;
+  }
+
+  #exists(path: string): boolean {
+    return ifReadable(() => this.#ports.files.kind(path)) === 'file';
+  }
+
+  #canonical(path: string): string {
+    return ifReadable(() => this.#ports.files.canonical(path)) ?? path;
+  }
+}
+
+function isCncFile(path: string): boolean {
+  return path.endsWith('/cnc.dat');
+}

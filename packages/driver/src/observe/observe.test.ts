@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+/** From counters in a file to findings, with a clock that the test moves. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, realpathSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ELECTION_STATES, MODULE_STATES, ROLES } from '@aeron/cluster/consensus/states';
+import { clusterCounter } from '@aeron/cluster/status/cluster-counter-details';
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/cluster/status/cluster-counters';
+import {
+  ELECTION_STATE_NAMES,
+  MEMBER_COUNTERS,
+  MODULE_STATE_NAMES,
+  NOT_READY_MARK,
+  ROLE_NAMES,
+  SystemCounterId,
+} from '@aeron/codecs/internal';
+import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
+import { nodePlatform } from '@aeron/core/internal';
+import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
+import fc from 'fast-check';
+import { explain } from '../findings/explain.ts';
+import { MachineObserver } from './machine-observer.ts';
+
+const { files, host } = nodePlatform();
+jest.spyOn(files, 'usableSpace').mockReturnValue(2 ** 40); // a full disk would be a finding
+// The drivers of other tests stay out of it.
+const list = files.list.bind(files);
+jest.spyOn(files, 'list').mockImplementation((path) => (['/proc', '/dev/shm'].includes(path) ? [] : list(path)));
+let nowMs = 1_000_000;
+const ports = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
+let directory: string;
+let driver: StagedDriver;
+let observer: MachineObserver;
+
+beforeEach(() => {
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-observed-')));
+  driver = new StagedDriver();
+  observer = new MachineObserver(ports, [directory]);
+});
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+function findingsAfter(durationMs: number) {
+  nowMs += durationMs;
+  driver.write(files, directory, nowMs);
+  return explain(observer.sample());
+}
+
+const codesAfter = (durationMs: number) => findingsAfter(durationMs).map(({ code }) => code);
+
+/** The counter, and the id of its publication or image. */
+const STAGES = {
+  limit: ['PUBLISHER_LIMIT', 1],
+  published: ['PUBLISHER_POSITION_EXCLUSIVE', 1],
+  local: ['SUBSCRIBER_POSITION', 1],
+  sent: ['SENDER_POSITION', 1],
+  sendLimit: ['SENDER_LIMIT', 1],
+  naks: ['SENDER_NAKS_RECEIVED', 1],
+  highest: ['RECEIVER_HWM', 2],
+  received: ['RECEIVER_POSITION', 2],
+  remote: ['SUBSCRIBER_POSITION', 2],
+} as const;
+const FULL = { limit: 600, published: 600, sent: 100, sendLimit: 100 };
+
+it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>>, string[]]>([
+  ['all is read', 'stands', { limit: 600, published: 100, local: 100 }, []],
+  ['the subscriber keeps up', 'moves', { limit: 600, published: 120, local: 100 }, []],
+  ['the published position is out of date', 'moves', { limit: 600, published: 0, local: 100 }, []],
+  ['data waits', 'stands', { limit: 600, published: 200, local: 100 }, ['SUBSCRIBER_STALLED']],
+  ['the window is full', 'stands', { limit: 600, published: 600, local: 100 }, ['SUBSCRIBER_BLOCKS']],
+  ['the window is full', 'moves', { limit: 600, published: 600, local: 100 }, ['SUBSCRIBER_SLOW']],
+  ['nobody subscribes', 'stands', { limit: 0, published: 0 }, ['NOT_CONNECTED']],
+  ['the receiver has left', 'stands', { ...FULL, limit: 100 }, ['NOT_CONNECTED']],
+  ['the receiver is unknown', 'stands', FULL, ['SENDER_BLOCKED']],
+  ['a spy is last', 'stands', { ...FULL, sent: 600, local: 100 }, ['SUBSCRIBER_BLOCKS']],
+  ['the image is unread', 'stands', { ...FULL, received: 100, remote: 0 }, ['SUBSCRIBER_BLOCKS']],
+  ['the limit has just stepped', 'moves', { ...FULL, published: 450, received: 100, remote: 0 }, ['SUBSCRIBER_SLOW']],
+  ['the window is in flight', 'moves', { ...FULL, received: 10, remote: 0 }, ['SENDER_LIMITED']],
+  ['a packet is missing', 'stands', { highest: 100, received: 50, remote: 50 }, ['GAP_OPEN']],
+  ['NAKs arrive', 'moves', { ...FULL, published: 100, naks: 0 }, ['LOSS']],
+  ['NAKs arrived long ago', 'stands', { ...FULL, published: 100, naks: 9 }, []],
+])('%s, and the stream %s', (_what, motion, positions, expected) => {
+  const counters = Object.entries(positions).map(([stage, value]) => {
+    const [name, sourceId] = STAGES[stage as keyof typeof STAGES];
+    return { id: driver.addToStream(name, sourceId), value };
+  });
+  const codes = [0, 1, 2, 3].map((step) => {
+    for (const { id, value } of counters) {
+      driver.set(id, value + (motion === 'moves' ? 1000 * step : 0));
+    }
+    return codesAfter(1000);
+  });
+  expect([codes[0], codes[3]]).toEqual([[], expected]);
+});
+
+it('does not count the time in which a subscriber had nothing to read', () => {
+  driver.set(driver.addToStream('PUBLISHER_LIMIT', 1), 500);
+  const published = driver.addToStream('PUBLISHER_POSITION_EXCLUSIVE', 1);
+  const clientId = driver.addToStream('SUBSCRIBER_POSITION', 1);
+  findingsAfter(0);
+  driver.set(published, 500);
+  expect(findingsAfter(60_000)).toEqual([]);
+  expect(findingsAfter(8000)[0]?.text).toBe(
+    `The subscriber of stream 10 in client ${clientId} has not read for 8 s and is blocking its publisher.`,
+  );
+});
+
+it.each([
+  ['SHORT_SENDS', 'SHORT_SENDS'],
+  ['CLIENT_TIMEOUTS', 'CLIENT_TIMEOUTS'],
+  ['LOSS_GAP_FILLS', 'LOSS_GAP_FILLS'],
+  ['UNBLOCKED_PUBLICATIONS', 'UNBLOCKED_PUBLICATIONS'],
+  ['INVALID_PACKETS', 'INVALID_PACKETS'],
+  ['SENDER_CYCLE_TIME_THRESHOLD_EXCEEDED', 'SLOW_CYCLE'],
+] as const)('reports growth of %s for 30 s', (name, code) => {
+  findingsAfter(0);
+  driver.set(SystemCounterId[name], 3);
+  expect([codesAfter(1000), codesAfter(29_000), codesAfter(1000)]).toEqual([[code], [code], []]);
+});
+
+it('finds a running driver, keeps it when it stops, and drops it with its file', () => {
+  observer = new MachineObserver(ports, []);
+  const status = () => observer.sample().find((found) => found.directory === directory)?.status;
+  driver.write(files, directory, 0);
+  expect(status()).toBeUndefined();
+  driver.write(files, directory, nowMs);
+  expect(status()).toBe('running');
+  nowMs += 11_000;
+  expect(status()).toBe('stopped');
+  rmSync(directory, { recursive: true });
+  expect(status()).toBeUndefined();
+});
+
+it.each<[string, (path: string) => unknown]>([
+  ['emptied', (path) => truncateSync(path, 0)],
+  ['truncated', (path) => truncateSync(path, 4096)],
+  ['deleted', (path) => rmSync(path)],
+  ['replaced by a FIFO', (path) => [rmSync(path), execFileSync('mkfifo', [path])]],
+])('reports a file that was %s, and recovers', (_what, damage) => {
+  const path = join(directory, 'cnc.dat');
+  findingsAfter(0);
+  damage(path);
+  expect(explain(observer.sample())).toMatchObject([{ code: 'UNREADABLE' }]);
+  rmSync(path, { force: true });
+  expect(findingsAfter(1000)).toEqual([]);
+});
+
+it('turns any counters and any other files into a valid state', () => {
+  const noise = fc.uint8Array({ maxLength: 112, size: 'max' });
+  const counter = fc.record({
+    typeId: fc.constantFrom(1, 2, 3, 4, 5, 11, 12, 100, 102, 103, 200, 201, 207, 218, 241),
+    key: fc.oneof(noise, fc.constant(new Uint8Array())),
+    label: fc.string(),
+    value: fc.maxSafeInteger(),
+  });
+  const property = fc.property(fc.array(counter, { maxLength: 50, size: 'max' }), noise, (counters, bytes) => {
+    driver = new StagedDriver();
+    for (const each of counters) {
+      driver.set(driver.add(each), each.value);
+    }
+    driver.buffer.bytes.set(bytes, driver.buffer.capacity - 1024); // the error log
+    for (const name of ['loss-report.dat', 'archive-mark.dat', 'cluster-mark.dat']) {
+      files.write(join(directory, name), bytes);
+    }
+    findingsAfter(1000);
+    expect(parseDrivers(JSON.stringify(observer.sample()))).toHaveLength(1);
+  });
+  fc.assert(property, { numRuns: 40, seed: 1 });
+});
+
+it('says why a leader is not ready, for as long as that lasts', () => {
+  const add = (name: ClusterCounterName, value: number, suffix = ''): number => {
+    const { typeId, key, label } = clusterCounter(name, 0);
+    const id = driver.add({ typeId, key: key.bytes, label: label + suffix });
+    driver.set(id, value);
+    return id;
+  };
+  add('CONSENSUS_MODULE_STATE', MODULE_STATES.ACTIVE);
+  add('CLUSTER_NODE_ROLE', ROLES.LEADER);
+  add('ELECTION_STATE', ELECTION_STATES.CLOSED);
+  const problems = add('PROBLEMS', 1, `${NOT_READY_MARK}no quorum confirms its log`);
+  expect(findingsAfter(0)).toMatchObject([
+    { code: 'NOT_READY', severity: 'critical', text: expect.stringContaining('because no quorum confirms its log.') },
+  ]);
+  driver.set(problems, 0);
+  expect(findingsAfter(1000)).toEqual([]);
+});
+
+it('uses the codes of the cluster package', () => {
+  const codesOf = (names: string[]) => Object.fromEntries(names.map((name, code) => [name, code]));
+  expect(CLUSTER_COUNTERS).toMatchObject(MEMBER_COUNTERS);
+  expect([ROLE_NAMES, MODULE_STATE_NAMES, ELECTION_STATE_NAMES].map(codesOf)).toEqual([
+    ROLES,
+    MODULE_STATES,
+    ELECTION_STATES,
+  ]);
+});

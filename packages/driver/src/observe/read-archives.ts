@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Assembles archives from their counters and catalogs. */
+
+import {
+  RecordingState as EntryState,
+  RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET,
+  RecordingDescriptorFlyweight,
+} from '@aeron/codecs/archive';
+import { ARCHIVE_COUNTERS, RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '@aeron/codecs/internal';
+import type { Files, OpenFile } from '@aeron/core/internal';
+import type { ArchiveState, PublicationState, Reading, RecordingState } from '../findings/driver-state.ts';
+import { channelParameter } from '../findings/wording.ts';
+import type { CounterType } from './counter-table.ts';
+import { copyUsed, ifReadable, withFile } from './file-copies.ts';
+import { channelIn } from './read-streams.ts';
+import { type Sample, SERVERS_MAX } from './sample.ts';
+
+/** Of the catalog, and of each of its entries. */
+const CATALOG_PREFIX_LENGTH = 32;
+/** About 60,000 recordings. */
+const CATALOG_LENGTH_MAX = 16 * 1024 * 1024;
+const LATEST_RECORDINGS = 50;
+
+type Catalog = Map<number, { readonly startPosition: number; readonly recording: RecordingState }>;
+
+export function readArchives(sample: Sample, files: Files, publications: readonly PublicationState[]): ArchiveState[] {
+  const { table, trends, marks } = sample;
+  return table
+    .of(ARCHIVE_COUNTERS.CONTROL_SESSIONS)
+    .slice(0, SERVERS_MAX)
+    .map((sessions) => {
+      const archiveId = readArchiveId(sessions.key);
+      const id = String(archiveId);
+      const total = (type: CounterType, parts: readonly (Reading | null)[]): Reading => {
+        const counter = table.of(type).find(({ key }) => readArchiveId(key) === archiveId);
+        return counter === undefined ? sumOf(parts) : trends.reading(`total ${type.typeId} ${id}`, counter.value);
+      };
+      const replays = publications.filter((publication) => isReplay(publication, sessions.ownerId));
+      const directory = marks.find((mark) => mark.archiveId === id)?.directory;
+      const catalog =
+        directory === undefined
+          ? undefined
+          : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
+      // A mark file can lie apart from its archive, on another disk.
+      const home = catalog === undefined ? undefined : directory;
+      const active = activeRecordings(sample, archiveId, catalog);
+      const activeIds = new Set(active.map((recording) => recording.id));
+      const stopped = [...(catalog?.values() ?? [])]
+        .map(({ recording }) => recording)
+        .filter((recording) => !activeIds.has(recording.id));
+      return {
+        id,
+        directory: home ?? null,
+        freeBytes: home === undefined ? null : (ifReadable(() => files.usableSpace(home)) ?? null),
+        recordedBytes:
+          home === undefined ? null : [...active, ...stopped].reduce((sum, { bytes }) => sum + (bytes ?? 0), 0),
+        written: total(
+          ARCHIVE_COUNTERS.TOTAL_WRITE_BYTES,
+          active.map(({ recorded }) => recorded),
+        ),
+        read: total(
+          ARCHIVE_COUNTERS.TOTAL_READ_BYTES,
+          replays.map(({ position }) => position),
+        ),
+        sessionCount: sessions.value,
+        recordings: [...active, ...stopped.slice(-LATEST_RECORDINGS).reverse()],
+        replayIds: replays.map((replay) => replay.id),
+      };
+    });
+}
+
+/** For an archive without counters of its totals. */
+function sumOf(parts: readonly (Reading | null)[]): Reading {
+  const sum = (field: keyof Reading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
+  return { value: sum('value'), rate: sum('rate') };
+}
+
+/** Replays have no counters of their own. Among the publications of an archive, only they start at a given position. */
+function isReplay({ client, channel }: PublicationState, archiveClientId: number): boolean {
+  return client.id === archiveClientId && channelParameter(channel, 'init-term-id') !== undefined;
+}
+
+function activeRecordings(
+  { table, trends }: Sample,
+  archiveId: bigint,
+  catalog: Catalog | undefined,
+): RecordingState[] {
+  return table
+    .of(ARCHIVE_COUNTERS.RECORDING_POSITION)
+    .filter(({ key }) => readRecordingCounterKey(key)?.archiveId === archiveId)
+    .map((counter) => {
+      const id = counter.keyInt64(RECORDING_KEY.recordingId);
+      const startPosition = catalog?.get(id)?.startPosition;
+      return {
+        id,
+        streamId: Number(counter.label.split(' ')[3]) | 0,
+        channel: channelIn(counter.label),
+        bytes: startPosition === undefined ? null : Math.max(0, counter.value - startPosition),
+        recorded: trends.reading(`recorded ${archiveId} ${id}`, counter.value),
+      };
+    });
+}
+
+function readCatalog(file: OpenFile): Catalog {
+  const buffer = copyUsed(file, 0, CATALOG_LENGTH_MAX);
+  const descriptor = new RecordingDescriptorFlyweight();
+  const catalog: Catalog = new Map();
+  let offset = CATALOG_PREFIX_LENGTH;
+  while (offset + CATALOG_PREFIX_LENGTH <= buffer.capacity) {
+    const length = buffer.getInt32(offset);
+    const body = offset + CATALOG_PREFIX_LENGTH;
+    if (
+      length <= 0 ||
+      body + length > buffer.capacity ||
+      descriptor.wrapWithoutHeader(buffer, body).validate(length) !== undefined
+    ) {
+      break;
+    }
+    if (buffer.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET) === EntryState.VALID) {
+      const { recordingId: id, streamId, strippedChannel, startPosition, stopPosition } = descriptor;
+      const bytes = Math.max(0, stopPosition - startPosition);
+      catalog.set(id, { startPosition, recording: { id, streamId, channel: strippedChannel, bytes, recorded: null } });
+    }
+    offset = body + length;
+  }
+  return catalog;
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Names the clients of a driver. */
+
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import type { ClientState } from '../findings/driver-state.ts';
+import type { CounterTable } from './counter-table.ts';
+import { ifReadable } from './file-copies.ts';
+import type { ObserverPorts } from './read-cnc.ts';
+
+export type Clients = ReadonlyMap<number, ClientState>;
+
+/** @param known the result for the sample before. */
+export function readClients(ports: ObserverPorts, table: CounterTable, known: Clients): Clients {
+  return new Map(
+    table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
+      const id = counter.keyInt64(0);
+      const name = / name=(.*?)(?: version=|$)/.exec(counter.label)?.[1] ?? '';
+      return [id, { id, name, pid: known.get(id)?.pid ?? processOf(ports, counter.referenceId) }];
+    }),
+  );
+}
+
+export function clientOf(clients: Clients, id: number): ClientState {
+  return clients.get(id) ?? { id, name: '', pid: null };
+}
+
+/** @param thread as status/client-thread.ts stores it. */
+function processOf({ files, host }: ObserverPorts, thread: bigint): number | null {
+  if (thread === 0n || Number(BigInt.asUintN(32, thread >> 32n)) !== host.pidNamespace) {
+    return null;
+  }
+  const status = ifReadable(() => new TextDecoder().decode(files.read(`/proc/${BigInt.asUintN(32, thread)}/status`)));
+  const pid = /^Tgid:\s*(\d+)/m.exec(status ?? '')?.[1];
+  return pid === undefined ? null : Number(pid);
+}

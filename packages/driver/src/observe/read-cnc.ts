@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Copies what an observer needs from a driver's command-and-control file. */
+
+import {
+  CNC_BLOCK_LENGTH,
+  CNC_PID_NAMESPACE_OFFSET,
+  type CncMetadata,
+  checkCncVersion,
+  cncSections,
+  cncVersionVolatile,
+  DRIVER_TIMEOUT_MS,
+  readCncMetadata,
+} from '@aeron/codecs/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  CONSUMER_HEARTBEAT_OFFSET,
+  COUNTER_LENGTH,
+  COUNTER_METADATA_LENGTH,
+  type OpenFile,
+  type Platform,
+  RING_BUFFER_TRAILER_LENGTH,
+} from '@aeron/core/internal';
+import { CounterTable } from './counter-table.ts';
+import { copyRange, copyUsed } from './file-copies.ts';
+import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
+
+export type ObserverPorts = Pick<Platform, 'clock' | 'files' | 'host'>;
+
+/** As many as a driver has by default. Limits the memory that a corrupt file can ask for. */
+const COUNTERS_MAX = 65_536;
+
+export interface CncHeader extends CncMetadata {
+  readonly isRunning: boolean;
+}
+
+/** @throws AeronError CNC_NOT_READY, CNC_VERSION or CNC_CORRUPT. */
+export function readCncHeader({ clock, host }: ObserverPorts, file: OpenFile): CncHeader {
+  const header = copyRange(file, 0, CNC_BLOCK_LENGTH);
+  if (cncVersionVolatile(header) === 0) {
+    throw new AeronError('CNC_NOT_READY', 'CnC file is empty or not complete yet');
+  }
+  checkCncVersion(cncVersionVolatile(header));
+  const metadata = readCncMetadata(header);
+  const { toClients, minFileLength } = cncSections(metadata);
+  if (file.length() < minFileLength) {
+    throw new AeronError('CNC_CORRUPT', `CnC file too short: length=${file.length()} required=${minFileLength}`);
+  }
+  const trailer = copyRange(file, toClients.offset - RING_BUFFER_TRAILER_LENGTH, RING_BUFFER_TRAILER_LENGTH);
+  const ageMs = clock.epochMs() - trailer.getInt64(CONSUMER_HEARTBEAT_OFFSET);
+  const namespace = header.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
+  const hasEnded = namespace !== 0 && namespace === host.pidNamespace && !host.isProcessAlive(metadata.pid);
+  return { ...metadata, isRunning: ageMs <= DRIVER_TIMEOUT_MS && !hasEnded };
+}
+
+export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {
+  const { countersMetadata, countersValues } = cncSections(header);
+  const capacity = Math.min(countersValues.length / COUNTER_LENGTH, COUNTERS_MAX);
+  const metadata = copyUsed(file, countersMetadata.offset, capacity * COUNTER_METADATA_LENGTH);
+  const count = metadata.capacity / COUNTER_METADATA_LENGTH;
+  return new CounterTable(metadata, copyRange(file, countersValues.offset, count * COUNTER_LENGTH));
+}
+
+export function copyErrorLog(file: OpenFile, header: CncHeader): AtomicBuffer {
+  const { offset, length } = cncSections(header).errorLog;
+  return copyUsed(file, offset, Math.min(length, ERROR_LOG_LENGTH_MAX));
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Layout tables of messages that only this project knows. Archives and clients of the reference ignore them. */
+import { ascii, boolean32, i32, i64, message } from '../../sbe-rows.ts';
+import { archive, RECORDING, SESSION } from './common.layout.ts';
+
+export const durablePositionRequest = message(
+  archive,
+  1001,
+  'DurablePositionRequest',
+  RECORDING,
+  {},
+  { doc: 'Asks how much of a recording would survive a power failure.' },
+);
+
+export const positionAtTimeRequest = message(
+  archive,
+  1002,
+  'PositionAtTimeRequest',
+  RECORDING,
+  { timestamp: i64.at(24).about('ms since 1970.') },
+  { doc: 'Asks how far a recording had got at a point in time.' },
+);
+
+export const storageSpaceEvent = message(
+  archive,
+  1003,
+  'StorageSpaceEvent',
+  {
+    controlSessionId: i64.at(0),
+    usableBytes: i64.at(8),
+    thresholdBytes: i64.at(16),
+    isLow: boolean32.at(24),
+    failedRecordingCount: i32.at(28).about('Recordings that a full disk has ended since the archive started.'),
+  },
+  { doc: 'Tells every session that the disk of the archive is almost full, is full, or has space again.' },
+);
+
+export const retentionRequest = message(
+  archive,
+  1004,
+  'RetentionRequest',
+  SESSION,
+  {
+    maxAgeMs: i64.at(16).about('-1: no limit.'),
+    maxBytes: i64.at(24).about('-1: no limit.'),
+    maxCount: i64.at(32).about('-1: no limit.'),
+    applyStreamId: boolean32.at(40),
+    streamId: i32.at(44),
+    isDryRun: boolean32.at(48),
+  },
+  {
+    doc: 'Deletes the oldest data beyond these limits. Answered by a RetentionResult for each affected recording, then OK.',
+  },
+);
+
+export const retentionResult = message(
+  archive,
+  1005,
+  'RetentionResult',
+  RECORDING,
+  {
+    newStartPosition: i64.at(24).about('-1: the whole recording.'),
+    length: i64.at(32).about('Recorded bytes beyond the limits.'),
+    isDeleted: boolean32.at(40),
+  },
+  { doc: 'The part of a recording that is beyond the limits of a RetentionRequest.' },
+);
+
+export const protectRecordingsRequest = message(
+  archive,
+  1110,
+  'ProtectRecordingsRequest',
+  SESSION,
+  {},
+  { doc: 'Asks for seals and syncs for all that this session records or replicates from now on.' },
+);
+
+export const verifyRecordingRequest = message(
+  archive,
+  1111,
+  'VerifyRecordingRequest',
+  RECORDING,
+  { position: i64.at(24).about('Where a frame begins.') },
+  {
+    doc: 'Verifies a part of a recording. Answered by a RecordingDamage if there is any, then OK with the next position or -1.',
+  },
+);
+
+export const listDamageRequest = message(
+  archive,
+  1112,
+  'ListDamageRequest',
+  SESSION,
+  { maxCount: i32.at(16) },
+  { doc: 'Answered by a RecordingDamage for each recording that is known to be damaged, then OK.' },
+);
+
+export const recordingDamage = message(
+  archive,
+  1113,
+  'RecordingDamage',
+  RECORDING,
+  {
+    intactPosition: i64.at(24).about('The first frame that is known to be damaged.'),
+    confirmedPosition: i64.at(32).about('Nothing beyond it was ever confirmed. -1: unknown.'),
+    reason: ascii,
+  },
+  { doc: 'Confirmed data of a recording that is not intact any more.' },
+);

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Layout tables of what a backup or standby and the members of a cluster send each other. */
+import { ascii, chosen64, group, i32, i64, message, type Rows, varBytes } from '../../sbe-rows.ts';
+import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP, VERSION } from './common.layout.ts';
+
+const CORRELATION_ID = chosen64.about('Chosen by who asks. The response carries it.');
+const RESPONSE_CHANNEL = ascii.about('Channel URI for the response.');
+
+/** A snapshot in the recording log. */
+export const SNAPSHOT: Rows = {
+  recordingId: i64.at(0).about('In the archive of the member.'),
+  leadershipTermId: LEADERSHIP_TERM_ID.at(8),
+  termBaseLogPosition: i64.at(16).about('Where the term starts.'),
+  logPosition: i64.at(24).about('Position at which the snapshot was taken.'),
+  timestamp: TIMESTAMP.at(32),
+  serviceId: i32.at(40).about('-1: the consensus module.'),
+};
+
+export const backupQuery = message(
+  cluster,
+  77,
+  'BackupQuery',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    responseStreamId: i32.at(8),
+    version: VERSION.at(12).since(2),
+    logPosition: i64.at(16).since(16).optional().absent(-1).about('Newest snapshot that is wanted. -1: any.'),
+    responseChannel: RESPONSE_CHANNEL,
+    encodedCredentials: varBytes,
+  },
+  { doc: 'A backup asks a member for its log and snapshots.' },
+);
+
+export const backupResponse = message(
+  cluster,
+  78,
+  'BackupResponse',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    logRecordingId: i64.at(8).about("Recording of the log in the member's archive."),
+    logLeadershipTermId: i64.at(16),
+    logTermBaseLogPosition: i64.at(24),
+    lastLeadershipTermId: i64.at(32),
+    lastTermBaseLogPosition: i64.at(40),
+    commitPositionCounterId: i32.at(48),
+    leaderMemberId: i32.at(52),
+    memberId: i32.at(56).since(10).absent(-1).about('Member that answers.'),
+    snapshots: group(SNAPSHOT),
+    clusterMembers: ascii.about('Members with their endpoints.'),
+  },
+  { doc: 'Answers a BackupQuery.' },
+);
+
+export const heartbeatRequest = message(
+  cluster,
+  79,
+  'HeartbeatRequest',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    responseStreamId: i32.at(8),
+    responseChannel: RESPONSE_CHANNEL,
+    encodedCredentials: varBytes,
+  },
+  { doc: 'A standby asks whether a member is alive.' },
+);
+
+export const heartbeatResponse = message(
+  cluster,
+  80,
+  'HeartbeatResponse',
+  { correlationId: CORRELATION_ID.at(0) },
+  { doc: 'Answers a HeartbeatRequest.' },
+);
+
+export const standbySnapshot = message(
+  cluster,
+  81,
+  'StandbySnapshot',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    version: i32.at(8).about('Semantic version.'),
+    responseStreamId: i32.at(12),
+    snapshots: group({
+      recordingId: i64.at(0).about('In the archive of the standby.'),
+      leadershipTermId: LEADERSHIP_TERM_ID.at(8),
+      termBaseLogPosition: i64.at(16).about('Where the term starts.'),
+      logPosition: i64.at(24).about('Position at which the snapshot was taken.'),
+      timestamp: TIMESTAMP.at(32),
+      serviceId: i32.at(40).about('-1: the consensus module.'),
+      archiveEndpoint: ascii.about('Where the archive of the standby takes requests.'),
+    }),
+    responseChannel: RESPONSE_CHANNEL,
+    encodedCredentials: varBytes,
+  },
+  { doc: 'A standby tells the members that it has taken a snapshot.', since: 11 },
+);

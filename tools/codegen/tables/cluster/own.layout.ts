@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Layout tables of messages that the reference does not have. Their template ids begin at 1000. The reference skips unknown template ids of the
+ * cluster's schema, so the sender must not rely on an answer. See ADR 62.
+ */
+import { ascii, boolean32, exact64, group, i32, i64, message } from '../../sbe-rows.ts';
+import { SNAPSHOT } from './backup.layout.ts';
+import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
+
+const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
+const SENDER = i32.about('The sender.');
+
+export const handOver = message(
+  cluster,
+  1000,
+  'HandOver',
+  {
+    leadershipTermId: LEADERSHIP_TERM_ID.at(0),
+    logPosition: i64.at(8).about('End of the term. The log is committed up to here.'),
+    leaderMemberId: SENDER.at(16),
+    successorMemberId: i32.at(20).about('Member that stands for election at once.'),
+  },
+  { doc: 'The leader ends its term and names a successor.' },
+);
+
+export const diskQuery = message(
+  cluster,
+  1001,
+  'DiskQuery',
+  { correlationId: CORRELATION_ID.at(0), memberId: SENDER.at(8) },
+  { doc: 'A member asks another one what it has on its disk.' },
+);
+
+export const diskReport = message(
+  cluster,
+  1002,
+  'DiskReport',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    candidateTermId: i64.at(8).about('Latest term in which the sender has voted or taken part.'),
+    logStartPosition: i64.at(16),
+    logPosition: i64.at(24).about('Position to which the sender has the log.'),
+    memberId: SENDER.at(32),
+    initialTermId: i32.at(36).about('Of the recording of the log.'),
+    termBufferLength: i32.at(40),
+    mtuLength: i32.at(44),
+    isRejoining: boolean32.at(48).about('The sender started with an empty or damaged disk and has not caught up.'),
+    hasReferencePeer: boolean32.at(52).about('The sender has heard a member of the reference implementation.'),
+    logLeadershipTermId: i64.at(56).about('Last term of the log.'),
+    snapshots: group(SNAPSHOT),
+  },
+  { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
+);
+
+export const stepDownRequest = message(
+  cluster,
+  1003,
+  'StepDownRequest',
+  { correlationId: CORRELATION_ID.at(0), successorMemberId: i32.at(8).about('-1: the leader chooses.') },
+  { doc: 'A tool asks the local consensus module to hand over its leadership.' },
+);
+
+export const purgeRequest = message(
+  cluster,
+  1004,
+  'PurgeRequest',
+  {
+    correlationId: CORRELATION_ID.at(0),
+    snapshotCount: i32.at(8).about('Number of snapshot sets to keep. 0: as the member is configured.'),
+    isDryRun: boolean32.at(12),
+  },
+  { doc: 'A tool asks the local consensus module to delete old snapshots and the log before them.' },
+);
+
+export const operatorResponse = message(
+  cluster,
+  1005,
+  'OperatorResponse',
+  { correlationId: CORRELATION_ID.at(0), isDone: boolean32.at(8), text: ascii.about('What was done, or why not.') },
+  { doc: 'Answers a StepDownRequest or a PurgeRequest.' },
+);
+
+export const servicePosition = message(
+  cluster,
+  1006,
+  'ServicePosition',
+  { logPosition: i64.at(0), serviceId: SENDER.at(8) },
+  { doc: 'A service has applied the log up to here. The first one comes before its first acknowledgement.' },
+);
+
+export const moduleGreeting = message(
+  cluster,
+  1007,
+  'ModuleGreeting',
+  { memberId: SENDER.at(0) },
+  { doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress.' },
+);
+
+export const scheduleTimerAt = message(
+  cluster,
+  1008,
+  'ScheduleTimerAt',
+  {
+    correlationId: exact64.at(0),
+    deadline: TIMESTAMP.at(8),
+    logPosition: i64.at(16).about('End of the entry that the service handles.'),
+  },
+  { doc: 'As ScheduleTimer. The position tells whether the timer has already expired further on in the log.' },
+);
+
+export const snapshotProgress = message(
+  cluster,
+  1009,
+  'SnapshotProgress',
+  { recordingId: i64.at(0), hasEnded: boolean32.at(8), hasFailed: boolean32.at(12) },
+  { doc: 'A service goes on writing a snapshot after it has acknowledged it. Sent before that, and at the end.' },
+);
