@@ -11,7 +11,7 @@
 import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { AeronArchive } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { otherCheckout, ours, referenceContender } from './contenders/contender.ts';
 import { newDirectory } from './contenders/places.ts';

@@ -5,6 +5,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    'low-level': 'src/low-level.ts',
     internal: 'src/internal.ts',
     tool: 'src/tool.ts',
     // Beside the index: the entries of threads are found in the folder of who starts them.

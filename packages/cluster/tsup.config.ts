@@ -5,6 +5,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    'low-level': 'src/low-level.ts',
     typed: 'src/typed.ts',
     testing: 'src/testing.ts',
     'bin/node-thread': 'src/bin/node-thread.ts',

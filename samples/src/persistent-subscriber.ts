@@ -5,7 +5,8 @@
  *
  * @source aeron-samples/PersistentSubscriber
  */
-import { FROM_START, PersistentSubscription } from '@aeron/archive';
+import { FROM_START } from '@aeron/archive';
+import { PersistentSubscription } from '@aeron/archive/low-level';
 import { createIdleStrategy } from '@aeron/client';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop } from './support/busy-loop.ts';

@@ -6,7 +6,7 @@
  *
  * @source aeron-samples/ReplayMergeSubscriber
  */
-import { ReplayMerge } from '@aeron/archive';
+import { ReplayMerge } from '@aeron/archive/low-level';
 import { createIdleStrategy } from '@aeron/client';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop, DONE } from './support/busy-loop.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures an archive as a publisher and a late subscriber see it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type AeronArchive, RecordingPos } from '@aeron/archive';
+import { type AeronArchive, RecordingPos } from '@aeron/archive/low-level';
 import {
   type Aeron,
   AtomicBuffer,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures one archive: its recording rate, the delay until a message is recorded, its replay rate, and how much it slows a publisher. */
-import { AeronArchive, REPLAY_ALL_AND_STOP } from '@aeron/archive';
+import { REPLAY_ALL_AND_STOP } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { ArchiveProbe } from './archive-probe.ts';
 import { connect, integer } from './arguments.ts';
 import { report } from './window.ts';

@@ -1,42 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry. Sister packages use `./internal`. */
-export {
-  AeronArchive,
-  type AeronArchiveEvents,
-} from './client/aeron-archive.ts';
+/**
+ * Aeron Archive for Node: it records streams and replays them. The classes in the style of the reference are in `./low-level`.
+ *
+ * @packageDocumentation
+ */
+
+// It belongs to `./low-level`. Existing programs import it from here.
+export { AeronArchive } from './client/aeron-archive.ts';
 export type { RecordingFilter } from './client/archive-access.ts';
 export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
 export type { ArchiveWaitOptions } from './client/archive-operations.ts';
-export {
-  type ArchiveClientConfig,
-  type ArchiveClientOptions,
-  type ArchiveClientWiring,
-  resolveArchiveClientOptions,
+export type {
+  ArchiveClientConfig,
+  ArchiveClientOptions,
+  ArchiveClientWiring,
 } from './client/config/archive-client-options.ts';
 export { type ArchiveClientSettings, archiveClientSettings } from './client/config/archive-client-settings.ts';
-export { AsyncConnect } from './client/connect/async-connect.ts';
-export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
 export type { Checkpoint, CheckpointStore, RecordingProgress } from './client/consuming/checkpoint.ts';
 export type { ConsumeOptions } from './client/consuming/consume-options.ts';
 export type { Consumer } from './client/consuming/consumer.ts';
-export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
-export type { ArchiveRequest, ArchiveRequestOptions, RequestFollower } from './client/control/archive-request.ts';
-export { ArchiveSession, type ArchiveSessionListener } from './client/control/archive-session.ts';
-export { type ControlHandlers, ControlStream } from './client/control/control-stream.ts';
 export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/following/follow-error.ts';
 export { type FollowListener, FROM_LIVE } from './client/following/follow-recording.ts';
 export { FOLLOW_STATES, type FollowState } from './client/following/follow-states.ts';
 export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
-export type { PersistentSubscriptionOptions } from './client/persistent-subscription/persistent-options.ts';
-export { PersistentSubscription } from './client/persistent-subscription/persistent-subscription.ts';
 export type { PositionWaitOptions } from './client/recording/own-publications.ts';
 export type { RecordOptions, SourceLocationName } from './client/recording/record-options.ts';
 export type { RecordedPublication, ResumeOptions } from './client/recording/recorded-publication.ts';
 export type { StartedRecording } from './client/recording/start-recording.ts';
 export type { RecordingDamage } from './client/recording-damage.ts';
 export type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './client/recording-descriptor.ts';
-export { RecordingEventsAdapter, type RecordingEventsListener } from './client/recording-events-adapter.ts';
-export { RecordingPos } from './client/recording-pos.ts';
 export type { RecordingSignalEvent, RecordingSignalName } from './client/recording-signal.ts';
 export type { Replay } from './client/replay/replay.ts';
 export {
@@ -46,8 +38,6 @@ export {
   type ReplayParams,
   type ReplicationParams,
 } from './client/replay/replay-params.ts';
-export type { MergeState } from './client/replay-merge/merge-states.ts';
-export { ReplayMerge, type ReplayMergeOptions } from './client/replay-merge/replay-merge.ts';
 export type { RetentionOptions, RetentionResult } from './client/retention.ts';
 export type { StorageSpace } from './client/storage-space.ts';
 export * from './errors/archive-error.ts';

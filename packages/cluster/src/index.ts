@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal.
+ * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the style of the
+ * reference is in `./low-level`.
  *
  * @packageDocumentation
  */
@@ -9,7 +10,6 @@ export { CLUSTER_BACKUP_STATES, type ClusterBackupEvents, type ClusterBackupStat
 export type { ClusterBackupOptions, ClusterBackupWiring } from './backup/backup-options.ts';
 export { clusterBackupSettings } from './backup/backup-settings.ts';
 export { ClusterBackup } from './backup/cluster-backup.ts';
-export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts';
 export {
   ClusterClient,
   type ClusterClientEvents,
@@ -20,22 +20,14 @@ export {
 } from './client/cluster-client.ts';
 export { ClusterMessage } from './client/cluster-message.ts';
 export type { ClusterChannels } from './client/config/cluster-channels.ts';
-export {
-  type ClusterClientConfig,
-  type ClusterClientOptions,
-  type ClusterClientWiring,
-  resolveClusterClientOptions,
+export type {
+  ClusterClientConfig,
+  ClusterClientOptions,
+  ClusterClientWiring,
 } from './client/config/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/config/cluster-client-settings.ts';
 export type { IngressEndpoints } from './client/config/ingress-endpoints.ts';
-export { AsyncConnect, type OpenedSession } from './client/connect/async-connect.ts';
-export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
-export type {
-  ClusterAdminResponse,
-  ClusterSessionEvent,
-  EgressListener,
-  NewLeader,
-} from './client/egress/egress-listener.ts';
+export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress/egress-listener.ts';
 export type { RequestKey } from './client/requests/request-list.ts';
 export type { SessionLossCause } from './client/session-loss.ts';
 export type { AppVersionValidator } from './config/app-version.ts';

@@ -14,7 +14,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Aeron } from '@aeron/client';
-import { AeronCluster, type ClusterClient, SESSION_HEADER_LENGTH } from '@aeron/cluster';
+import { type ClusterClient, SESSION_HEADER_LENGTH } from '@aeron/cluster';
+import { AeronCluster } from '@aeron/cluster/low-level';
 import { freePort } from '../../support/ports.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 

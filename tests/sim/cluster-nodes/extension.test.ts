@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An extension in place of services: it keeps a list of what clients have sent. */
-import {
-  AeronCluster,
-  ConsensusModule,
-  type ConsensusModuleControl,
-  type ConsensusModuleExtension,
-} from '@aeron/cluster';
+import { ConsensusModule, type ConsensusModuleControl, type ConsensusModuleExtension } from '@aeron/cluster';
+import { AeronCluster } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import type { AtomicBuffer } from '@aeron/core';
 import { hasReported, TOGGLE } from './counter-service.ts';

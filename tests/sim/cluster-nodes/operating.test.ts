@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Hand-over, retention and disk replacement on whole nodes in virtual time. `SEED=2` gives another run. */
-import { AeronArchive } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { createTally } from './tally-service.ts';

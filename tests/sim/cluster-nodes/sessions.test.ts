@@ -2,7 +2,8 @@
 /** Sessions between the real client and real members. */
 import { once } from 'node:events';
 import { ALLOW_ALL_AUTHENTICATOR, type Authenticator, NULL_CREDENTIALS, type Publication } from '@aeron/client';
-import { AeronCluster, AsyncConnect, type ClusterClientOptions, type OpenedSession } from '@aeron/cluster';
+import type { ClusterClientOptions } from '@aeron/cluster';
+import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core';

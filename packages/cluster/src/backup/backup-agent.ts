@@ -4,7 +4,8 @@
  *
  * @source aeron-cluster/ClusterBackupAgent
  */
-import { ArchiveError, type ArchiveSession } from '@aeron/archive';
+import { ArchiveError } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError, isAeronError, toError } from '@aeron/core/internal';
 import type { BackupContext } from './backup-context.ts';
 import { BackupRound } from './backup-round.ts';

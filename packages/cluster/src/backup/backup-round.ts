@@ -4,7 +4,7 @@
  *
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
-import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive';
+import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Task, until, watchProgress, within } from '@aeron/core/internal';

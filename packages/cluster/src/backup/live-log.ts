@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The running copy of the log: the member's archive replays up to the commit position, and the local archive records that. */
 
-import type { ArchiveSession } from '@aeron/archive';
 import { replayFields, settled, stopReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Where the copy of the log goes on. Positions alone don't show that two logs are the same, so the end of the copy is compared with the source. */
 
-import type { ArchiveSession, RecordingDescriptor } from '@aeron/archive';
+import type { RecordingDescriptor } from '@aeron/archive';
 import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type AtomicBuffer, type Task, watchProgress, within } from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupContext } from './backup-context.ts';

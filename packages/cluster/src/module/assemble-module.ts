@@ -5,7 +5,7 @@
  *     mark file ─▶ recording log and node state ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
  */
 
-import { resolveArchiveClientOptions } from '@aeron/archive';
+import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';

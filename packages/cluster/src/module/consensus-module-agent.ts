@@ -5,7 +5,8 @@
  * @source aeron-cluster/ConsensusModuleAgent
  */
 
-import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
+import type { ArchiveClientConfig } from '@aeron/archive';
+import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
 import { ActiveMember, type MemberParts } from './active-member.ts';

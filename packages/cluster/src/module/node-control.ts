@@ -4,7 +4,7 @@
  *
  * @source aeron-cluster/NodeControl
  */
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { type Task, toError } from '@aeron/core/internal';
 import { fetchStandbySnapshots } from './backup/fetch-standby-snapshots.ts';
 import type { ModuleServices } from './module-services.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The short requests that the cluster makes to an archive, as tasks. The caller polls the session. */
 
-import { type ArchiveSession, type RecordingDescriptor, RecordingPos } from '@aeron/archive';
+import type { RecordingDescriptor } from '@aeron/archive';
 import { settled } from '@aeron/archive/internal';
+import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
 import { type Task, until, watchProgress } from '@aeron/core/internal';
 

@@ -5,7 +5,7 @@
  * @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
  */
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
 import { makeDurable, purgeRecording, stoppedPosition } from './archive-calls.ts';
 import { type Copy, type CopySource, replicate } from './replicate.ts';

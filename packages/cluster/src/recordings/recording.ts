@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A stream that the local archive records for the cluster: the log, its backup, or a snapshot. */
 
-import { type ArchiveRequest, type ArchiveSession, RecordingPos, type SourceLocationName } from '@aeron/archive';
+import type { SourceLocationName } from '@aeron/archive';
 import { settled } from '@aeron/archive/internal';
+import { type ArchiveRequest, type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { type ExclusivePublication, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
 import { SourceLocation } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';

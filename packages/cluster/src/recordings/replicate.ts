@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Copies a recording from another archive. The caller polls the session of the local archive. */
-import type { ArchiveRequest, ArchiveSession } from '@aeron/archive';
+
 import { replicationFields, settled } from '@aeron/archive/internal';
+import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { assert, type Task, watchProgress } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';

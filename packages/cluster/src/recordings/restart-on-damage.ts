@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ArchiveSession } from '@aeron/archive';
+
 import { listDamage } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { polling, type Task, toError } from '@aeron/core/internal';
 import { restartRequest } from '../restart-request.ts';
 

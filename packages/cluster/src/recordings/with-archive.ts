@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Tasks that need the archive of the member for a while. */
-import { type ArchiveClientConfig, type ArchiveSession, AsyncConnect } from '@aeron/archive';
+import type { ArchiveClientConfig } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/internal';
+import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
 import { polling, type Task, until } from '@aeron/core/internal';
 

@@ -5,7 +5,7 @@
  *     mark file ─▶ Aeron client ─▶ counters ─▶ streams from and to the consensus module ─▶ agent
  */
 
-import { resolveArchiveClientOptions } from '@aeron/archive';
+import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import {

@@ -12,8 +12,9 @@
  *
  * @source aeron-cluster/ClusteredServiceAgent
  */
-import { type ArchiveSession, RecordingPos } from '@aeron/archive';
+
 import { openReplay } from '@aeron/archive/internal';
+import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reaches a running node through the media driver that its mark file names. */
-import { AeronArchive } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import type { MarkFileHeaderFields } from '@aeron/codecs/cluster';
 import { AtomicCounter, NULL_COUNTER_ID } from '@aeron/core/internal';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { AeronArchive } from '@aeron/archive';
+import type { AeronArchive } from '@aeron/archive/low-level';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client';
 import { AeronError, type AtomicBuffer, toError } from '@aeron/core/internal';
 import { type ClusterToolCall, waitFor } from './tool-call.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes a step on one archive, waits until all that its answers promise has happened, and describes the result. */
-import { RecordingPos } from '@aeron/archive';
+import { RecordingPos } from '@aeron/archive/low-level';
 import { Aeron, type ExclusivePublication } from '@aeron/client';
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/archive';
 import type { InteropArchive } from '../support/archives.ts';

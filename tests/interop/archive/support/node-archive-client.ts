@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our archive client, in this process. */
+import type { RecordingDescriptor, RecordingSubscriptionDescriptor, ReplicationParams } from '@aeron/archive';
 import {
   AeronArchive,
   PersistentSubscription,
-  type RecordingDescriptor,
   RecordingEventsAdapter,
   type RecordingEventsListener,
   RecordingPos,
-  type RecordingSubscriptionDescriptor,
   ReplayMerge,
-  type ReplicationParams,
-} from '@aeron/archive';
+} from '@aeron/archive/low-level';
 import { consumeRun } from '../../support/consume-run.ts';
 import type { MessageRun } from '../../support/interop-client.ts';
 import type { NodeClient } from '../../support/node-client.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands backup, verify-backup and restore, in virtual time. */
 
-import { AeronArchive } from '@aeron/archive';
 import { epochOfFrame, sealFrames } from '@aeron/archive/checksum/frame-seals';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of cluster-tool that act on members, and standby snapshots, in virtual time. */
-import { AeronArchive } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/message-writer.ts';
 import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type Task, toError } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { standbyCandidates } from '../../files/snapshot-sets.ts';

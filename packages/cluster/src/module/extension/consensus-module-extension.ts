@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an application implements to run inside the consensus module, and what it may call there. */
 
-import type { AeronArchive } from '@aeron/archive';
+import type { AeronArchive } from '@aeron/archive/low-level';
 import type { Aeron, AuthorisationService, Header } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

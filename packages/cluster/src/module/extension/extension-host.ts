@@ -5,7 +5,7 @@
  * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so there the host subscribes to it.
  */
 
-import { AeronArchive, type ArchiveSession } from '@aeron/archive';
+import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
 import {
   ControlledAction,

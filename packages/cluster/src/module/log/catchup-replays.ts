@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Replays of the log by which a leader brings followers up to date. */
-import type { ArchiveRequest, ArchiveSession } from '@aeron/archive';
+
 import { stopReplay } from '@aeron/archive/internal';
+import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What log operations work with. */
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import type { Input } from '../../consensus/inputs.ts';
 import type { ModuleServices } from '../module-services.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { LogRecording } from './log-recording.ts';
 
 const FORMAT = { initialTermId: 0, termBufferLength: 65_536, mtuLength: 1408 };

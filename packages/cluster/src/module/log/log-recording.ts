@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The recording of the log in the archive of this member. There is one for the life of the member, and each leader's log extends it. */
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { stoppedPosition, truncateRecording } from '../../recordings/archive-calls.ts';
 import { Recording, type RecordingSource } from '../../recordings/recording.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Compares recording.log with the content of the recordings that it names. Each file may be intact by itself. */
-import type { ArchiveSession } from '@aeron/archive';
+
 import { openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { FragmentHandler } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { DATA_HEADER_BEGIN_FLAG } from '@aeron/codecs/internal';

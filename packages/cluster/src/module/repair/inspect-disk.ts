@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Before a member votes, it verifies all that it will load: one set of snapshots, and the log after it. */
-import type { ArchiveSession } from '@aeron/archive';
+
 import { listDamage, verifyRecording } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import type { LogExtent } from '../../consensus/plan-recovery.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A repair writes new recordings. The old ones stay until the member has caught up, and that is durable. */
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
 import type { ModuleServices } from '../module-services.ts';

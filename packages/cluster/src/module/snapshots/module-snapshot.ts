@@ -7,8 +7,8 @@
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */
 
-import type { ArchiveSession } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, CloseReason, ClusterTimeUnit, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { ArchiveSession } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { FragmentHandler } from '@aeron/client';
 import { CLUSTER_SCHEMA, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, until } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes a snapshot as a recording of its own. */
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { type ExclusivePublication, isRetryable } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type Task, until } from '@aeron/core/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { logEvent } from '../events/member-events.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Ends when the member has a verified log and snapshots: its own, or new ones from the other members. */
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Subscription } from '@aeron/client';
 import { AeronError, polling, type Task } from '@aeron/core/internal';
 import { NULL_VALUE } from '../../consensus/messages.ts';

@@ -8,7 +8,7 @@
  * rest of the log from the leader.
  */
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import { type DiskReport, type MemberMessage, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** From what is on the disk to a member that can take part in elections: log, snapshots, services. */
-import type { ArchiveSession } from '@aeron/archive';
+
 import { protectRecordings } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';

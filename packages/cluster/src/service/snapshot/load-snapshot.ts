@@ -5,8 +5,9 @@
  * @source aeron-cluster/ServiceSnapshotLoader
  */
 
-import type { ArchiveSession, Replay } from '@aeron/archive';
+import type { Replay } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ControlledAction, ImageControlledFragmentAssembler, type Message } from '@aeron/client';
 import {
   CLUSTER_SCHEMA,

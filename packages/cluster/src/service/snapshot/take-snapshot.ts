@@ -7,7 +7,7 @@
  * @source aeron-cluster/ServiceSnapshotTaker
  */
 
-import type { ArchiveSession } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import {
   type ExclusivePublication,
   errorString,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the recordings of a backup from start to end, and finds out what a member can start from. */
 
-import type { AeronArchive } from '@aeron/archive';
+import type { AeronArchive } from '@aeron/archive/low-level';
 import { CLUSTER_SCHEMA, SnapshotMark } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The media driver and archive that the backup commands run for themselves. */
-import { AeronArchive, ArchivingMediaDriver } from '@aeron/archive';
+import { ArchivingMediaDriver } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ClusterToolCall } from '../tool-call.ts';
 

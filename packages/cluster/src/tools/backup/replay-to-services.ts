@@ -3,7 +3,7 @@
  * Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real module would elect itself, and would then tell
  * the clients of the live cluster that their sessions are closed.
  */
-import type { AeronArchive } from '@aeron/archive';
+import type { AeronArchive } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { assert } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';

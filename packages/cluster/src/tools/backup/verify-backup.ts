@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `verify-backup`: the real services load the snapshot and apply the log, on a scratch copy of the backup. */
-import type { AeronArchive } from '@aeron/archive';
+import type { AeronArchive } from '@aeron/archive/low-level';
 import { isAeronError } from '@aeron/core/internal';
 import { ClusteredServiceContainer } from '../../service/service-container.ts';
 import { type ClusterToolCall, fail, SUCCESS } from '../tool-call.ts';

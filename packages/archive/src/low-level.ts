@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The layer below `ArchiveClient`, with the classes of the reference. It is for code that is ported from Java, and for programs with their
+ * own duty cycle. Applications begin with `ArchiveClient` in the main entry.
+ *
+ * @packageDocumentation
+ */
+
+export { AeronArchive, type AeronArchiveEvents } from './client/aeron-archive.ts';
+export { resolveArchiveClientOptions } from './client/config/archive-client-options.ts';
+export { AsyncConnect } from './client/connect/async-connect.ts';
+export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
+export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
+export type { ArchiveRequest, ArchiveRequestOptions, RequestFollower } from './client/control/archive-request.ts';
+export { ArchiveSession, type ArchiveSessionListener } from './client/control/archive-session.ts';
+export { type ControlHandlers, ControlStream } from './client/control/control-stream.ts';
+export type { PersistentSubscriptionOptions } from './client/persistent-subscription/persistent-options.ts';
+export { PersistentSubscription } from './client/persistent-subscription/persistent-subscription.ts';
+export { RecordingEventsAdapter, type RecordingEventsListener } from './client/recording-events-adapter.ts';
+export { RecordingPos } from './client/recording-pos.ts';
+export type { MergeState } from './client/replay-merge/merge-states.ts';
+export { ReplayMerge, type ReplayMergeOptions } from './client/replay-merge/replay-merge.ts';
