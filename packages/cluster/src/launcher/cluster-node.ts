@@ -42,8 +42,8 @@ export interface ClusterNodeOptions {
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
   readonly onError: ErrorHandler;
-  /** Called before each start of the consensus module. Services that run elsewhere must start again with it. */
-  readonly onModuleStart?: () => void;
+  /** Each start of the consensus module waits for this. Services in another thread must start again with it. */
+  readonly beforeModuleStart?: () => Promise<void>;
 }
 
 /** Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands over. @throws what the parts throw. */
@@ -56,7 +56,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
     return closing;
   };
   const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
-  closed.catch(() => undefined);
+  closed.catch(() => undefined); // the caller may attach its handler later
   return { closed, close: () => closing ?? node.handOver().then(close) };
 }
 
@@ -103,7 +103,6 @@ class NodeParts {
   /** The module closes first, or it would take the end of a service for a failure. */
   #memberStarts(): readonly (() => Promise<Part>)[] {
     this.#agent.removeModule();
-    this.#options.onModuleStart?.();
     const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
     return [
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
@@ -155,6 +154,7 @@ class NodeParts {
   }
 
   async #startModule(): Promise<Part> {
+    await this.#options.beforeModuleStart?.();
     const module = await ConsensusModule.launch({
       ...this.#common,
       platform: this.#platform,

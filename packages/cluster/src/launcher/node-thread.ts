@@ -6,8 +6,12 @@ import { launchNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
 
-/** @throws what the parts throw. */
-export function startNodeThread(sources: NodeSources, onError: ErrorHandler, onModuleStart: () => void): Promise<Part> {
+/** @param beforeModuleStart must not reject. @throws what the parts throw. */
+export function startNodeThread(
+  sources: NodeSources,
+  onError: ErrorHandler,
+  beforeModuleStart: () => Promise<void>,
+): Promise<Part> {
   const module = new URL(
     import.meta.url.endsWith('.ts') ? '../bin/node-thread.ts' : './bin/node-thread.js',
     import.meta.url,
@@ -16,7 +20,7 @@ export function startNodeThread(sources: NodeSources, onError: ErrorHandler, onM
   return startServerThread(
     nodePlatform(),
     { name: 'cluster-node', module, data: sources },
-    { onError, onFailure, onMessage: onModuleStart },
+    { onError, onFailure, onCall: beforeModuleStart },
   );
 }
 
@@ -24,8 +28,8 @@ export function startNodeThread(sources: NodeSources, onError: ErrorHandler, onM
 export async function runNodeThread({
   data,
   onError,
-  post,
-}: ServerThread<NodeSources, 'module starts'>): Promise<StartedServer> {
+  callOwner,
+}: ServerThread<NodeSources, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
   const node = await launchNode({
     parts,
@@ -33,7 +37,7 @@ export async function runNodeThread({
     serviceModules: [],
     serviceThreadModule: '',
     onError,
-    onModuleStart: () => post('module starts'),
+    beforeModuleStart: callOwner,
   });
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {

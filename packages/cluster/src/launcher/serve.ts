@@ -6,7 +6,6 @@
  */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
@@ -25,9 +24,6 @@ import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 import { startRestartable } from './restartable.ts';
 import { closeInReverse, type Part } from './start-parts.ts';
-
-/** Lets a node that shuts down end before its service is launched again. */
-const RELAUNCH_DELAY_MS = 2000;
 
 const DEFAULTS = {
   // The log waits while the terms of a snapshot are allocated. Its pieces are short.
@@ -93,7 +89,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
     await Promise.all(Array.from(clients, (client) => client.close()));
-    await member.close().catch(() => undefined); // `closed` has the error
+    await closeInReverse([member]); // `closed` has its error
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
   return {
@@ -137,52 +133,47 @@ function sourcesOf({ directory, properties }: ServeOptions, self: string, peers:
   };
 }
 
-/** A service ends in order with its consensus module. If that starts again for a repair, it needs a new service. */
+/**
+ * A consensus module that starts again for a repair needs a new service. It waits until the old one has closed, or it
+ * could read what that has sent last.
+ */
 async function startMember(sources: NodeSources, onError: ErrorHandler, launch: () => Promise<Part>): Promise<Part> {
-  let moduleCount = 0;
-  let onModuleStart = (): void => undefined;
-  const node = await startNodeThread(sources, onError, () => {
-    moduleCount++;
-    onModuleStart();
+  let services: readonly Part[] = [];
+  let replacing = Promise.resolve();
+  const failures: unknown[] = [];
+  let onFailure: (error: unknown) => void;
+  const failed = new Promise<void>((resolve) => {
+    onFailure = (error) => {
+      failures.push(error);
+      resolve();
+    };
   });
-  let hasEnded = false;
-  const ended = node.closed.finally(() => {
-    hasEnded = true;
-  });
-  ended.catch(() => undefined);
-  let servedCount = moduleCount;
-  let container = await launch().catch(async (error) => {
-    await node.close().catch(() => undefined);
-    throw error;
-  });
-  const run = async (): Promise<void> => {
-    try {
-      while (!hasEnded) {
-        await Promise.race([container.closed, ended]);
-        if (moduleCount === servedCount) {
-          const restarted = new Promise<void>((resolve) => {
-            onModuleStart = resolve;
-          });
-          // A new service can also end because it has met the counters of the old module. Then no further start follows.
-          await Promise.race([restarted, ended, delay(RELAUNCH_DELAY_MS, undefined, { ref: false })]);
-        }
-        servedCount = moduleCount;
-        container = hasEnded ? container : await launch();
-      }
-      await ended;
-    } finally {
-      // The node goes first: a leader needs its service to hand over, and would take its end for a failure.
-      await closeInReverse([container, node]);
+  const replaceService = async (): Promise<void> => {
+    await closeInReverse(services);
+    const service = await launch();
+    services = [service];
+    service.closed.catch(onFailure); // it also ends in order, with its module
+  };
+  const close = async (parts: readonly Part[]): Promise<void> => {
+    // The node goes first: a leader needs its service to hand over, and would take its end for a failure.
+    await closeInReverse(parts);
+    await replacing;
+    await closeInReverse(services);
+    // This error replaces that of the module, which only says that a service has failed.
+    if (failures.length > 0) {
+      throw failures[0];
     }
   };
-  const closed = run();
-  closed.catch(() => undefined);
-  return {
-    closed,
-    close: () =>
-      node.close().then(
-        () => closed,
-        () => closed,
-      ),
-  };
+  const node = await startNodeThread(sources, onError, () => {
+    replacing = replaceService().catch(onFailure);
+    return replacing;
+  }).catch(async (error) => {
+    await close([]);
+    throw error;
+  });
+  if (failures.length > 0) {
+    await close([node]);
+  }
+  const closed = Promise.race([node.closed, failed]).finally(() => close([node]));
+  return { closed, close: () => closeInReverse([node]).then(() => closed) };
 }

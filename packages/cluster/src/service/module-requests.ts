@@ -23,6 +23,7 @@ export class ModuleRequests {
   ackPosition: number | undefined;
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
+  #isAttached = false;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(subscription: Subscription, link: ModuleLink, parts: QueryParts) {
@@ -54,12 +55,22 @@ export class ModuleRequests {
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
       action = ControlledAction.CONTINUE;
       try {
-        router.route(buffer, offset, length, undefined);
+        if (this.#isAttached) {
+          router.route(buffer, offset, length, undefined);
+        }
       } catch (error) {
         this.#failure = { error };
       }
       return action;
     });
+  }
+
+  /** A module asks for nothing until the service has started. So all that has come until now is from an earlier one. */
+  attach(): void {
+    while (this.poll() > 0) {
+      // dropped
+    }
+    this.#isAttached = true;
   }
 
   /** @returns how many fragments were read. @throws AeronError INVALID_MESSAGE. */

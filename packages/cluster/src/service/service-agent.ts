@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The duty cycle of a service: its life (service-life.ts), and what must go on whatever it does at the moment. */
 
-import { type Agent, AgentTerminationError, CounterState } from '@aeron/core';
+import {
+  type Agent,
+  AgentTerminationError,
+  CounterState,
+  type CountersReader,
+  type ReadableCounter,
+} from '@aeron/core';
 import { isAeronError, type MarkFile, type Task, toError } from '@aeron/core/internal';
 import { ServiceLife } from './service-life.ts';
 import type { ServiceParts } from './service-parts.ts';
@@ -107,7 +113,7 @@ export class ServiceAgent implements Agent {
       throw new AgentTerminationError(`the service has lost its media driver: ${reason}`);
     }
     const { commitPosition } = this.#life;
-    if (commitPosition !== undefined && commitPosition.state !== CounterState.ALLOCATED) {
+    if (commitPosition !== undefined && isFreed(aeron.countersReader, commitPosition)) {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
     const nowMs = clock.epochMs();
@@ -117,6 +123,11 @@ export class ServiceAgent implements Agent {
     }
     return workCount;
   }
+}
+
+/** After a long pause of this thread, another counter can have the id. */
+function isFreed(counters: CountersReader, { state, counterId, registrationId }: ReadableCounter): boolean {
+  return state !== CounterState.ALLOCATED || counters.getCounterRegistrationId(counterId) !== registrationId;
 }
 
 function terminationBy(cause: Error): AgentTerminationError {

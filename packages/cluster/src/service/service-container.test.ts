@@ -389,6 +389,40 @@ describe('a service container', () => {
     expect(service).toMatchObject({ list: ['one'], events: ['role LEADER', 'terminate'] });
   });
 
+  it('passes over a consensus module that has ended, while the media driver still has its counters', async () => {
+    const old = await ScriptedModule.open(stage);
+    const oldContainer = await launch(new ListService());
+    await old.awaitAck(0);
+    await old.openLog();
+    await stage.settle(oldContainer.close());
+    const container = await launch(new ListService());
+    old.send('ServiceTerminationPosition', { logPosition: 0, ackRequired: false });
+    await stage.advance(10);
+    await old.close();
+    const { countersReader } = stage.connect();
+    await stage.until(() => findClusterCounter(countersReader, 'COMMIT_POSITION', 0) < 0);
+    await stage.advance(10);
+    const module = await ScriptedModule.open(stage);
+    await module.awaitAck(0);
+    await module.openLog();
+    expect(await module.awaitAck(1)).toMatchObject({ ackId: 1, logPosition: 0 });
+    expect(container.invoker.isRunning).toBe(true);
+  });
+
+  it('ends with its consensus module, also if another counter has got the id of the commit position', async () => {
+    const module = await ScriptedModule.open(stage);
+    const container = await launch(new ListService());
+    await module.awaitAck(0);
+    const aeron = stage.connect();
+    const counterId = findClusterCounter(aeron.countersReader, 'COMMIT_POSITION', 0);
+    const invoke = jest.spyOn(container.invoker, 'invoke').mockReturnValue(0); // its thread is blocked
+    await module.close();
+    await stage.advance(2500, 20);
+    while ((await stage.settle(aeron.addCounter(1001, { label: 'other' }))).id !== counterId);
+    invoke.mockRestore();
+    await stage.settle(container.closed);
+  });
+
   it('closes the session of a client that does not read', async () => {
     const service = new ListService();
     const module = await joined(service);

@@ -23,6 +23,7 @@ import { AgentTerminationError, ReadableCounter } from '@aeron/core';
 import { AeronError, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { restartOnDamage } from '../recordings/restart-on-damage.ts';
 import { withArchive } from '../recordings/with-archive.ts';
+import type { RecoveryFacts } from '../status/cluster-counter-details.ts';
 import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
 import type { SnapshotMessages } from './clustered-service.ts';
 import { CLUSTER_ROLES, type ClusterRole } from './log-state.ts';
@@ -69,12 +70,15 @@ export class ServiceLife {
   *run(): Task<never> {
     const { aeron, config, requests } = this.#parts;
     const { countersReader: counters } = aeron;
-    const counterId = yield* until('AWAIT_CONSENSUS_MODULE', () =>
-      allocated(findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId)),
-    );
+    const find = (name: 'RECOVERY_STATE' | 'COMMIT_POSITION') => () =>
+      allocated(findClusterCounter(counters, name, config.clusterId));
+    // Only a module that starts has the first counter. The second one outlives its module until the driver's next tick.
+    const recovery = readRecoveryFacts(counters, yield* until('AWAIT_CONSENSUS_MODULE', find('RECOVERY_STATE')));
+    const counterId = yield* until('AWAIT_CONSENSUS_MODULE', find('COMMIT_POSITION'));
     this.commitPosition = new ReadableCounter(counters, counterId);
     aeron.poller.watchCounter(counters, counterId);
-    yield* this.#recover();
+    requests.attach();
+    yield* this.#recover(recovery);
     this.hasStarted = true;
     for (;;) {
       if (requests.join === undefined) {
@@ -90,13 +94,8 @@ export class ServiceLife {
   }
 
   /** Loads the state that the consensus module has chosen, and says whether that has succeeded. */
-  *#recover(): Task<void> {
+  *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryFacts): Task<void> {
     const { aeron, config, state, link, archiveConfig } = this.#parts;
-    const { countersReader: counters } = aeron;
-    const counterId = yield* until('AWAIT_RECOVERY', () =>
-      allocated(findClusterCounter(counters, 'RECOVERY_STATE', config.clusterId)),
-    );
-    const { logPosition, timestamp, leadershipTermId, snapshotRecordingIds } = readRecoveryFacts(counters, counterId);
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {

@@ -15,6 +15,8 @@ export interface ServerThread<Data, Message> {
   readonly onError: ErrorHandler;
   /** Sends a message to the owner. */
   post(message: Message): void;
+  /** Resolves when `onCall` of the owner has ended. One call at a time. */
+  callOwner(): Promise<void>;
   /** The platform for the server. It asks the owner to start further threads. */
   platform(own: Platform): Platform;
 }
@@ -37,6 +39,7 @@ export async function serveServerThread<Data, Message>(
   const post = (message: FromThread): void => context.post(message);
   let server: StartedServer['server'] | undefined;
   let threads: RelayedThreads | undefined;
+  let onDone: (() => void) | undefined;
   context.onMessage((message) => {
     const received = message as ToThread;
     switch (received.kind) {
@@ -45,6 +48,9 @@ export async function serveServerThread<Data, Message>(
         break;
       case 'fail':
         void server?.fail(errorFromData(received.error));
+        break;
+      case 'done':
+        onDone?.();
         break;
       case 'thread-event':
         threads?.onEvent(received.event);
@@ -56,6 +62,11 @@ export async function serveServerThread<Data, Message>(
       data: context.data as Data,
       onError: (error) => post({ kind: 'error', error: errorToData(error) }),
       post: (message) => post({ kind: 'message', message }),
+      callOwner: () =>
+        new Promise((resolve) => {
+          onDone = resolve;
+          post({ kind: 'call' });
+        }),
       platform: (own) => {
         threads = new RelayedThreads(own.threads, (request) => post({ kind: 'thread-request', request }));
         return { ...own, threads };

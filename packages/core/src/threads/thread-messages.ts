@@ -11,6 +11,8 @@ export type FromThread =
   | { readonly kind: 'error'; readonly error: ErrorData }
   /** Anything else that a server tells its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
+  /** The server waits for `done`. */
+  | { readonly kind: 'call' }
   | { readonly kind: 'thread-request'; readonly request: ThreadRequest }
   | { readonly kind: 'closed'; readonly error?: ErrorData };
 
@@ -19,6 +21,7 @@ export type ToThread =
   | { readonly kind: 'close' }
   /** Closes the server because of an error outside of it. */
   | { readonly kind: 'fail'; readonly error: ErrorData }
+  | { readonly kind: 'done' }
   | { readonly kind: 'thread-event'; readonly event: ThreadEvent };
 
 export const CLOSE: ToThread = { kind: 'close' };

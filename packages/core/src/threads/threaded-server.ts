@@ -17,6 +17,8 @@ export interface ServerThreadHandlers {
   readonly onError: ErrorHandler;
   /** Takes what the server sends with `post`. */
   readonly onMessage?: (message: unknown) => void;
+  /** Does what the server waits for in `callOwner`. It must not reject. */
+  readonly onCall?: () => Promise<void>;
   /**
    * Called if a server fails after its start.
    *
@@ -110,6 +112,9 @@ class ThreadedServer implements RunningServer {
         break;
       case 'message':
         this.#handlers.onMessage?.(message.message);
+        break;
+      case 'call':
+        void this.#handlers.onCall?.().then(() => this.#post({ kind: 'done' }));
         break;
       case 'thread-request':
         this.#agentThreads.onRequest(message.request);
