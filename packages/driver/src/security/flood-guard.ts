@@ -4,6 +4,7 @@
  * show that the sender receives at its address: it is made with a cookie that was sent there. Neither check creates state.
  */
 import type { Cryptography } from '@aeron/core/internal';
+import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
 import type { Peer } from './keyring.ts';
 import {
   ADDRESS_RATE,
@@ -20,15 +21,12 @@ import {
   bytesOf,
   COOKIE_SALT_LENGTH,
   getInt32,
-  HEADER_LENGTH,
   header,
   hostOf,
-  INITIATION_MAC1_OFFSET,
   INITIATION_MAC2_OFFSET,
   IPV4_HOST,
   joined,
   Kind,
-  MAC_LENGTH,
 } from './wire.ts';
 
 /** An idle agent sleeps this long, and then reads all that has arrived. */
@@ -56,28 +54,6 @@ export class TokenBucket {
     this.#tokens--;
     return true;
   }
-}
-
-/** Writes the MAC of all bytes before `offset` to `offset`. */
-export function putMac(crypto: Cryptography, key: Uint8Array, message: Uint8Array, offset: number): void {
-  message.set(macOf(crypto, key, message.subarray(0, offset)), offset);
-}
-
-export function hasMac(crypto: Cryptography, key: Uint8Array, message: Uint8Array, offset: number): boolean {
-  const expected = macOf(crypto, key, message.subarray(0, offset));
-  return crypto.isEqual(expected, message.subarray(offset, offset + MAC_LENGTH));
-}
-
-/** @returns undefined unless the peer has made the reply for this initiation. */
-export function readCookie(
-  crypto: Cryptography,
-  peer: Peer,
-  initiation: Uint8Array,
-  reply: Uint8Array,
-): Uint8Array | undefined {
-  const saltEnd = HEADER_LENGTH + COOKIE_SALT_LENGTH;
-  const key = crypto.hmac(peer.cookieKey, reply.subarray(HEADER_LENGTH, saltEnd));
-  return crypto.decrypt(key, 0, mac1Of(initiation), reply.subarray(saltEnd));
 }
 
 /** The budgets for the work before a handshake. */
@@ -171,12 +147,4 @@ export class FloodGuard {
     }
     return macOf(this.#crypto, this.#secret, bytesOf(`${address} ${port}`));
   }
-}
-
-function macOf(crypto: Cryptography, key: Uint8Array, data: Uint8Array): Uint8Array {
-  return crypto.hmac(key, data).subarray(0, MAC_LENGTH);
-}
-
-function mac1Of(initiation: Uint8Array): Uint8Array {
-  return initiation.subarray(INITIATION_MAC1_OFFSET, INITIATION_MAC2_OFFSET);
 }

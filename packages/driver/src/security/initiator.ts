@@ -3,7 +3,7 @@
  * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for each key that may
  * be there, the likeliest first. The receiver drops those for other keys by their mac1.
  */
-import { hasMac, putMac, readCookie } from './flood-guard.ts';
+import { hasMac, putMac, readCookie } from './handshake-macs.ts';
 import type { OwnKey, Peer } from './keyring.ts';
 import {
   HANDSHAKE_TIMEOUT_MS,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer. */
-import { hasMac, putMac } from './flood-guard.ts';
+import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
 import { fingerprintOf } from './key-text.ts';
 import type { OwnKey } from './keyring.ts';

@@ -2,7 +2,7 @@
 /** Secure sockets on a simulated network, with an attacker who sees, drops and forges datagrams. */
 import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
-import { putMac, readCookie } from './flood-guard.ts';
+import { putMac, readCookie } from './handshake-macs.ts';
 import { Peer } from './keyring.ts';
 import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './link.ts';

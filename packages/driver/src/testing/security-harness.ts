@@ -3,7 +3,7 @@
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
 import { eachCounter } from '../security/driver-security.ts';
-import { putMac } from '../security/flood-guard.ts';
+import { putMac } from '../security/handshake-macs.ts';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry, type Role } from '../security/key-text.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
