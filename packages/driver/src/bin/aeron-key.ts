@@ -129,7 +129,9 @@ function describe(entry: PeerEntry): string {
 
 function peersFileOf({ peersFile }: Options): string {
   if (peersFile === undefined) {
-    throw new ConfigurationError('name the peers file with --peers');
+    throw new ConfigurationError(
+      'the option --peers is missing: add --peers FILE, the file that aeron.security.peers.file names',
+    );
   }
   return peersFile;
 }

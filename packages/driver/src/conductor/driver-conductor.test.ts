@@ -304,7 +304,7 @@ describe('removing a publication', () => {
     const driver = new ConductorHarness();
     expect(refusal(driver.run('REMOVE_PUBLICATION', { clientId: CLIENT, registrationId: 99 }))).toEqual({
       errorCode: ErrorCode.UNKNOWN_PUBLICATION,
-      message: 'unknown publication: 99',
+      message: expect.stringMatching(/^unknown publication: 99: .*needs no action/),
     });
   });
 

@@ -13,6 +13,9 @@ import { notifyUnavailable } from '../streams/link-subscriptions.ts';
 import type { DestinationRequest } from './requests.ts';
 
 const REASON_MAX_LENGTH = 1023;
+const NOTHING_TO_REMOVE =
+  'a client removes a publication with this registration id, which was refused or is already removed. ' +
+  'That is normal if it has given up waiting, as when a connect times out, and needs no action';
 
 /** @source aeron-driver/DriverConductor (onRemovePublication) */
 export function removePublication(
@@ -23,7 +26,10 @@ export function removePublication(
   const { correlationId, registrationId } = message;
   const link = publicationLinks.take((candidate) => candidate.registrationId === registrationId);
   if (link === undefined) {
-    throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}`);
+    throw new ControlProtocolError(
+      ErrorCode.UNKNOWN_PUBLICATION,
+      `unknown publication: ${registrationId}: ${NOTHING_TO_REMOVE}`,
+    );
   }
   if (message.hasFlags(length) && message.revokeFlag) {
     link.publication.revoke();

@@ -54,7 +54,8 @@ function findManualEndpoint(
 ): SendEndpointRecord {
   const publication = networkPublications.byId(registrationId);
   if (publication === undefined) {
-    throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}`);
+    const advice = 'no open UDP publication has this registration id. Change destinations only while it is open';
+    throw new ControlProtocolError(ErrorCode.UNKNOWN_PUBLICATION, `unknown publication: ${registrationId}: ${advice}`);
   }
   checkAllowsManualControl(publication.endpoint.channel);
   sendEndpoints.refuseIfClosing(publication.endpoint);
