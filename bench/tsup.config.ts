@@ -21,6 +21,8 @@ const PROGRAMS = [
   'streams',
   'subscriber',
   'turns',
+  'typed-member',
+  'typed-pause',
   'typed-service',
   'web-server',
 ];

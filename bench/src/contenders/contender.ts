@@ -23,6 +23,8 @@ export type ProgramName =
   | 'web-server'
   | 'cluster-calls'
   | 'cluster-client'
+  | 'typed-member'
+  | 'typed-pause'
   | 'archive'
   | 'recording';
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The typed service of the benchmark. Each call is validated, and changes one row. */
+/** The typed services of the benchmark. */
 import { defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 
+/** Each call is validated, and changes one row. */
 export const counters = defineService({ version: 1, state: { counts: table<number, number>() } }).command(
   'add',
   v.object({ id: v.number(), amount: v.number() }),
@@ -14,3 +15,15 @@ export const counters = defineService({ version: 1, state: { counts: table<numbe
 );
 
 export const { createService } = counters;
+
+/** Its rows are like those of the ledger sample. */
+export const accounts = defineService({ version: 1, state: { accounts: table<{ balance: bigint; held: bigint }>() } })
+  .command('open', v.object({ first: v.number(), count: v.number() }), ({ state }, { first, count }) => {
+    for (let id = first; id < first + count; id++) {
+      state.accounts.set(`account-${id}`, { balance: BigInt(1000 + id), held: 0n });
+    }
+  })
+  .command('deposit', v.string(), ({ state }, id) => {
+    const { balance, held } = state.accounts.get(id) ?? { balance: 0n, held: 0n };
+    state.accounts.set(id, { balance: balance + 1n, held });
+  });
