@@ -6,12 +6,11 @@ import { join } from 'node:path';
 import { connect, defineService, serve } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
-import { freePort } from '../support/ports.ts';
+import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
 const LIMIT_MS = 300_000;
-const PORTS_PER_MEMBER = 5;
 
 jest.setTimeout(LIMIT_MS);
 
@@ -23,14 +22,6 @@ afterAll(async () => {
   await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
   rmSync(folder, { recursive: true, force: true });
 });
-
-async function freeAddress(): Promise<string> {
-  const ports: number[] = [];
-  while (ports.at(-1) !== (ports.at(-PORTS_PER_MEMBER) ?? Number.NaN) + PORTS_PER_MEMBER - 1) {
-    ports.push(await freePort());
-  }
-  return `localhost:${(ports.at(-1) as number) - PORTS_PER_MEMBER}`;
-}
 
 function start(peers: readonly string[], id: number, step = 1): Child {
   const directory = join(folder, `${peers.length}-${id}`);

@@ -35,3 +35,14 @@ function isFree(port: number): Promise<boolean> {
     socket.bind({ port, exclusive: true }, () => socket.close(() => resolve(true)));
   });
 }
+
+const PORTS_PER_MEMBER = 5;
+
+/** For `serve`: an address with five free ports above it. */
+export async function freeAddress(): Promise<string> {
+  const ports: number[] = [];
+  while (ports.at(-1) !== (ports.at(-PORTS_PER_MEMBER) ?? Number.NaN) + PORTS_PER_MEMBER - 1) {
+    ports.push(await freePort());
+  }
+  return `localhost:${(ports.at(-1) as number) - PORTS_PER_MEMBER}`;
+}

@@ -46,6 +46,7 @@ const LONG_TESTS = [
   'tests/sim/consensus/search/search',
   'tests/sim/ipc',
   'tests/sim/sabotage',
+  'tests/sim/typed/authenticated',
   'tests/sim/typed/calls',
   'tests/sim/typed/upgrades',
   'tests/sim/udp/faults',

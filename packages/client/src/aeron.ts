@@ -147,7 +147,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#config.settings;
   }
 
-  /** @internal Access to the operating system, for sister packages. */
+  /** The clock, files and random numbers that this client uses. A simulation replaces them. */
   get platform(): Platform {
     return this.#config.platform;
   }

@@ -66,6 +66,7 @@ export { type ContainerSettings, containerSettings } from './service/config/cont
 export type { ContainerOptions, ContainerWiring } from './service/container-options.ts';
 export type { ClusterTimeUnitName } from './service/log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
+export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ClientSession } from './service/sessions/client-session.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';

@@ -49,3 +49,15 @@ it('a typed service runs under a Java module, where queries go through the log, 
   expect(await ledger.transfer(pay, { idempotencyKey: 'first' })).toEqual({ fee: 1n });
   expect(await ledger.balance('ann')).toEqual({ balance: 899n, held: 0n });
 }, 600_000);
+
+it('our leader puts queries into the log if its quorum needs a Java member', async () => {
+  const kinds = ['ours', 'reference module, our service'] as const;
+  const cluster = await ClusterStage.start(kinds, { 'aeron.cluster.appointed.leader.id': '0' }, SOURCE);
+  stage = cluster;
+  const leader = await cluster.level();
+  await using ledger = await connect(v2, { ingressEndpoints: cluster.ingressEndpoints, connectTimeoutMs: 120_000 });
+  await Promise.all(['ann', 'bob'].map((account) => ledger.open({ account, amount: 7n })));
+  const before = cluster.counter(leader, 'commitPosition') as number;
+  expect([leader.kind, await ledger.balance('bob')]).toEqual(['ours', { balance: 7n, held: 0n }]);
+  expect(cluster.counter(leader, 'commitPosition')).toBeGreaterThan(before);
+}, 600_000);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Aeron } from '@aeron/client';
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
+import type { ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
+import { openClient } from '../../../packages/cluster/src/typed/client/service-client.ts';
 import { bankV1, bankWith, pay } from './bank.ts';
 
 /** Only ends a test that hangs. */
@@ -87,6 +89,30 @@ describe('a command', () => {
     });
   });
 
+  it('shares an entry of the log with those that are called with it, and keeps its order, answer and timeout', async () => {
+    const service = defineService({ version: 1, state: { rows: table<number>() } })
+      .command('next', v.number(), ({ state }, length) => {
+        state.rows.set('n', (state.rows.get('n') ?? 0) + 1);
+        return [state.rows.get('n'), 'x'.repeat(length)] as const;
+      })
+      .query('count', v.void(), ({ state }) => state.rows.get('n'));
+    await simulateService({ service }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const { entryCount } = cluster;
+      const call = () => Promise.all(Array.from({ length: 50 }, () => client.next(1000).then(([count]) => count)));
+      const counts = (first: number) => Array.from({ length: 50 }, (_, index) => first + index);
+      expect(await Promise.all([call(), client.count()])).toEqual([counts(1), 50]);
+      expect(cluster.entryCount - entryCount).toBe(1);
+
+      muteCluster(cluster);
+      const [before, hurried, after] = [call(), client.next(0, { timeoutMs: 100 }), call()];
+      await expect(hurried).rejects.toMatchObject({ code: 'TIMEOUT', outcome: 'unknown' });
+      cluster.leader?.kill();
+      cluster.heal();
+      expect([await before, await after, await client.count()]).toEqual([counts(51), counts(102), 151]);
+    });
+  });
+
   it('says "unknown" once it was sent, and "not applied" before', async () => {
     await simulateService({ service: bankV1, nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
@@ -114,7 +140,7 @@ describe('a command', () => {
       muteCluster(cluster);
       const unanswered = other.transfer(pay(3));
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
-      const registration = client.cluster.offer(Uint8Array.of(0x93, 0, 99, 1));
+      const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
       await cluster.advance(100);
       cluster.leader?.kill();
       cluster.heal();
@@ -194,6 +220,23 @@ describe('a query', () => {
       cluster.heal();
       expect(await read).toBe(1);
     });
+  });
+});
+
+it('a client says what it has got from a cluster that runs another kind of service', async () => {
+  const echo = (): ClusteredService => ({
+    onSessionMessage: (session) => session?.send(Uint8Array.of(0xca, 0, 0xfe)),
+    onTakeSnapshot: () => [],
+  });
+  await simulate({ service: echo, nodes: 1 }, async (cluster) => {
+    const opening = openClient(bankV1.rules, {
+      open: (attempt) => cluster.connect(attempt),
+      nowMs: () => cluster.nowMs,
+      timeoutMs: 1000,
+      signal: undefined,
+      eventBatchLength: 1000,
+    });
+    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that peers/);
   });
 });
 

@@ -127,6 +127,17 @@ export class Cluster {
     this.#link.offer(bytes, offset ?? 0, length ?? bytes.length - (offset ?? 0));
   }
 
+  /**
+   * As `offer`, for a message that differs between the members, such as a secret or the version of their code. All of
+   * them must call it for the same entry. The log gets the bytes of one leader, and no client can send in its place.
+   */
+  offerOwn(message: MessageBytes | MessageParts): void {
+    this.#callbacks.requireEntry('offerOwn');
+    const bytes = viewOf(message);
+    this.#tap.onOutput('offer', -1); // the members compare only the call
+    this.#link.offer(bytes, 0, bytes.length);
+  }
+
   /** As `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again. */
   claim(length: number, write: ClaimWriter): void {
     this.#callbacks.requireEntry('claim');

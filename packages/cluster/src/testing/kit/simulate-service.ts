@@ -4,6 +4,7 @@ import type { SeededRandom } from '@aeron/core/testing';
 import type { ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { openClient, type ServiceClient } from '../../typed/client/service-client.ts';
 import type { ReadonlyTables, Shape } from '../../typed/definition/shape.ts';
+import type { MemberCredentials } from '../../typed/service/announcer.ts';
 import { createTypedService } from '../../typed/service/typed-service.ts';
 import type { Definition } from '../../typed/service-definition.ts';
 import type { TableStore } from '../../typed/state/tables.ts';
@@ -22,7 +23,8 @@ const DEFAULT_DURATION_MS = 15_000;
 /** The options of {@link simulateService}. */
 export interface ServiceSimulationOptions<S extends Shape>
   extends Omit<SimulationOptions, 'service'>,
-    Omit<FaultOptions, 'message'> {
+    Omit<FaultOptions, 'message'>,
+    MemberCredentials {
   /** The service. Clients use this definition. */
   readonly service: Definition<S>;
   /** An earlier release. The members start with it, and are upgraded to `service` one by one during the faults. */
@@ -39,7 +41,7 @@ export interface ServiceSimulationOptions<S extends Shape>
 export interface ServiceSimulation<S extends Shape> {
   /** Nodes, network and time. */
   readonly cluster: SimulatedCluster;
-  /** Connects a client. It need not be closed. */
+  /** Connects a client, by default with the credentials of the members. It need not be closed. */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
   /** Kills a member, and starts it with this release. */
   deploy(node: SimulatedNode, release: Definition): void;
@@ -55,7 +57,7 @@ export function simulateService<S extends Shape>(
   options: ServiceSimulationOptions<S>,
   script = (simulation: ServiceSimulation<S>): Promise<unknown> => runAtRandom(simulation, options),
 ): Promise<SimulationReport> {
-  const { service, upgradeFrom = service, invariant } = options;
+  const { service, upgradeFrom = service, invariant, credentialsSupplier } = options;
   const releases = new Map<string | undefined, Definition>();
   let onViolation: (error: unknown) => void;
   const violated = new Promise<never>((_, reject) => {
@@ -73,11 +75,12 @@ export function simulateService<S extends Shape>(
     createTypedService({
       rules: ({ context }) => (releases.get(context.properties['aeron.cluster.member.id']) ?? upgradeFrom).rules,
       onChange: invariant && onChange,
+      credentialsSupplier,
     });
   return simulate({ ...options, service: create }, (cluster) => {
     const connect = (given?: ClusterConnectOptions): Promise<ServiceClient<S>> =>
       openClient(service.rules, {
-        open: (attempt) => cluster.connect({ ...given, ...attempt }),
+        open: (attempt) => cluster.connect({ credentialsSupplier, ...given, ...attempt }),
         nowMs: () => cluster.nowMs,
         timeoutMs: WAIT_MS,
         signal: undefined,

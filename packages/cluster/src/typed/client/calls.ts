@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
-import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import type { ClusterMessage } from '../../client/cluster-message.ts';
 import { type Schema, validate } from '../definition/schema.ts';
 import { CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {
+  type Answer,
   COMMAND,
   endingWith,
+  FIELDS_LENGTH,
   HELLO,
+  isAnswer,
+  isList,
   isName,
   MAX_VALUE_LENGTH,
   NAME_RULE,
@@ -19,12 +22,15 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import { Sealer } from '../wire/sealer.ts';
+import { CommandBatches } from './command-batches.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
 const sealer = new Sealer();
+/** By the bytes of a single answer, so that it is decoded once. */
+const decodedAnswers = new WeakMap<Buffer, unknown>();
 
 /** How long to wait for an answer. */
 export interface CallOptions {
@@ -40,30 +46,57 @@ export interface CommandOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+/** The service gives the id. The secret keeps other clients from using it. */
+interface Caller {
+  readonly id: number;
+  readonly secret: number;
+}
+
 export class Calls {
   readonly #client: ClusterClient;
-  /** The ids of the commands that wait. */
-  readonly #pendingIds = new Set<number>();
+  readonly #batches: CommandBatches;
+  readonly #nowMs: () => number;
   #nextId = 0;
-  #oldestPendingId = 0;
-  #callerId: number | undefined;
+  #caller: Caller | undefined;
   #isRegistering = false;
 
-  constructor(client: ClusterClient) {
+  constructor(client: ClusterClient, nowMs: () => number) {
+    this.#nowMs = nowMs;
     this.#client = client;
+    this.#batches = new CommandBatches(client);
+  }
+
+  /** Sees each message of the service. @returns the key of the request that it completes. */
+  keyOf(data: Buffer): number | undefined {
+    const message = decode(data);
+    if (isList(message) && message.every(isAnswer)) {
+      return this.#batches.onAnswers(message);
+    }
+    decodedAnswers.set(data, message);
+    // Another kind of service shows in the answer to the first request.
+    return isAnswer(message) ? message[0] : 0;
+  }
+
+  close(): Promise<void> {
+    this.#batches.flush();
+    return this.#client.close();
   }
 
   /** Gets an id that outlives sessions. */
-  async register(wait: () => CallOptions): Promise<number> {
+  async register(wait: () => CallOptions): Promise<Caller> {
     // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
     while (this.#isRegistering) {
       await this.ask((id) => [STATUS, id], 'registration', wait());
     }
     this.#isRegistering = true;
     try {
-      const what = 'registration, which waits until a member has announced its code';
-      this.#callerId ??= (await this.ask((id) => [HELLO, id, PROTOCOL_VERSION], what, wait())) as number;
-      return this.#callerId;
+      if (this.#caller === undefined) {
+        const { host } = this.#client.config.platform;
+        const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
+        const id = await this.ask((each) => [HELLO, each, PROTOCOL_VERSION, secret], 'registration', wait());
+        this.#caller = { id: id as number, secret };
+      }
+      return this.#caller;
     } finally {
       this.#isRegistering = false;
     }
@@ -75,38 +108,24 @@ export class Calls {
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
-    const { clock } = this.#client.config.platform;
-    const startNs = clock.nanoTime();
-    const remainingMs = (): number => Math.max(0, timeoutMs - (clock.nanoTime() - startNs) / NS_PER_MS);
+    const length = FIELDS_LENGTH + sealer.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
+    const deadlineMs = this.#nowMs() + timeoutMs;
+    const remainingMs = (): number => Math.max(0, deadlineMs - this.#nowMs());
     for (let attempt = 1; ; attempt++) {
-      const isFirst = attempt === 1 && this.#callerId !== undefined;
-      const callerId = this.#callerId ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
+      const isFirst = attempt === 1 && this.#caller !== undefined;
+      const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
       const id = this.#nextId++;
-      this.#pendingIds.add(id);
-      while (!this.#pendingIds.has(this.#oldestPendingId)) {
-        this.#oldestPendingId++;
-      }
-      const request = endingWith([COMMAND, id, callerId, this.#oldestPendingId, idempotencyKey, name], sealed);
-      let sendCount = 0;
-      let message: ClusterMessage;
-      try {
-        const how = {
-          signal,
-          timeoutMs: isFirst ? timeoutMs : remainingMs(),
-          isRepeatable: true,
-          onSent: () => sendCount++,
-        };
-        message = await this.#client.request(Buffer.from(encode(request)), id, how);
-      } catch (error) {
+      const oldestId = this.#batches.oldestPendingId(id);
+      const command = endingWith([COMMAND, id, caller.id, caller.secret, oldestId, idempotencyKey, name], sealed);
+      const ending = this.#batches.add(command, length, signal, isFirst ? timeoutMs : remainingMs());
+      const { answer, error, sendCount } = await ending;
+      if (answer === undefined) {
         throw unanswered(name, error, signal, sendCount > 0);
-      } finally {
-        this.#pendingIds.delete(id);
       }
-      const answer = answerOf(message);
       if (answer[1] !== 'CALLER_FORGOTTEN') {
         return resultOf(name, answer, 'not-applied');
       }
-      this.#callerId = this.#callerId === callerId ? undefined : this.#callerId;
+      this.#caller = this.#caller === caller ? undefined : this.#caller;
       // An earlier copy may have been applied before the service forgot this caller.
       if (sendCount > 1 || attempt === MAX_ATTEMPTS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
@@ -125,15 +144,13 @@ export class Calls {
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(request));
-    let message: ClusterMessage;
-    try {
-      message = await (request[0] === QUERY || request[0] === STATUS
+    this.#batches.flush();
+    const answered =
+      request[0] === QUERY || request[0] === STATUS
         ? this.#client.query(bytes, id, { signal, timeoutMs })
-        : this.#client.request(bytes, id, { signal, timeoutMs, isRepeatable: true }));
-    } catch (error) {
-      throw unanswered(what, error, signal, false);
-    }
-    return resultOf(what, answerOf(message), 'not-applied');
+        : this.#client.request(bytes, id, { signal, timeoutMs, isRepeatable: true });
+    const { data } = await answered.catch((error) => Promise.reject(unanswered(what, error, signal, false)));
+    return resultOf(what, answerOf(data), 'not-applied');
   }
 }
 
@@ -151,17 +168,19 @@ function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   }
 }
 
-function answerOf({ data }: ClusterMessage): readonly unknown[] {
-  const answer = decode(data);
-  if (!Array.isArray(answer) || (answer[1] !== null && typeof answer[1] !== 'string')) {
-    throw new CallError('INVALID_MESSAGE', 'the answer is not that of a typed service', { outcome: 'unknown' });
+function answerOf(data: Buffer): Answer {
+  const answer = decodedAnswers.get(data);
+  if (!isAnswer(answer)) {
+    const facts = `length=${data.length} firstBytes=${data.toString('hex', 0, 16)}`;
+    const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
+    throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
   }
   return answer;
 }
 
-function resultOf(what: string, [, code, value, data]: readonly unknown[], outcome: CallError['outcome']): unknown {
+function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {
   if (code !== null) {
-    throw new CallError(code as string, `${what}: ${value}`, { outcome, data });
+    throw new CallError(code, `${what}: ${value}`, { outcome, data });
   }
   return value;
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The object that has a function for each command and query of a service. */
-import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { isAeronError } from '@aeron/core';
 import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-client.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, OutputOf } from '../definition/schema.ts';
 import type { Shape } from '../definition/shape.ts';
-import { peekId } from '../wire/encoding.ts';
 import { type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
@@ -65,31 +64,33 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   const { signal, nowMs } = plan;
   const deadlineMs = nowMs() + plan.timeoutMs;
   let opened: ClusterClient | undefined;
+  let calls: Calls | undefined;
   const close = async (): Promise<void> => {
-    await opened?.close();
+    await calls?.close();
     await plan.onClose?.();
   };
   try {
     while (opened === undefined) {
       // The members may still be starting.
       opened = await plan
-        .open({ signal, keyOf: ({ data }) => peekId(data) })
+        .open({ signal, keyOf: ({ data }) => calls?.keyOf(data) })
         .catch((error) => (isAeronError(error, 'TIMEOUT') && nowMs() < deadlineMs ? undefined : Promise.reject(error)));
     }
-    const calls = new Calls(opened);
-    const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / NS_PER_MS);
+    calls = new Calls(opened, nowMs);
+    const ready = calls;
+    const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);
     await calls.register(() => ({ signal, timeoutMs }));
     const reader = new EventReader(calls, plan.eventBatchLength);
     const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
       Array.from(rules[kind], ([name, { schema }]) => [
         name,
-        (input: unknown, options?: CommandOptions) => call.call(calls, name, schema, input, options),
+        (input: unknown, options?: CommandOptions) => call.call(ready, name, schema, input, options),
       ]);
     return {
       ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
       cluster: opened,
       events: (options?: EventOptions) => reader.events(options),
-      status: (options?: CallOptions) => calls.ask((id) => [STATUS, id], 'status', options),
+      status: (options?: CallOptions) => ready.ask((id) => [STATUS, id], 'status', options),
       close,
       [Symbol.asyncDispose]: close,
     };

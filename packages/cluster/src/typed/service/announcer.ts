@@ -4,14 +4,12 @@
  * so each member opens a client session for it. The session stays open until that version has begun.
  */
 import type { CredentialsSupplier } from '@aeron/client';
-import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
-import { resolveSettings } from '@aeron/core/internal';
+import { AeronError, isAeronError } from '@aeron/core';
 import { AeronCluster } from '../../client/aeron-cluster.ts';
 import { type ClusterClientConfig, resolveClusterClientOptions } from '../../client/config/cluster-client-options.ts';
 import { AsyncConnect } from '../../client/connect/async-connect.ts';
-import { formatIngressEndpoints, parseClusterMembers } from '../../config/cluster-members.ts';
-import { consensusModuleSettings } from '../../config/consensus-module-config.ts';
 import type { Cluster } from '../../service/cluster.ts';
+import { type Membership, membershipOf } from '../../service/membership.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { encode } from '../wire/encoding.ts';
@@ -21,9 +19,6 @@ import type { NextVersion } from './versions.ts';
 const RETRY_DELAY_NS = 1e9;
 /** An election can make this many attempts time out. */
 const QUIET_TIMEOUTS = 3;
-/** Of 32 bits each. */
-const SECRET_WORDS = 4;
-const SHORT_TERM = 'term-length=64k';
 
 /** For a cluster with an authenticator. */
 export interface MemberCredentials {
@@ -31,17 +26,13 @@ export interface MemberCredentials {
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 
-interface Membership {
-  readonly memberId: number;
-  readonly memberCount: number;
-  readonly config: ClusterClientConfig;
-}
+type Member = Membership & { readonly config: ClusterClientConfig };
 
 export class Announcer {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #credentials: MemberCredentials;
-  #membership: Membership | undefined;
+  #membership: Member | undefined;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** What the current leader has got. */
@@ -59,7 +50,7 @@ export class Announcer {
   /** @returns how much was done. */
   poll(next: NextVersion, nowNs: number): number {
     try {
-      this.#membership ??= nowNs < this.#dueNs ? undefined : membershipOf(this.#cluster, this.#credentials);
+      this.#membership ??= nowNs < this.#dueNs ? undefined : this.#resolve();
       if (this.#membership === undefined) {
         return 0;
       }
@@ -84,7 +75,14 @@ export class Announcer {
     this.#sent = undefined;
   }
 
-  #connect({ config }: Membership, nowNs: number): number {
+  /** Reading `cluster.memberId` would weaken the comparison of answers between the members. */
+  #resolve(): Member {
+    const membership = membershipOf(this.#cluster);
+    const { credentialsSupplier } = this.#credentials;
+    return { ...membership, config: resolveClusterClientOptions({ ...membership.clientOptions, credentialsSupplier }) };
+  }
+
+  #connect({ config }: Member, nowNs: number): number {
     if (nowNs < this.#dueNs) {
       return 0;
     }
@@ -105,7 +103,7 @@ export class Announcer {
 
   #announce(
     session: AeronCluster,
-    { memberId, memberCount, config }: Membership,
+    { memberId, memberCount, config }: Member,
     next: NextVersion,
     nowNs: number,
   ): number {
@@ -114,7 +112,7 @@ export class Announcer {
       this.close();
     } else if (this.#sent !== next) {
       const { fromVersion, version, code } = next;
-      const secret = fromVersion === 0 ? newSecret(this.#cluster) : this.#state.scalars.memberSecret;
+      const secret = this.#state.scalars.memberSecret;
       const announcement: AnnounceRequest = [ANNOUNCE, memberId, memberCount, fromVersion, version, code, secret];
       this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
@@ -130,36 +128,4 @@ export class Announcer {
       this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
     }
   }
-}
-
-function newSecret({ aeron }: Cluster): string {
-  const word = (): string => (aeron.platform.host.randomInt32() >>> 0).toString(16).padStart(8, '0');
-  return Array.from({ length: SECRET_WORDS }, word).join('');
-}
-
-/** From the settings. Reading `cluster.memberId` would weaken the comparison of answers between the members. */
-function membershipOf({ aeron, context }: Cluster, { credentialsSupplier }: MemberCredentials): Membership {
-  const { properties, environment, onError } = context;
-  const settings = resolveSettings(consensusModuleSettings, { properties, environment });
-  const { clusterMembers, clusterMemberId: memberId, ingressChannel, ingressStreamId } = settings;
-  const members = clusterMembers === undefined ? [] : parseClusterMembers(clusterMembers);
-  const self = members.find(({ id }) => id === memberId);
-  if (self === undefined) {
-    throw new ConfigurationError(
-      'the container of a typed service needs the properties aeron.cluster.members and aeron.cluster.member.id: ' +
-        `members=${clusterMembers} memberId=${memberId}`,
-    );
-  }
-  const hasOwnEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);
-  const config = resolveClusterClientOptions({
-    aeron,
-    credentialsSupplier,
-    errorHandler: onError,
-    clientName: `member-${memberId}`,
-    ingressStreamId,
-    ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SHORT_TERM}` : ingressChannel,
-    ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
-    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
-  });
-  return { memberId, memberCount: members.length, config };
 }

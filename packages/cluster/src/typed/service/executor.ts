@@ -55,7 +55,8 @@ export class Executor {
   readonly #context: object;
   readonly #queryContext: object;
   readonly #values: ClusterValues;
-  #effects: Effects = noEffects();
+  /** Most commands have none. */
+  #effects: Effects | undefined;
 
   constructor(cluster: Cluster, state: ServiceState, rules: Rules) {
     this.rules = rules;
@@ -121,7 +122,7 @@ export class Executor {
 
   #transact(run: () => unknown, ignoresResult = false): Execution {
     const { tables, scalars } = this.#state;
-    this.#effects = noEffects();
+    this.#effects = undefined;
     tables.begin();
     let execution: Execution;
     try {
@@ -133,9 +134,12 @@ export class Executor {
       scalars.resultHash = mix(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
       return failed(thrown);
     }
-    scalars.resultHash = mix(mix(mix(scalars.resultHash, sealer.hash), tables.hash), this.#effects.hash);
+    const effects = this.#effects as Effects | undefined;
+    scalars.resultHash = mix(mix(mix(scalars.resultHash, sealer.hash), tables.hash), effects?.hash ?? 0);
     tables.commit();
-    this.#publish(this.#effects);
+    if (effects !== undefined) {
+      this.#publish(effects);
+    }
     return execution;
   }
 
@@ -157,18 +161,24 @@ export class Executor {
     }
   }
 
+  #effectsOf(operation: string): Effects {
+    this.#state.tables.requireOpen(operation);
+    this.#effects ??= { events: [], timers: [], cancelledIds: [], hash: 0 };
+    return this.#effects;
+  }
+
   #emit(name: string, data: unknown): void {
-    this.#state.tables.requireOpen('emit');
+    const effects = this.#effectsOf('emit');
     const sealed = checked(this.rules.events, 'event', name, data);
     const length = EVENT_HEADER_LENGTH + 3 * name.length + sealer.length;
-    this.#effects.events.push(endingWith([length, name, this.nowMs], sealed));
-    this.#effects.hash = mix(mixText(this.#effects.hash, name), sealer.hash);
+    effects.events.push(endingWith([length, name, this.nowMs], sealed));
+    effects.hash = mix(mixText(effects.hash, name), sealer.hash);
   }
 
   #fail(code: string, data: unknown): never {
     const sealed = checked(this.rules.errors, 'error', code, data);
     const outcome: Outcome = endingWith([code, 'the service refuses the call'], sealed);
-    throw new Rejection({ outcome, length: sealer.length }, mixText(sealer.hash, code));
+    throw new Rejection({ outcome, length: sealer.length + 3 * code.length }, mixText(sealer.hash, code));
   }
 
   #after(delayMs: number): object {
@@ -176,11 +186,10 @@ export class Executor {
       throw new AeronError('INVALID_ARGUMENT', `a delay must be from 0 to 100 years: delayMs=${delayMs}`);
     }
     const schedule = (name: string, schema: Schema, input: unknown): number => {
-      this.#state.tables.requireOpen('scheduling a timer');
+      const effects = this.#effectsOf('scheduling a timer');
       // The input is stored as given. The version that runs the timer validates it again.
       validate(schema, input, `input of the timer ${name}`);
       const timer = endingWith([name], sealer.seal(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
-      const effects = this.#effects;
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), sealer.hash);
       return (
         this.#state.scalars.lastTimerId + effects.timers.push({ timer, deadlineMs: this.nowMs + Math.ceil(delayMs) })
@@ -192,21 +201,17 @@ export class Executor {
   }
 
   #cancel(timerId: number): void {
-    this.#state.tables.requireOpen('cancel');
+    const effects = this.#effectsOf('cancel');
     if (!Number.isSafeInteger(timerId)) {
       throw new AeronError('INVALID_ARGUMENT', `expected the id of a timer: timerId=${timerId}`);
     }
-    this.#effects.cancelledIds.push(timerId);
-    this.#effects.hash = mix(this.#effects.hash, timerId);
+    effects.cancelledIds.push(timerId);
+    effects.hash = mix(effects.hash, timerId);
   }
 
   #unknown(kind: HandlerKind, name: string): Execution {
     return refusal('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
   }
-}
-
-function noEffects(): Effects {
-  return { events: [], timers: [], cancelledIds: [], hash: 0 };
 }
 
 function isPromise(value: unknown): value is Promise<unknown> {
@@ -218,8 +223,8 @@ function success(result: unknown): Execution {
   if (isPromise(result)) {
     result.then(undefined, () => undefined); // sealing it fails, and says why
   }
-  const outcome = endingWith([null], sealer.seal(result, 'result', MAX_VALUE_LENGTH));
-  return { outcome, length: sealer.length };
+  const sealed = sealer.seal(result, 'result', MAX_VALUE_LENGTH);
+  return { outcome: sealed === undefined ? [null] : [null, sealed], length: sealer.length };
 }
 
 function failed(thrown: unknown): Execution {

@@ -11,9 +11,10 @@ import { Requests } from './requests.ts';
 import { nextVersion } from './versions.ts';
 
 const TIME_MS = 1_700_000_000_000;
+const SECRET = 2 ** 52 + 1;
 const base = defineService({ version: 1, state: { rows: table<number>() } });
 
-function start({ rules }: Definition) {
+function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = []) {
   const answers: unknown[][] = [];
   const sessionOf = (principal: string) =>
     ({
@@ -22,16 +23,18 @@ function start({ rules }: Definition) {
       send: (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]),
     }) as unknown as ClientSession;
   const cluster = { time: TIME_MS * 1000, timeUnit: 'MICROS', logPosition: 0, random: () => 0.25 } as Cluster;
-  const requests = new Requests(cluster, new ServiceState(), rules, () => undefined);
+  const requests = new Requests(cluster, new ServiceState(), rules, { onSwitch() {}, onChange() {} });
   const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage') => {
     requests[path](sessionOf(principal), message);
     return answers.pop();
   };
-  send([6, 0, 3, 0, rules.version, nextVersion(rules, 0)?.code, 'secret'], 'member');
-  const callerId = send([0, 0, 1])?.[2];
+  beforeFirstVersion.forEach((message) => void send(message));
+  requests.onFirstVersion([rules.version, nextVersion(rules, 0)?.code as string, 'secret']);
+  const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
-  const call = (name: string, input?: unknown) => send([1, nextId, callerId, nextId++, null, name, input])?.slice(1);
-  return { send, call, callerId };
+  const call = (name: string, input?: unknown) =>
+    send([1, nextId, callerId, SECRET, nextId++, null, name, input])?.slice(1);
+  return { send, call, callerId, answers };
 }
 
 describe('the service', () => {
@@ -52,16 +55,54 @@ describe('the service', () => {
 
   it('answers a copy from memory, and ignores one that comes after its answer was dropped', () => {
     const { send, callerId } = start(counter);
-    const add = (id: number, oldestPendingId: number) => send([1, id, callerId, oldestPendingId, null, 'add', '1']);
+    const add = (id: number, oldestPendingId: number) =>
+      send([1, id, callerId, SECRET, oldestPendingId, null, 'add', '1']);
     expect([add(1, 1), add(1, 1), add(2, 2), add(1, 1)]).toEqual([[1, null, 1], [1, null, 1], [2, null, 2], undefined]);
-    expect(send([1, 1, 4711, 1, null, 'add', '1'])?.[1]).toBe('CALLER_FORGOTTEN');
+    expect(send([1, 1, 4711, SECRET, 1, null, 'add', '1'])?.[1]).toBe('CALLER_FORGOTTEN');
     expect(send([2, 9, 'get'])).toEqual([9, null, 2]);
+  });
+
+  it('runs each command of a list by itself, and answers in lists that fit the shortest term', () => {
+    const { send, callerId, answers } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
+    const command = (id: number, name: string, input: unknown) => [1, id, callerId, SECRET, 1, null, name, input];
+    const list = [command(1, 'add', '1'), command(2, 'add', 5), [5, 3], command(1, 'add', '1'), command(4, 'add', '1')];
+    expect(send(list)?.map((each) => (each as unknown[]).slice(0, 3))).toEqual([
+      [1, null, 1],
+      [2, 'INVALID_INPUT', expect.any(String)],
+      [3, 'INVALID_MESSAGE', expect.any(String)],
+      [1, null, 1],
+      [4, null, 2],
+    ]);
+    expect(send(list, '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
+    const last = send([3000, 3000, 3000, 100_000, 1].map((length, index) => command(5 + index, 'text', length)));
+    expect([...answers, last].map((each) => each?.length)).toEqual([2, 1, 1, 1]);
+  });
+
+  it('lets no other client read the answers of a caller, or suppress its commands', () => {
+    const { send, call, callerId } = start(counter);
+    call('add', '7');
+    expect(send([0, 0, 1, 99])?.[2]).not.toBe(callerId);
+    for (const [id, oldestPendingId] of [
+      [1, 1],
+      [2, 2],
+      [1000, 1000],
+    ]) {
+      expect(send([1, id, callerId, 99, oldestPendingId, null, 'add', '1'])?.[1]).toBe('CALLER_FORGOTTEN');
+    }
+    expect(call('add', '1')).toEqual([null, 8]);
+  });
+
+  it('takes its first version from no client', () => {
+    const forged = ['mine', ''].map((secret) => [6, 0, 1, 0, 7, 'code', secret]);
+    const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
+    send([6, 0, 1, 1, 2, 'code', 'mine']);
+    expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
   it('answers a query in the same way on both paths, and runs no command that is marked as a query', () => {
     const { send, call, callerId } = start(counter);
     call('add', '3');
-    expect(send([1, 5, callerId, 5, null, 'add', '1'], '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
+    expect(send([1, 5, callerId, SECRET, 5, null, 'add', '1'], '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
     expect([send([2, 6, 'get'], '', 'onQuery'), send([2, 6, 'get'])]).toEqual([
       [6, null, 3],
       [6, null, 3],

@@ -4,6 +4,7 @@ import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
+import type { StoredOutcome } from '../state/callers.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
 import { encode } from '../wire/encoding.ts';
@@ -14,10 +15,14 @@ import {
   COMMAND,
   type Command,
   CURSOR,
+  FIELDS_LENGTH,
+  type FirstVersion,
   HELLO,
   type Hello,
   isCount,
+  isList,
   isRequest,
+  MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   type Outcome,
   PROTOCOL_VERSION,
@@ -32,43 +37,49 @@ import { type Execution, Executor, refusal } from './executor.ts';
 import { isAgreed, requireRules } from './versions.ts';
 
 const MEMBER_PRINCIPAL = 'member';
-const MAX_MEMBERS = 256;
-/** Caller ids follow the time, so that a cluster that was set up anew does not reuse those of running clients. */
-const CALLER_IDS_PER_MS = 1000;
+const INVALID = refusal('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 const sealer = new Sealer();
 
+export interface RequestListener {
+  /** A version has begun, or its migration has failed. */
+  onSwitch(isUpgrade: boolean): void;
+  /** A command, a timer or a migration has run. */
+  onChange(): void;
+}
+
 export class Requests {
-  /** Set by a handler that has thrown something other than a declared error. */
+  /** The first error of an entry that is not a declared one. */
   defect: AeronError | undefined;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #newest: Rules;
-  readonly #onSwitch: (isUpgrade: boolean) => void;
+  readonly #listener: RequestListener;
   #executor: Executor;
 
-  /**
-   * @param onSwitch called when a version has begun, and when its migration has failed.
-   * @throws AgentTerminationError if this code lacks the version of the state.
-   */
-  constructor(cluster: Cluster, state: ServiceState, newest: Rules, onSwitch: (isUpgrade: boolean) => void) {
+  /** @throws AgentTerminationError if this code lacks the version of the state. */
+  constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
     const { version, code } = state.scalars;
     this.#cluster = cluster;
     this.#state = state;
     this.#newest = newest;
-    this.#onSwitch = onSwitch;
+    this.#listener = listener;
     const rules = version === 0 ? NO_RULES : requireRules(newest, version, code, cluster.logPosition);
     this.#executor = new Executor(cluster, state, rules);
   }
 
   /** A message of the log. */
   onMessage(session: ClientSession, message: unknown): void {
+    if (isList(message)) {
+      this.#onCommands(session, message);
+      return;
+    }
     if (!isRequest(message)) {
-      answerInvalid(session, message);
+      answer(session, idOf(message), INVALID.outcome);
       return;
     }
     switch (message[0]) {
       case COMMAND:
-        this.#onCommand(session, message);
+        answer(session, message[1], this.#onCommand(message)?.outcome);
         break;
       case HELLO:
         this.#onHello(session, message);
@@ -87,6 +98,14 @@ export class Requests {
     }
   }
 
+  /** Each leader of a new cluster offers one. The first in the log counts. */
+  onFirstVersion([version, code, secret]: FirstVersion): void {
+    if (this.#state.scalars.version === 0) {
+      this.#state.scalars.memberSecret = secret;
+      this.#begin(version, code);
+    }
+  }
+
   /** A message that must change nothing. It may have come through the log, or past it. */
   onQuery(session: ClientSession, message: unknown): void {
     if (isRequest(message) && message[0] === QUERY) {
@@ -95,7 +114,7 @@ export class Requests {
     } else if (isRequest(message) && message[0] === STATUS) {
       answer(session, message[1], [null, this.#status()]);
     } else {
-      answerInvalid(session, message);
+      answer(session, idOf(message), INVALID.outcome);
     }
   }
 
@@ -105,35 +124,55 @@ export class Requests {
     if (timer !== undefined) {
       timers.delete(timerId);
       this.#requireSuccess(this.#executor.apply('timers', timer[0], timer[1]), `the timer ${timer[0]} is dropped`);
-      this.#wakeReaders();
+      this.#onChange();
     }
   }
 
-  #onHello(session: ClientSession, [, id, protocolVersion]: Hello): void {
+  #onHello(session: ClientSession, [type, id, protocolVersion, secret]: Hello): void {
     const { scalars, callers, earlyHellos } = this.#state;
     if (protocolVersion !== PROTOCOL_VERSION) {
       const facts = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
       answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
     } else if (scalars.version === 0) {
-      earlyHellos.set(session.id, id);
+      earlyHellos.set(session.id, [type, id, protocolVersion, secret]);
     } else {
-      scalars.lastCallerId = Math.max(scalars.lastCallerId + 1, this.#executor.nowMs * CALLER_IDS_PER_MS);
-      callers.add(scalars.lastCallerId);
+      callers.add(++scalars.lastCallerId, secret);
       callers.trim(this.#executor.rules.limits.answerMemoryLength);
       answer(session, id, [null, scalars.lastCallerId]);
     }
   }
 
-  #onCommand(session: ClientSession, [, id, callerId, oldestPendingId, key, name, input]: Command): void {
+  #onCommands(session: ClientSession, messages: readonly unknown[]): void {
+    let answers: unknown[] = [];
+    let room = MAX_LIST_LENGTH;
+    for (const message of messages) {
+      const stored = isRequest(message) && message[0] === COMMAND ? this.#onCommand(message) : INVALID;
+      if (stored !== undefined) {
+        room -= FIELDS_LENGTH + stored.length;
+        if (room < 0 && answers.length > 0) {
+          session.send(encode(answers));
+          answers = [];
+          room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
+        }
+        answers.push([idOf(message), ...stored.outcome]);
+      }
+    }
+    if (answers.length > 0) {
+      session.send(encode(answers));
+    }
+  }
+
+  /** @returns undefined for a late copy of a command that nobody waits for. */
+  #onCommand(command: Command): StoredOutcome | undefined {
+    const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: name, 7: input } = command;
     const { callers, keys } = this.#state;
     const { rules, nowMs } = this.#executor;
-    const caller = callers.hear(callerId, oldestPendingId);
+    const caller = callers.hear(callerId, secret, oldestPendingId);
     if (caller === undefined) {
-      answer(session, id, failure('CALLER_FORGOTTEN', `the service does not know the caller: callerId=${callerId}`));
-      return;
+      return refusal('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
     }
     if (id < caller.oldestPendingId) {
-      return; // a late copy of a command that nobody waits for
+      return undefined;
     }
     let stored = caller.answers.get(id);
     if (stored === undefined) {
@@ -145,9 +184,9 @@ export class Requests {
       callers.store(caller, id, stored);
       callers.trim(rules.limits.answerMemoryLength);
       this.#noting(execution, name);
+      this.#onChange();
     }
-    answer(session, id, stored.outcome);
-    this.#wakeReaders();
+    return stored;
   }
 
   #applyOnce(key: string, name: string, input: unknown): Execution {
@@ -189,9 +228,10 @@ export class Requests {
     }
   }
 
-  /** All readers wait for the same position. */
-  #wakeReaders(): void {
+  /** Answers the readers that wait. All of them wait for the same position. */
+  #onChange(): void {
     const { events } = this.#state;
+    this.#listener.onChange();
     if (events.waiting.size === 0) {
       return;
     }
@@ -208,31 +248,17 @@ export class Requests {
     const [, memberId, memberCount, fromVersion, version, code, secret] = message;
     const { announcements, scalars } = this.#state;
     const principal = Buffer.from(session.encodedPrincipal).toString();
-    if (principal !== '' && principal !== MEMBER_PRINCIPAL) {
-      const facts = `memberId=${memberId} principal=${principal} expected=${MEMBER_PRINCIPAL}`;
-      this.defect = new AeronError('CLUSTER', `an announcement of a version is ignored: ${facts}`);
-      return;
-    }
-    const isRoomy = announcements.size < MAX_MEMBERS;
-    if (fromVersion === scalars.version && version > fromVersion && isRoomy) {
-      // A forged version would stop all members, again at each replay.
-      if (fromVersion > 0 && secret !== scalars.memberSecret) {
-        const facts = `memberId=${memberId} clusterSessionId=${session.id}`;
-        this.defect = new AeronError(
-          'CLUSTER',
-          `an announcement of a version is ignored: its secret is wrong: ${facts}`,
-        );
-        return;
-      }
-      scalars.memberSecret = secret;
+    // A forged version would stop all members, again at each replay.
+    if (secret !== scalars.memberSecret || (principal !== '' && principal !== MEMBER_PRINCIPAL)) {
+      const problem =
+        secret === scalars.memberSecret ? `its principal is not ${MEMBER_PRINCIPAL}` : 'its secret is wrong';
+      const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${principal}`;
+      this.defect = new AeronError('CLUSTER', `an announcement of a version is ignored: ${problem}: ${facts}`);
+    } else if (fromVersion === scalars.version && version > fromVersion) {
       const announcement: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, code];
       announcements.set(memberId, [session.id, announcement]);
-      if (
-        isAgreed(
-          announcement,
-          Array.from(announcements.values(), ([, each]) => each),
-        )
-      ) {
+      const all = Array.from(announcements.values(), ([, each]) => each);
+      if (isAgreed(announcement, all)) {
         this.#begin(version, code);
       }
     }
@@ -249,12 +275,12 @@ export class Requests {
       scalars.version = version;
       scalars.code = code.split('+')[0] as string;
     }
-    for (const [sessionId, id] of earlyHellos) {
+    for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
-      this.#onHello(cluster.session(sessionId) as ClientSession, [HELLO, id, PROTOCOL_VERSION]);
+      this.#onHello(cluster.session(sessionId) as ClientSession, hello);
     }
-    this.#wakeReaders();
-    this.#onSwitch(isUpgrade);
+    this.#onChange();
+    this.#listener.onSwitch(isUpgrade);
   }
 
   #status(): ServiceStatus {
@@ -282,17 +308,18 @@ export class Requests {
   #requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
     if (code !== null) {
       const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;
-      this.defect = new AeronError('CLUSTER', text, { cause: defect?.thrown });
+      this.defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
     }
     return code === null;
   }
 }
 
-function answer(session: ClientSession | undefined, id: number | null, outcome: Outcome): void {
-  session?.send(encode([id, ...outcome]));
+function answer(session: ClientSession | undefined, id: number | null, outcome: Outcome | undefined): void {
+  if (outcome !== undefined) {
+    session?.send(encode([id, ...outcome]));
+  }
 }
 
-function answerInvalid(session: ClientSession, message: unknown): void {
-  const id = Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
-  answer(session, id, failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services'));
+function idOf(message: unknown): number | null {
+  return Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
 }

@@ -6,18 +6,21 @@ import type { Rules } from '../definition/rules.ts';
 import { readSections } from '../state/sections.ts';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
-import { decode } from '../wire/encoding.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import { type FirstVersion, isFirstVersion } from '../wire/envelope.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
 import { type NextVersion, nextVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
+/** Of 32 bits each. */
+const SECRET_WORDS = 4;
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
   readonly rules: (cluster: Cluster) => Rules;
-  /** For simulations: sees the tables after each entry that has run a handler. */
+  /** For simulations: sees the tables after each command, timer and migration. */
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
 }
 
@@ -29,10 +32,13 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
       member = new Member(service, cluster, state, options);
     },
     onSessionMessage(session, _timestamp, buffer, offset, length) {
+      const message = decode(buffer.bytes.subarray(offset, offset + length));
       if (session !== undefined) {
-        member.requests.onMessage(session, decode(buffer.bytes.subarray(offset, offset + length)));
-        member.endEntry();
+        member.requests.onMessage(session, message);
+      } else if (isFirstVersion(message)) {
+        member.requests.onFirstVersion(message);
       }
+      member.endEntry();
     },
     onQuery(session, buffer, offset, length) {
       member.requests.onQuery(session, decode(buffer.bytes.subarray(offset, offset + length)));
@@ -43,8 +49,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
       member.endEntry();
     },
     onSessionClose: (session) => member.state.onSessionClose(session.id),
-    // Before the first leader, a request for a session would be dropped, and repeated only seconds later.
-    onNewLeadershipTerm: () => member.planWork(),
+    onNewLeadershipTerm: () => member.onNewTerm(),
     onTakeSnapshot() {
       member.isSnapshotDue = false;
       return { inBackground: member.state.snapshot() };
@@ -63,38 +68,44 @@ class Member {
   readonly #service: ClusteredService;
   readonly #cluster: Cluster;
   readonly #rules: Rules;
-  readonly #onChange: TypedServiceOptions['onChange'];
   readonly #announcer: Announcer;
   readonly #record: ResultRecord;
   #next: NextVersion | undefined;
   #requestAtNs = Number.NEGATIVE_INFINITY;
-  #shownHash: number | undefined;
 
   constructor(service: ClusteredService, cluster: Cluster, state: ServiceState, options: TypedServiceOptions) {
     this.state = state;
     this.#service = service;
     this.#cluster = cluster;
     this.#rules = options.rules(cluster);
-    this.#onChange = options.onChange;
-    this.requests = new Requests(cluster, state, this.#rules, (isUpgrade) => {
-      this.isSnapshotDue ||= isUpgrade;
-      this.planWork();
+    this.requests = new Requests(cluster, state, this.#rules, {
+      onSwitch: (isUpgrade) => {
+        this.isSnapshotDue ||= isUpgrade;
+        this.planWork();
+      },
+      onChange: () => options.onChange?.(state.tables, state.scalars.version),
     });
     this.#announcer = new Announcer(cluster, state, options);
     this.#record = new ResultRecord(cluster);
-    if (cluster.logPosition > 0) {
+    if (state.scalars.version > 0) {
       this.planWork();
+    }
+  }
+
+  onNewTerm(): void {
+    if (this.state.scalars.version === 0) {
+      const { version, code } = nextVersion(this.#rules, 0) as NextVersion;
+      const { host } = this.#cluster.aeron.platform;
+      const secret = Array.from({ length: SECRET_WORDS }, () =>
+        (host.randomInt32() >>> 0).toString(16).padStart(8, '0'),
+      );
+      this.#cluster.offerOwn(encode([version, code, secret.join('')] satisfies FirstVersion));
     }
   }
 
   /** @throws what a handler has thrown, so that the container logs it, and the members vote on it. */
   endEntry(): void {
-    const { resultHash, version } = this.state.scalars;
-    this.#record.onEntry(resultHash);
-    if (this.#onChange !== undefined && resultHash !== this.#shownHash && version > 0) {
-      this.#shownHash = resultHash;
-      this.#onChange(this.state.tables, version);
-    }
+    this.#record.onEntry(this.state.scalars.resultHash);
     this.throwDefect();
   }
 

@@ -18,11 +18,10 @@ export function nextVersion(newest: Rules, fromVersion: number): NextVersion | u
   return next && { fromVersion, version: next.version, code: codeOf(next, fromVersion > 0).join('+') };
 }
 
-/** The first version needs one member, so that a new cluster works with a majority. An upgrade needs all. */
+/** An upgrade needs the same announcement from all members. */
 export function isAgreed(latest: Announce, all: readonly Announce[]): boolean {
-  const [, , memberCount, fromVersion] = latest;
   const agreeing = all.filter((other) => other.every((field, index) => index === 1 || field === latest[index]));
-  return fromVersion === 0 || agreeing.length >= memberCount;
+  return agreeing.length >= latest[2];
 }
 
 /**

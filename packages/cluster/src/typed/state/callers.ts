@@ -18,6 +18,8 @@ export interface StoredOutcome {
 }
 
 export interface Caller {
+  /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
+  readonly secret: number;
   /** The caller waits for no command below this id. */
   oldestPendingId: number;
   readonly answers: Map<number, StoredOutcome>;
@@ -30,30 +32,30 @@ export class Callers {
   #length = 0;
 
   constructor(loaded: LoadedSections) {
-    for (const [callerId, oldestPendingId] of loaded.get<number, number>('callers')) {
+    for (const [callerId, [secret, oldestPendingId]] of loaded.get<number, [number, number]>('callers')) {
       const answers = loaded.get<number, StoredOutcome>(`answers:${callerId}`);
-      this.#callers.set(callerId, { oldestPendingId, answers });
+      this.#callers.set(callerId, { secret, oldestPendingId, answers });
       this.#length += lengthOf(answers);
     }
   }
 
   *sections(): Generator<Section> {
-    yield ['callers', new Map(Array.from(this.#callers, ([callerId, caller]) => [callerId, caller.oldestPendingId]))];
+    yield ['callers', new Map(Array.from(this.#callers, ([id, each]) => [id, [each.secret, each.oldestPendingId]]))];
     for (const [callerId, { answers }] of this.#callers) {
       yield [`answers:${callerId}`, answers];
     }
   }
 
-  add(callerId: number): void {
-    this.#callers.set(callerId, { oldestPendingId: 0, answers: new Map() });
+  add(callerId: number, secret: number): void {
+    this.#callers.set(callerId, { secret, oldestPendingId: 0, answers: new Map() });
     this.#newestId = callerId;
     this.#length += CALLER_LENGTH;
   }
 
   /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
-  hear(callerId: number, oldestPendingId: number): Caller | undefined {
+  hear(callerId: number, secret: number, oldestPendingId: number): Caller | undefined {
     const caller = this.#callers.get(callerId);
-    if (caller === undefined) {
+    if (caller?.secret !== secret) {
       return undefined;
     }
     if (callerId !== this.#newestId) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
-import type { Announce } from '../wire/envelope.ts';
+import type { Announce, Hello } from '../wire/envelope.ts';
 import { Callers } from './callers.ts';
 import { EventLog } from './event-log.ts';
 import { IdempotencyKeys } from './idempotency-keys.ts';
@@ -14,7 +14,7 @@ interface Scalars {
   version: number;
   /** Fingerprint of the code with which the version has begun. */
   code: string;
-  /** Of the announcement that has begun the first version. Later ones must repeat it. Never send it to a client. */
+  /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
   memberSecret: string;
   /** Of the changes, results, events and timers of all handlers so far. */
   resultHash: number;
@@ -32,8 +32,8 @@ export class ServiceState {
   readonly timers: Map<number, StoredTimer>;
   /** By member id. An announcement ends with its session, so a member that was rolled back does not count. */
   readonly announcements: Map<number, readonly [sessionId: number, announcement: Announce]>;
-  /** By session id: the id of a HELLO that waits for the first version. */
-  readonly earlyHellos: Map<number, number>;
+  /** By session id: a HELLO that waits for the first version. */
+  readonly earlyHellos: Map<number, Hello>;
 
   constructor(loaded = new LoadedSections()) {
     const initial: Scalars = { version: 0, code: '', memberSecret: '', resultHash: 0, lastCallerId: 0, lastTimerId: 0 };

@@ -17,14 +17,16 @@ interface Change {
   readonly key: TableKey;
   /** Undefined if the key was new. */
   readonly before: unknown;
+  readonly previous: Change | undefined;
 }
 
 export class TableStore {
   /** Of all changes since `begin`. */
   hash = 0;
+  /** The end of the undo log. */
+  lastChange: Change | undefined;
   readonly #tables = new Map<string, ManagedTable>();
-  /** Undefined outside of a transaction. */
-  #changes: Change[] | undefined;
+  #isOpen = false;
 
   constructor(loaded: LoadedSections) {
     for (const [name, rows] of loaded.byName) {
@@ -51,30 +53,29 @@ export class TableStore {
   }
 
   begin(): void {
-    this.#changes = [];
+    this.#isOpen = true;
     this.hash = 0;
   }
 
   /** @throws AeronError CLUSTER outside of a transaction. */
-  requireOpen(operation: string): Change[] {
-    if (this.#changes === undefined) {
+  requireOpen(operation: string): void {
+    if (!this.#isOpen) {
       throw new AeronError('CLUSTER', `${operation} is possible only while a command, a timer or a migration runs`);
     }
-    return this.#changes;
   }
 
   commit(): void {
-    for (const { table, key } of this.requireOpen('commit')) {
-      table.purge(key);
+    for (; this.lastChange !== undefined; this.lastChange = this.lastChange.previous) {
+      this.lastChange.table.purge(this.lastChange.key);
     }
-    this.#changes = undefined;
+    this.#isOpen = false;
   }
 
   rollBack(): void {
-    for (const { table, key, before } of this.requireOpen('rollBack').reverse()) {
-      table.put(key, before);
+    for (; this.lastChange !== undefined; this.lastChange = this.lastChange.previous) {
+      this.lastChange.table.put(this.lastChange.key, this.lastChange.before);
     }
-    this.#changes = undefined;
+    this.#isOpen = false;
   }
 }
 
@@ -175,12 +176,12 @@ class ManagedTable implements Table<unknown, TableKey> {
 
   #change(key: TableKey, row: unknown, rowHash: number): void {
     const store = this.#store;
-    const changes = store.requireOpen('changing a table');
+    store.requireOpen('changing a table');
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
       throw new AeronError('INVALID_ARGUMENT', `a key must be a string, a number or a bigint: type=${typeof key}`);
     }
     sealer.seal(key, 'key', MAX_KEY_LENGTH);
-    changes.push({ table: this, key, before: this.put(key, row) });
+    store.lastChange = { table: this, key, before: this.put(key, row), previous: store.lastChange };
     store.hash = mix(mix(mix(store.hash, this.#nameHash), sealer.hash), rowHash);
   }
 

@@ -72,16 +72,3 @@ function isComplete(bytes: Uint8Array): boolean {
   }
   return missingCount === 0 && position === bytes.length;
 }
-
-/** Reads the id of an answer without decoding the rest. */
-export function peekId(bytes: Uint8Array): number | undefined {
-  const marker = bytes[1] ?? 0xc0;
-  if (marker < 0xcc || marker > 0xcf) {
-    return marker < 0x80 ? marker : undefined;
-  }
-  let id = 0;
-  for (let i = 0; i < 1 << (marker - 0xcc); i++) {
-    id = 256 * id + (bytes[2 + i] ?? 0);
-  }
-  return id;
-}

@@ -7,6 +7,10 @@
 export const PROTOCOL_VERSION = 1;
 /** Of an input, a result or an event. It fits the 512 KiB messages of a development cluster. */
 export const MAX_VALUE_LENGTH = 500_000;
+/** Of a list of several commands or answers. It fits a message of the shortest term. */
+export const MAX_LIST_LENGTH = 8000;
+/** Upper bound for the fields of a command or an answer besides its texts and its value. */
+export const FIELDS_LENGTH = 64;
 const MAX_NAME_LENGTH = 255;
 
 export const HELLO = 0;
@@ -17,11 +21,12 @@ export const CURSOR = 4;
 export const STATUS = 5;
 export const ANNOUNCE = 6;
 
-export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number];
+export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number];
 export type Command = readonly [
   type: typeof COMMAND,
   id: number,
   callerId: number,
+  secret: number,
   oldestPendingId: number,
   idempotencyKey: string | null,
   name: string,
@@ -43,12 +48,15 @@ export type Announce = readonly [
 ];
 /** Only members know the secret, because it is in the log and in no answer. */
 export type AnnounceRequest = readonly [...announcement: Announce, secret: string];
+/** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
+export type FirstVersion = readonly [version: number, code: string, secret: string];
 export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | AnnounceRequest;
 
 /** An answer without its id. */
 export type Outcome =
   | readonly [code: null, result?: unknown]
   | readonly [code: string, message: string, data?: unknown];
+export type Answer = readonly [id: number, code: string | null, value?: unknown, data?: unknown];
 export type EncodedEvent = readonly [position: number, name: string, timeMs: number, data?: unknown];
 
 /** What a typed service says about itself. */
@@ -74,8 +82,8 @@ export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
 /** The fields behind the type, by type. Further fields are ignored. */
 const FIELDS: readonly (readonly Check[])[] = [
-  [isCount, isCount],
-  [isCount, isCount, isCount, (key) => key === null || isName(key), isName],
+  [isCount, isCount, isCount],
+  [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isName],
   [isCount, isName],
   [isCount, isCountOrNull, isCount],
   [isCount, isName, isCountOrNull],
@@ -86,6 +94,19 @@ const FIELDS: readonly (readonly Check[])[] = [
 export function isRequest(message: unknown): message is Request {
   const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
   return checks?.every((check, index) => check((message as unknown[])[index + 1])) === true;
+}
+
+export function isAnswer(message: unknown): message is Answer {
+  return Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
+}
+
+/** Commands can come as a list. Then their answers do, too. */
+export function isList(message: unknown): message is readonly unknown[] {
+  return Array.isArray(message) && Array.isArray(message[0]);
+}
+
+export function isFirstVersion(message: unknown): message is FirstVersion {
+  return Array.isArray(message) && [isCount, isName, isName].every((check, index) => check(message[index]));
 }
 
 /** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { decode, encode, peekId } from './encoding.ts';
+import { decode, encode } from './encoding.ts';
 import { isRequest } from './envelope.ts';
 import { Sealer } from './sealer.ts';
 
@@ -63,10 +63,6 @@ describe('the envelope', () => {
     expect(Buffer.from(encode(-12n)).toString('hex')).toBe('c703002d3132');
   });
 
-  it.each([0, 127, 128, 256, 65_536, 2 ** 32, 2 ** 53 - 1])('shows the id %d without decoding', (id) => {
-    expect(peekId(encode([id, null, 'result']))).toBe(id);
-  });
-
   it('refuses a short message that announces huge arrays, without allocating them', () => {
     expect(decode(Buffer.from('dd01e00000'.repeat(10_000), 'hex'))).toBeUndefined();
   });
@@ -78,8 +74,9 @@ describe('the envelope', () => {
   it.each([
     [[]],
     [[9, 1]],
-    [[1, 1, 1, 1, null]],
-    [[1, 1, 1, 1, '', 'a']],
+    [[0, 1, 1]],
+    [[1, 1, 1, 1, 1, null]],
+    [[1, 1, 1, 1, 1, '', 'a']],
     [[3, 1, -1, 1]],
     [[3, 1, 0.5, 1]],
     [['length']],

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Only the leader's `cluster.offer` reaches the log. So a follower that has something to say connects as a client. */
+import { ConfigurationError } from '@aeron/core';
+import { resolveSettings } from '@aeron/core/internal';
+import type { ClusterClientOptions } from '../client/config/cluster-client-options.ts';
+import { formatIngressEndpoints, parseClusterMembers } from '../config/cluster-members.ts';
+import { consensusModuleSettings } from '../config/consensus-module-config.ts';
+import type { Cluster } from './cluster.ts';
+
+const SHORT_TERM = 'term-length=64k';
+
+/** The place of a member in its cluster. */
+export interface Membership {
+  readonly memberId: number;
+  readonly memberCount: number;
+  /** With these a service connects to its own cluster, through its own media driver. They suit short messages. */
+  readonly clientOptions: ClusterClientOptions;
+}
+
+/**
+ * Reads the membership from the properties of the container, so the replicated state must not depend on it.
+ *
+ * @throws ConfigurationError if they lack the members, or the id of this one.
+ */
+export function membershipOf({ aeron, context }: Cluster): Membership {
+  const { properties, environment, onError } = context;
+  const settings = resolveSettings(consensusModuleSettings, { properties, environment });
+  const { clusterMembers, clusterMemberId: memberId, ingressChannel, ingressStreamId } = settings;
+  const members = clusterMembers === undefined ? [] : parseClusterMembers(clusterMembers);
+  const self = members.find(({ id }) => id === memberId);
+  if (self === undefined) {
+    throw new ConfigurationError(
+      'the container of this service needs the properties aeron.cluster.members and aeron.cluster.member.id: ' +
+        `members=${clusterMembers} memberId=${memberId}`,
+    );
+  }
+  const hasOwnEndpoint = /^aeron:ipc|[?|]endpoint=/.test(ingressChannel);
+  const clientOptions = {
+    aeron,
+    errorHandler: onError,
+    clientName: `member-${memberId}`,
+    ingressStreamId,
+    ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SHORT_TERM}` : ingressChannel,
+    ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
+    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+  };
+  return { memberId, memberCount: members.length, clientOptions };
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Anyone could have written this layer: it imports nothing that users can't. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+
+const SOURCES = dirname(__dirname);
+const PACKAGES = ['@aeron/client', '@aeron/core', '@msgpack/msgpack'];
+
+/** Each name that a file imports or exports again, with its package or file. */
+function borrowedBy(path: string): { readonly name: string; readonly from: string }[] {
+  const statements = readFileSync(path, 'utf8').matchAll(/^(?:import|export) ([^;=]*?) from '(.+)';/gm);
+  return Array.from(statements).flatMap(([, names = '', from = '']) =>
+    Array.from(names.matchAll(/\b(?!type\b)\w+/g), ([name]) => ({
+      name,
+      from: from.startsWith('.') ? resolve(dirname(path), from) : from,
+    })),
+  );
+}
+
+it('the typed layer imports only public names', () => {
+  const entries = readdirSync(SOURCES).filter((name) => /^(index|low-level)\.ts$/.test(name));
+  const published = entries.flatMap((name) => borrowedBy(join(SOURCES, name)));
+  const foreign = (readdirSync(__dirname, { recursive: true }) as string[])
+    .filter((name) => /(?<!\.test)\.ts$/.test(name))
+    .flatMap((name) => borrowedBy(join(__dirname, name)))
+    .filter(({ from }) => !from.startsWith(__dirname) && !PACKAGES.includes(from));
+  expect(foreign.length).toBeGreaterThan(0);
+  expect(published).toEqual(expect.arrayContaining(foreign));
+});
