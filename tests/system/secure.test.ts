@@ -84,6 +84,7 @@ it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j',
   const handshakeCount = securityCounter(b, 'Security: handshakes');
   renameSync(path('next.key'), path('a.key'));
   await there('new sessions', () => securityCounter(b, 'Security: handshakes') >= handshakeCount + 2);
+  await expect(aeronKey('new', 'next.key')).rejects.toThrow('another key has this name: name=next');
   await aeronKey('revoke', 'a');
   await back('the revocation', trust(2));
   await there('last messages');

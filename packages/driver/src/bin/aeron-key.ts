@@ -68,6 +68,12 @@ function createKeys(paths: readonly string[], options: Options): string[] {
     const key = cryptography.randomBytes(KEY_LENGTH);
     return { path, key, entry: entryOf(path, key, options) };
   });
+  const names = [...parsePeers(before).peers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
+  const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
+  if (repeated !== undefined) {
+    const advice = 'Revoking that name would remove both. Choose another name for the file';
+    throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
+  }
   for (const { path, key } of keys) {
     fs.writeFileSync(path, formatPrivateKey(key), { flag: 'wx', mode: 0o600 });
   }

@@ -9,6 +9,7 @@ const ERROR_TEXT_LENGTH = 4000;
 
 /** The first match counts. The patterns cover our texts and those of the reference. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/\[SECURITY\].*aeron\.security\.\w+\.file=/, 'Correct the file. The driver reads it again every second.'],
   [/\[SECURITY\]/, 'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.'],
   [/EADDRINUSE|already in use/i, 'Another socket has this port. Choose another port, or end the other program.'],
   [/EADDRNOTAVAIL|assign requested address/i, 'This machine does not have the address. Subscribe on one of its own.'],

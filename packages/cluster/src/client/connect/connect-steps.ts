@@ -4,7 +4,8 @@
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
 export const CONNECT_STEPS = {
   ADD_EGRESS_SUBSCRIPTION: 'the media driver does not add the subscription to egressChannel',
-  AWAIT_INGRESS_CONNECTED: 'no member accepts messages: does the cluster run, and are the ingress endpoints right?',
+  AWAIT_INGRESS_CONNECTED:
+    'no member accepts messages: does the cluster run, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
   SEND_CONNECT_REQUEST: 'the member does not take the connect request: it is overloaded',
   AWAIT_CONNECT_RESPONSE:
     'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',
