@@ -5,6 +5,7 @@ export const NIGHTLY_TESTS = {
   'tests/interop/udp/to-embedded-driver.test.ts': 'interop/udp/to-reference and from-reference, and system/udp',
   'tests/interop/udp-transports/shared-network.test.ts': 'the other files of the folder, and interop/threading-modes',
   'tests/packaging/node-versions/older.test.ts': 'packaging/install on this Node, and node-versions/newer',
+  'tests/packaging/registry.test.ts': 'packaging/release and install-alone, and system/docs-* for the examples',
   'tests/sim/archive/archive.test.ts': 'the step `simulation`, with more seeds',
   'tests/sim/ipc.test.ts': 'the step `simulation`',
   'tests/sim/udp/udp-life.test.ts': 'the step `simulation`, with more seeds',
