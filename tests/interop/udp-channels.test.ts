@@ -250,7 +250,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     ])('rotates terms of %s', async (text, termLength) => {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
       const position = `init-term-id=2147483647|term-id=2147483647|term-offset=${termLength - 32768}`;
-      await subscriber.addSubscription('s', channel, streamId);
+      // By default, 1.47 writes to every page of an image. For 3 GiB, that stalls it beyond the liveness timeout.
+      await subscriber.addSubscription('s', `${channel}|sparse=true`, streamId);
       await publisher.addExclusivePublication('p', `${channel}|term-length=${text}|${position}|sparse=true`, streamId);
       await publisher.awaitConnected('p');
       await subscriber.awaitImages('s', 1);
