@@ -26,6 +26,7 @@ const tasks = {
   bench,
   interop,
   docs,
+  api: () => node(join(root, 'tools', 'api', 'main.mjs'), args),
   'install-into': () => installInto(root, args),
 };
 if (!Object.hasOwn(tasks, task ?? '')) {

@@ -21,6 +21,7 @@ const CI_STEPS = [
   step('start', 'npm start', 3),
   step('test', 'npm test', 30),
   step('check', 'npm run check', 5),
+  step('api', 'npm run api -- --check', 3),
   step('thorough', `npm test -- --thorough ${WITHOUT_NIGHTLY_TESTS}`, 35),
   step('cluster', 'npm test -- --selectProjects cluster --maxWorkers=1', 20),
   step('packaging', `npm test -- --selectProjects packaging ${WITHOUT_NIGHTLY_TESTS}`, 15),
