@@ -11,10 +11,10 @@
  *     ```sh not-run="reason"     not run, with the reason
  */
 import { readFileSync } from 'node:fs';
+import MarkdownIt from 'markdown-it';
 
 const LANGUAGES = ['ts', 'js', 'xml', 'sh', 'text', 'yaml', 'mermaid'] as const;
 const MODES: Readonly<Record<string, readonly string[]>> = { sh: ['terminal'], text: ['output'] };
-const FENCE = /^( *)```([^\n]*)\n([\s\S]*?)^\1```$/gm;
 const NOT_RUN = /^not-run="([^"]+)"$/;
 const FILE_NAMES: Readonly<Partial<Record<Language, RegExp>>> = {
   js: /^\/\/ ([\w-]+\.[cm]?js)(?::.*)?$/,
@@ -41,8 +41,9 @@ export function readBlocks(path: string): Block[] {
 }
 
 export function parseBlocks(page: string): Block[] {
-  return [...page.matchAll(FENCE)].map(({ 2: info = '', 3: text = '', index }) => {
-    const line = page.slice(0, index).split('\n').length;
+  const fences = new MarkdownIt().parse(page, {}).filter(({ type }) => type === 'fence');
+  return fences.map(({ info, content: text, map }) => {
+    const line = (map?.[0] ?? 0) + 1;
     const [language = '', ...rest] = info.trim().split(' ');
     const words = rest.join(' ');
     if (!isLanguage(language)) {

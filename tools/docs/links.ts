@@ -1,30 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the links of a Markdown page, the anchors of its headings, and the paths that it mentions. */
+import MarkdownIt from 'markdown-it';
 
-const FENCED = /^( *)```[\s\S]*?^\1```$/gm;
-const INLINE_CODE = /`[^`\n]+`/g;
-const LINK = /\]\((?:<([^>]+)>|([^)\s]+))(?:\s+"[^"]*")?\)/g;
 const ELSEWHERE = /^[a-z]+:/;
-const HEADING = /^#{1,6} +(.*)$/gm;
-const INLINE_PATH = /`([\w.-]+\/[\w./-]*\w)\/?`/g;
+const PATH = /^([\w.-]+\/[\w./-]*\w)\/?$/;
+
+const markdown = new MarkdownIt({ html: true });
+markdown.normalizeLink = (link) => link; // as it is written
+
+/** The parts of all paragraphs, headings and cells. */
+function inlinePartsOf(page: string) {
+  return markdown.parse(page, {}).flatMap(({ children }) => children ?? []);
+}
 
 /** Targets of links and images within the repository. */
 export function linksOf(page: string): string[] {
-  const text = page.replaceAll(FENCED, '').replaceAll(INLINE_CODE, '');
-  return [...text.matchAll(LINK)]
-    .map(([, bracketed, plain]) => bracketed ?? plain ?? '')
+  return inlinePartsOf(page)
+    .flatMap((part) => part.attrGet('href') ?? part.attrGet('src') ?? [])
     .filter((link) => !ELSEWHERE.test(link));
 }
 
 /** The anchors that GitHub creates for the headings. */
 export function anchorsOf(page: string): string[] {
   const seen = new Map<string, number>();
-  return [...page.replaceAll(FENCED, '').matchAll(HEADING)].map(([, heading = '']) => {
-    const plain = heading
-      .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-      .replaceAll(/(^|\s)_([^_]+)_(?=\s|$)/g, '$1$2')
-      .replaceAll('`', '');
-    const slug = plain
+  const headings = markdown.parse(page, {}).filter((_, index, all) => all[index - 1]?.type === 'heading_open');
+  return headings.map(({ children }) => {
+    const slug = (children ?? [])
+      .map(({ content }) => content)
+      .join('')
       .trim()
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
@@ -41,6 +44,8 @@ export function anchorsOf(page: string): string[] {
  * @param folders names of the folders of the repository and of its packages.
  */
 export function pathsNamedIn(page: string, folders: ReadonlySet<string>): string[] {
-  const paths = [...page.replaceAll(FENCED, '').matchAll(INLINE_PATH)].map(([, path = '']) => path);
+  const paths = inlinePartsOf(page).flatMap(
+    ({ type, content }) => (type === 'code_inline' && PATH.exec(content)?.[1]) || [],
+  );
   return paths.filter((path) => folders.has(path.slice(0, path.indexOf('/'))) && !path.includes('NAME'));
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses a Dockerfile into stages and instructions. Knows only the instructions that we use. */
+import { DockerfileParser, ModifiableInstruction } from 'dockerfile-ast';
 
 export interface Instruction {
   readonly name: string;
@@ -34,15 +35,20 @@ export function parseDockerfile(text: string): Stage[] {
 }
 
 function instructionsOf(text: string): Instruction[] {
-  const lines = text.split('\n').filter((line) => !line.startsWith('#') && line.trim() !== '');
-  const joined = lines.join('\n').replaceAll(/\\\n\s*/g, '');
-  return joined.split('\n').map((line) => {
-    const [, name = '', rest = ''] = /^([A-Z]+) (.*)$/.exec(line) ?? [];
-    if (!['FROM', 'ARG', 'WORKDIR', 'COPY', 'RUN', 'ENV', 'USER', 'HEALTHCHECK', 'ENTRYPOINT'].includes(name)) {
-      throw new Error(`what instruction is this: ${line}`);
-    }
-    return { name, text: rest };
-  });
+  return DockerfileParser.parse(text)
+    .getInstructions()
+    .map((instruction) => {
+      const name = instruction.getKeyword();
+      const flags = instruction instanceof ModifiableInstruction ? instruction.getFlags() : [];
+      const rest = [
+        ...flags.map((flag) => flag.toString()),
+        ...instruction.getArguments().map((word) => word.getValue()),
+      ].join(' ');
+      if (!['FROM', 'ARG', 'WORKDIR', 'COPY', 'RUN', 'ENV', 'USER', 'HEALTHCHECK', 'ENTRYPOINT'].includes(name)) {
+        throw new Error(`unknown instruction: ${name} ${rest}`);
+      }
+      return { name, text: rest };
+    });
 }
 
 /** `NAME=value NAME=value` of all ENV instructions of a stage. */
