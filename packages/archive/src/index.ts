@@ -13,7 +13,6 @@ export type { ArchiveWaitOptions } from './client/archive-operations.ts';
 export type {
   ArchiveClientConfig,
   ArchiveClientOptions,
-  ArchiveClientWiring,
 } from './client/config/archive-client-options.ts';
 export { type ArchiveClientSettings, archiveClientSettings } from './client/config/archive-client-settings.ts';
 export type { Checkpoint, CheckpointStore, RecordingProgress } from './client/consuming/checkpoint.ts';

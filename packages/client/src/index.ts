@@ -72,6 +72,7 @@ export type {
   UnavailableCounterHandler,
 } from './config/client-options.ts';
 export { type ClientSettings, clientSettings } from './config/client-settings.ts';
+export type { ConnectWiring } from './config/connect-wiring.ts';
 export * from './counter/aeron-counters.ts';
 export { Counter } from './counter/counter.ts';
 export {

@@ -23,7 +23,6 @@ export type { ClusterChannels } from './client/config/cluster-channels.ts';
 export type {
   ClusterClientConfig,
   ClusterClientOptions,
-  ClusterClientWiring,
 } from './client/config/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/config/cluster-client-settings.ts';
 export type { IngressEndpoints } from './client/config/ingress-endpoints.ts';

@@ -2,6 +2,7 @@
 /** The options of `Archive.launch`: the settings, and the options that are code. */
 
 import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
+import type { ServerWiring } from '@aeron/core';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from './config/archive-config.ts';
@@ -9,11 +10,9 @@ import type { ArchiveHooks } from './threads/archive-setup.ts';
 import { archiveThreadModule } from './threads/thread-modules.ts';
 
 /** The options that are code, not data. */
-export interface ArchiveWiring {
+export interface ArchiveWiring extends ServerWiring {
   /** Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
-  /** Receives texts for users. By default they are written to standard error. */
-  readonly notice?: (text: string) => void;
   /**
    * Runs the archive in the calling thread instead of a new one. A `guest` never blocks the event loop; an `owner` blocks it for some
    * milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still have their own threads.
@@ -25,12 +24,6 @@ export interface ArchiveWiring {
   readonly authorisationService?: AuthorisationService;
   /** The invoker of a media driver in the same thread that is also in INVOKER mode. Needs INVOKER mode. */
   readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];
-  /** Settings from a properties file. Options and the environment have priority. */
-  readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Replaces the environment of the process. */
-  readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** Cancels the launch, which then rejects with the signal's reason. */
-  readonly signal?: AbortSignal;
   /** Access to the operating system; by default through Node. Needs `callingThread` or INVOKER mode. */
   readonly platform?: Platform;
 }

@@ -3,11 +3,11 @@
 import type { ArchiveClientOptions } from '@aeron/archive';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
+import type { ServerWiring } from '@aeron/core';
 import {
   ConfigurationError,
   type ErrorHandler,
   nodePlatform,
-  type Platform,
   resolveSettings,
   type SettingsOptions,
 } from '@aeron/core/internal';
@@ -17,7 +17,7 @@ const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
 
 /** The options of a backup that are code, not data. */
-export interface ClusterBackupWiring {
+export interface ClusterBackupWiring extends Omit<ServerWiring, 'environment' | 'signal'> {
   /** For the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
   /**
@@ -27,14 +27,6 @@ export interface ClusterBackupWiring {
   readonly clusterArchive?: Omit<ArchiveClientOptions, 'aeron'>;
   /** Proves to the consensus modules who the backup is. */
   readonly credentialsSupplier?: CredentialsSupplier;
-  /** Called for all errors. They are also recorded in the error log. */
-  readonly errorHandler?: ErrorHandler;
-  /** Receives texts for users. By default they are written to standard error. */
-  readonly notice?: (text: string) => void;
-  /** Settings from a properties file. Options and the environment have priority. */
-  readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Access to the operating system; by default through Node. */
-  readonly platform?: Platform;
 }
 
 /** All options of a backup. */

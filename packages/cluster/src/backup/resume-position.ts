@@ -33,7 +33,7 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
   const facts = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
   if (startPosition > end) {
-    throw new AeronError('CLUSTER', `the member has purged log that the backup needs: ${facts}; ${ADVICE}`);
+    throw new AeronError('LOG_GAP', `the member has purged log that the backup needs: ${facts}; ${ADVICE}`);
   }
   if (sourceEnd < end) {
     throw new AeronError(

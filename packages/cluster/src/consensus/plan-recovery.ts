@@ -63,7 +63,7 @@ export function planRecovery(
   );
   if (snapshots === undefined && log !== undefined && log.startPosition > 0) {
     throw new AeronError(
-      'AERON',
+      'LOG_GAP',
       `the log begins at position ${log.startPosition}, and there is no complete and valid set of snapshots between that and its end ` +
         `at position ${log.stopPosition}. Restore a snapshot, or start the member with an empty directory to get the state from the others.`,
       { category: 'FATAL' },

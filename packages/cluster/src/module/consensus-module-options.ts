@@ -8,6 +8,7 @@ import {
   DENY_ALL,
 } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import type { ServerWiring } from '@aeron/core';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
@@ -20,11 +21,7 @@ import { consoleText } from '../console-text.ts';
 import type { ConsensusModuleExtension } from './extension/consensus-module-extension.ts';
 
 /** The options that are code, not data. */
-export interface ConsensusModuleWiring {
-  /** Called for all errors. They are also recorded in the error log. */
-  readonly errorHandler?: ErrorHandler;
-  /** Receives texts for users. By default they are written to standard error. */
-  readonly notice?: (text: string) => void;
+export interface ConsensusModuleWiring extends ServerWiring {
   /**
    * How the module shares the calling thread: as `guest` of its event loop (default), as `owner`, which is faster and blocks the loop, or as `invoked`: then
    * nothing runs until the application calls `module.invoker.invoke()`.
@@ -38,14 +35,6 @@ export interface ConsensusModuleWiring {
   readonly extension?: ConsensusModuleExtension;
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
-  /** Settings from a properties file. Options and the environment have priority. */
-  readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Replaces the environment of the process. */
-  readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** Cancels the launch, which then rejects with the signal's reason. */
-  readonly signal?: AbortSignal;
-  /** Access to the operating system; by default through Node. */
-  readonly platform?: Platform;
 }
 
 /** All options of a consensus module. */

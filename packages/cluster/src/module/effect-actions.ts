@@ -203,7 +203,7 @@ export class EffectActions {
     } catch (cause) {
       onError(
         new AeronError(
-          'CLUSTER',
+          'SNAPSHOT_FAILED',
           `taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`,
           { cause },
         ),

@@ -71,7 +71,7 @@ export class StatusDisplay {
       if (effect.isPlanned === true) {
         notice(`member ${config.clusterMemberId} leaves its term: ${effect.reason}`);
       } else {
-        onError(new AeronError('AERON', `election started: ${effect.reason}`, { category: 'WARN' }));
+        onError(new AeronError('CLUSTER_ELECTION', `election started: ${effect.reason}`, { category: 'WARN' }));
       }
       return;
     }

@@ -16,7 +16,7 @@ export class Claims {
   /** A message from inside of a claim would come before the claimed one on some members, and behind it on others. */
   checkNotWriting(): void {
     if (this.#isWriting) {
-      throw new AeronError('CLUSTER', "a service can't send inside of a claim");
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't send inside of a claim");
     }
   }
 

@@ -106,7 +106,7 @@ export class Cluster {
   /**
    * A random number from 0 up to 1, without 1, which is the same on all members. Not for secrets.
    *
-   * @throws AeronError CLUSTER outside of the callbacks for entries of the log.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log.
    */
   random(): number {
     this.#callbacks.requireEntry('random');
@@ -118,7 +118,7 @@ export class Cluster {
    * a message that the consensus module does not take now is sent before the next entry of the log is handled.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
-   * @throws AeronError CLUSTER outside of the callbacks for entries of the log; INVALID_ARGUMENT for a message that is too long.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log; INVALID_ARGUMENT for a message that is too long.
    */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#callbacks.requireEntry('offer');
@@ -150,7 +150,7 @@ export class Cluster {
    *
    * @param correlationId any integer of 64 bits.
    * @param deadline cluster time, in the unit `timeUnit`.
-   * @throws AeronError CLUSTER outside of the callbacks for entries of the log.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log.
    */
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusteredServiceContainer.launch`: the settings, and the options that are code. */
 import type { ClientWiring } from '@aeron/client';
+import type { ServerWiring } from '@aeron/core';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
@@ -16,13 +17,9 @@ import { importService } from './import-service.ts';
 import type { ServiceObserver } from './observe/service-observer.ts';
 
 /** The options that are code, not data. */
-export interface ContainerWiring {
+export interface ContainerWiring extends ServerWiring {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
-  /** Called for all errors. They are also recorded in the error log. */
-  readonly errorHandler?: ErrorHandler;
-  /** Receives texts for users. By default they are written to standard error. */
-  readonly notice?: (text: string) => void;
   /**
    * How the service shares the calling thread: as `guest` of its event loop (default), as `owner`, which is faster and blocks the loop, or as `invoked`: then
    * nothing runs until the application calls `container.invoker.invoke()`.
@@ -32,14 +29,6 @@ export interface ContainerWiring {
   readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
-  /** Settings from a properties file. Options and the environment have priority. */
-  readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Replaces the environment of the process. */
-  readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** Cancels the launch, which then rejects with the signal's reason. */
-  readonly signal?: AbortSignal;
-  /** Access to the operating system; by default through Node. */
-  readonly platform?: Platform;
 }
 
 /** All options of a service container. */

@@ -89,7 +89,7 @@ export class ServiceCallbacks {
     }
   }
 
-  /** @throws AeronError CLUSTER unless the service handles an entry of the log. */
+  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless the service handles an entry of the log. */
   requireEntry(operation: string): void {
     const name = this.#current;
     if (name !== undefined && HANDLES_ENTRY[name]) {
@@ -97,7 +97,7 @@ export class ServiceCallbacks {
     }
     const place = name === undefined ? 'outside of the callbacks of the service' : `in ${name}`;
     throw new AeronError(
-      'CLUSTER',
+      'CLUSTER_CALL_NOT_ALLOWED',
       `${operation} is not possible ${place}, because not all members would do the same. Call it in one of ${ALLOWED_PLACES}`,
     );
   }

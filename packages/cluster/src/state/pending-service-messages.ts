@@ -138,7 +138,7 @@ export class PendingServiceMessages {
     const wrongIndex = ids.findIndex((id, index) => id !== logServiceSessionId + BigInt(index + 1));
     if (wrongIndex !== -1) {
       throw new AeronError(
-        'AERON',
+        'SNAPSHOT_UNUSABLE',
         `messages of a service are missing in the snapshot: serviceId=${this.serviceId} ` +
           `expected=${logServiceSessionId + BigInt(wrongIndex + 1)} found=${ids[wrongIndex]}. Start from the snapshot of another member.`,
         { category: 'FATAL' },

@@ -42,6 +42,38 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
   },
+  CLUSTER_ELECTION: {
+    category: 'WARN',
+    doc: 'A member has started an election. The message says why. Look for the cause if this happens often.',
+  },
+  CLUSTER_PEER_REFUSED: {
+    category: 'ERROR',
+    doc: 'A peer belongs to another cluster, or its settings differ. Correct the settings of one side.',
+  },
+  CLUSTER_DIVERGED: {
+    category: 'ERROR',
+    doc: 'The services of the members have different state or output. Look for code that is not deterministic.',
+  },
+  CLUSTER_APP_VERSION: {
+    category: 'ERROR',
+    doc: 'The leader or a snapshot has an incompatible version of the service. Run a compatible version.',
+  },
+  CLUSTER_CALL_NOT_ALLOWED: {
+    category: 'ERROR',
+    doc: 'A service has called its cluster at a place where that is not allowed. Correct the service.',
+  },
+  LOG_GAP: {
+    category: 'ERROR',
+    doc: 'A part of the log that a member or a backup needs is missing. The message has the positions.',
+  },
+  SNAPSHOT_FAILED: {
+    category: 'ERROR',
+    doc: 'A snapshot was not taken. The log and the earlier snapshots stay valid. Remove the cause, and take another one.',
+  },
+  SNAPSHOT_UNUSABLE: {
+    category: 'ERROR',
+    doc: 'A snapshot is incomplete, or of another kind. If no repair follows, use `cluster-tool invalidate-latest-snapshot`.',
+  },
   AUTHENTICATION_REJECTED: { category: 'ERROR', doc: 'A cluster does not accept the credentials of this client.' },
   CHANNEL_ENDPOINT: {
     category: 'ERROR',

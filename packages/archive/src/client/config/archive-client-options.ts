@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of an archive client: the settings of archive-client-settings.ts, and objects. */
+
+import type { ConnectWiring } from '@aeron/client';
 import { type Aeron, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
   type AgentInvoker,
@@ -12,24 +14,8 @@ import {
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
 import { type ControlChannels, controlChannels } from './control-channels.ts';
 
-/** The options that are objects, not data. */
-export interface ArchiveClientWiring {
-  /** The Aeron client to use. It stays open when the archive client closes. If left out, the archive client connects its own. */
-  readonly aeron?: Aeron | undefined;
-  /** Proves to the archive who this client is. Needed only if the archive has an authenticator. */
-  readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Receives errors that no caller waits for. By default they are printed to standard error. */
-  readonly errorHandler?: ErrorHandler | undefined;
-  /** Invoked while a response is awaited: for a media driver or an archive that this thread runs. */
-  readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
-  /** Properties as read from a properties file. The environment takes precedence. */
-  readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Access to the operating system. By default that of `aeron`, or else Node. */
-  readonly platform?: Platform | undefined;
-}
-
 /** Everything that an archive client can be told when it connects. */
-export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ArchiveClientWiring;
+export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectWiring;
 
 /** The resolved options of an archive client, frozen. */
 export interface ArchiveClientConfig {

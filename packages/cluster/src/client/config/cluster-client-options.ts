@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What connects to a cluster take: the settings of cluster-client-settings.ts, and objects. */
+
+import type { ConnectWiring } from '@aeron/client';
 import { type Aeron, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
   type AgentInvoker,
@@ -12,24 +14,8 @@ import {
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 
-/** The options that are objects, not data. */
-export interface ClusterClientWiring {
-  /** The Aeron client to use. It stays open when the cluster client closes. If left out, the cluster client connects its own. */
-  readonly aeron?: Aeron | undefined;
-  /** Proves to the cluster who this client is. Needed only if the cluster has an authenticator. */
-  readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Receives errors that no caller waits for. By default they are printed to standard error. */
-  readonly errorHandler?: ErrorHandler | undefined;
-  /** Invoked while the client waits: for a media driver or a cluster node that this thread runs. */
-  readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
-  /** Properties as read from a properties file. The environment takes precedence. */
-  readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Access to the operating system. By default that of `aeron`, or else Node. */
-  readonly platform?: Platform | undefined;
-}
-
 /** Everything that a cluster client can be told when it connects. */
-export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ClusterClientWiring;
+export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectWiring;
 
 /** The resolved options of a cluster client, frozen. */
 export interface ClusterClientConfig {

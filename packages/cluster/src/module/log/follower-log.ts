@@ -64,7 +64,7 @@ export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollowe
   });
   if (image.joinPosition !== position) {
     const facts = `joinPosition=${image.joinPosition} expected=${position}`;
-    throw new AeronError('AERON', `the log of the leader does not begin where that of this member ends: ${facts}`, {
+    throw new AeronError('LOG_GAP', `the log of the leader does not begin where that of this member ends: ${facts}`, {
       category: 'WARN',
     });
   }

@@ -61,7 +61,9 @@ export class PeerGate {
     if (difference !== undefined) {
       const image = header.context as Image;
       this.#refused.add(image);
-      this.#onError(new AeronError('CLUSTER', `the peer at ${image.sourceIdentity} is refused: it has ${difference}`));
+      this.#onError(
+        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: it has ${difference}`),
+      );
     }
     return difference === undefined;
   }

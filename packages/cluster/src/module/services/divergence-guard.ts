@@ -175,7 +175,7 @@ export class DivergenceGuard {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
       const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      this.#services.onError(new AeronError('CLUSTER', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+      this.#services.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
     }
   }
 

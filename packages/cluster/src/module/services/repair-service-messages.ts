@@ -17,6 +17,8 @@ export function repairServiceMessages(
     const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
-    onError(new AeronError('CLUSTER', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`));
+    onError(
+      new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`),
+    );
   }
 }

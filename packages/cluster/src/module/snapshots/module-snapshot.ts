@@ -95,7 +95,10 @@ export function* loadModuleSnapshot(
       const isAtEnd = replay.image.controlledPoll(assembler.onFragment, FRAGMENT_LIMIT) === 0 && replay.image.isClosed;
       const isDone = loader.isComplete && replay.image.position >= stopPosition;
       if (isAtEnd && !isDone) {
-        throw new AeronError('AERON', `the snapshot of the consensus module is incomplete: recordingId=${recordingId}`);
+        throw new AeronError(
+          'SNAPSHOT_UNUSABLE',
+          `the snapshot of the consensus module is incomplete: recordingId=${recordingId}`,
+        );
       }
       return isDone || undefined;
     });
@@ -127,7 +130,7 @@ class SnapshotLoader {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SnapshotMarker: (message) => {
         if (message.typeId !== SNAPSHOT_TYPE_ID || (message.mark === SnapshotMark.BEGIN) === this.#hasBegun) {
-          throw new AeronError('AERON', `not a snapshot of a consensus module: ${message}`);
+          throw new AeronError('SNAPSHOT_UNUSABLE', `not a snapshot of a consensus module: ${message}`);
         }
         checkCompatible(format, message);
         this.#hasBegun = true;

@@ -69,7 +69,7 @@ function* offered(recording: Recording, offer: () => number): Task<void> {
     recording.check();
     const result = offer();
     if (result < 0 && !isRetryable(result)) {
-      throw new AeronError('AERON', `the snapshot can't be written: result=${result}`);
+      throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${result}`);
     }
     return result > 0 || undefined;
   });

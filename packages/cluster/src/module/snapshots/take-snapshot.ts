@@ -56,7 +56,7 @@ export function* takeSnapshotSet(
     for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
       yield* purgeRecording(archive, recordingId);
     }
-    throw new AeronError('CLUSTER', 'no majority of the members has confirmed its contents');
+    throw new AeronError('SNAPSHOT_FAILED', 'no majority of the members has confirmed its contents');
   }
   for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...common, serviceId, recordingId });
@@ -77,6 +77,6 @@ function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: reado
     backgroundSnapshots.delete(id);
   }
   if (serviceId !== -1) {
-    throw new AeronError('CLUSTER', `a service has failed to write its snapshot: serviceId=${serviceId}`);
+    throw new AeronError('SNAPSHOT_FAILED', `a service has failed to write its snapshot: serviceId=${serviceId}`);
   }
 }

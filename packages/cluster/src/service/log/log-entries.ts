@@ -156,7 +156,10 @@ export class LogEntries {
     const { leadershipTermId, timestamp, appVersion } = event;
     if (!acceptsAppVersion(config, appVersion)) {
       const versions = `appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
-      throw new AeronError('CLUSTER', `the leader runs an incompatible version of the service: ${versions}`);
+      throw new AeronError(
+        'CLUSTER_APP_VERSION',
+        `the leader runs an incompatible version of the service: ${versions}`,
+      );
     }
     this.#advance(header, timestamp);
     const timeUnit = timeUnitName(event.timeUnit) ?? 'MILLIS';

@@ -48,7 +48,7 @@ export interface LoadedSnapshot {
   close(): void;
 }
 
-/** Reads up to the messages of the service. @throws AeronError CLUSTER if the snapshot is not one that this service can use. */
+/** Reads up to the messages of the service. @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use. */
 export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Task<LoadedSnapshot> {
   const { recordingId, replayChannel, replayStreamId, appVersion } = place;
   const stopPosition = yield* stoppedPosition(archive, recordingId);
@@ -67,7 +67,10 @@ export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Ta
     }
     if (!acceptsAppVersion(place, head.appVersion)) {
       const versions = `appVersion=${formatVersion(appVersion)} snapshot=${formatVersion(head.appVersion)}`;
-      throw new AeronError('CLUSTER', `the snapshot is of an incompatible version of the service: ${versions}`);
+      throw new AeronError(
+        'CLUSTER_APP_VERSION',
+        `the snapshot is of an incompatible version of the service: ${versions}`,
+      );
     }
     const read = { position: replay.image.position };
     return {
@@ -133,7 +136,7 @@ class SnapshotHead {
     const isExpected = mark === (this.#hasBegun ? SnapshotMark.END : SnapshotMark.BEGIN);
     if (typeId !== SERVICE_SNAPSHOT_TYPE_ID || !isExpected) {
       const facts = `recordingId=${this.#recordingId} typeId=${typeId} mark=${mark}`;
-      throw new AeronError('CLUSTER', `the recording is not the snapshot of a service: ${facts}`);
+      throw new AeronError('SNAPSHOT_UNUSABLE', `the recording is not the snapshot of a service: ${facts}`);
     }
     this.#hasBegun = true;
     this.isComplete = mark === SnapshotMark.END;
@@ -175,5 +178,5 @@ function checkNotOver(replay: Replay, recordingId: number, stopPosition: number)
 
 function incomplete({ image }: Replay, recordingId: number, stopPosition: number): AeronError {
   const facts = `recordingId=${recordingId} position=${image.position} stopPosition=${stopPosition}`;
-  return new AeronError('CLUSTER', `the snapshot ends early: ${facts}`);
+  return new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${facts}`);
 }

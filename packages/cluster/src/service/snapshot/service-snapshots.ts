@@ -66,7 +66,10 @@ export class ServiceSnapshots {
     let recordingId = FAILED;
     try {
       if (service.onTakeSnapshot === undefined) {
-        throw new AeronError('CLUSTER', 'the service has no onTakeSnapshot; if it has no state, let that return []');
+        throw new AeronError(
+          'SNAPSHOT_FAILED',
+          'the service has no onTakeSnapshot; if it has no state, let that return []',
+        );
       }
       recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
         takeSnapshot(archive, {
@@ -78,7 +81,10 @@ export class ServiceSnapshots {
           onWritten: () => this.#writtenCount++,
           onMessage: (message) => {
             if (service.onStart === undefined) {
-              throw new AeronError('CLUSTER', 'the service has no onStart that could read what onTakeSnapshot writes');
+              throw new AeronError(
+                'SNAPSHOT_FAILED',
+                'the service has no onStart that could read what onTakeSnapshot writes',
+              );
             }
             tap.onSnapshotMessage(message);
           },
@@ -88,7 +94,7 @@ export class ServiceSnapshots {
     } catch (cause) {
       onError(
         new AeronError(
-          'CLUSTER',
+          'SNAPSHOT_FAILED',
           `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`,
           { cause },
         ),

@@ -146,7 +146,7 @@ class SnapshotWriter {
     yield* until('WRITE', () => {
       const result = this.#publication.offer(message);
       if (result < 0 && !isRetryable(result)) {
-        throw new AeronError('CLUSTER', `the snapshot can't be written: result=${errorString(result)}`);
+        throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${errorString(result)}`);
       }
       if (result < 0) {
         this.#recording.check();

@@ -45,7 +45,7 @@ export async function inspectBackup(
   const latest = latestSnapshots(snapshots);
   if (latest === undefined && (startPosition > 0 || logPosition === 0)) {
     throw new AeronError(
-      'CLUSTER',
+      'LOG_GAP',
       `the backup has neither the start of the log nor a snapshot in it: startPosition=${startPosition} logPosition=${logPosition}`,
     );
   }
@@ -92,7 +92,7 @@ async function readSnapshot(call: ClusterToolCall, archive: AeronArchive, record
   });
   if (appVersion === undefined) {
     throw new AeronError(
-      'CLUSTER',
+      'SNAPSHOT_UNUSABLE',
       `a snapshot is incomplete: recordingId=${recordingId}; use invalidate-latest-snapshot to go without it`,
     );
   }
