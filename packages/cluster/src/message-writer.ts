@@ -15,7 +15,7 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
 
 /** Holds every message without groups and variable-length fields. */
 const FIXED_LENGTH = 256;
-/** Of an element of a group. */
+/** Room for one element of a group, in bytes. */
 const ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
 /** A publication refuses once when it moves on to its next term. */

@@ -24,7 +24,7 @@ import { type RetentionOptions, type RetentionResult, retentionFields } from './
 export interface ArchiveWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
-  /** By default the message timeout of the client. */
+  /** The default is the message timeout of the client. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     options?: ArchiveWaitOptions & RequestFollower,
   ): Promise<ArchiveRequest<DescriptorOf<Name>>>;
 
-  /** Stops recording by the subscription that starting it has resulted in. */
+  /** Stops the recording with this subscription id. */
   stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
   /** Stops recording a publication. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;

@@ -14,7 +14,7 @@ export interface RecordingSignalEvent {
   readonly subscriptionId: number;
   /** Position of the recording; -1 if none is involved. */
   readonly position: number;
-  /** Of the request that has led to this; of a replication, the replication id. */
+  /** Correlation id of the request that caused the signal. For a replication it is the replication id. */
   readonly correlationId: number | bigint;
 }
 

@@ -109,7 +109,7 @@ export function archiveErrorCode(value: number): ArchiveErrorCode {
 
 /** What an {@link ArchiveError} may carry besides its code and message. */
 export interface ArchiveErrorOptions extends AeronErrorOptions {
-  /** Of the failed request. -1 if unknown. */
+  /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId?: number | bigint;
 }
 
@@ -124,7 +124,7 @@ export class ArchiveError extends AeronError {
   readonly errorCode: ArchiveErrorCode;
   /** The reason as it is sent. */
   readonly errorCodeValue: number;
-  /** Of the failed request. -1 if unknown. */
+  /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId: number | bigint;
 
   constructor(errorCode: ArchiveErrorCode, message: string, options: ArchiveErrorOptions = {}) {

@@ -29,7 +29,7 @@ export class GuardedCounter {
   readonly #reference: CounterReference;
   readonly #counter: AtomicCounter;
   readonly #lowWordIndex: number;
-  /** Of the last value that was stored. */
+  /** The upper 32 bits of the last stored value. */
   #highWord: number | undefined;
   #nextIdCheckNs = Number.NEGATIVE_INFINITY;
 

@@ -18,7 +18,7 @@ export interface TopicServices {
 }
 
 export class RecordingTopics {
-  /** Of the counter `rec-pos`. */
+  /** The topic of the counter `rec-pos`. */
   readonly recorded: Topic;
   readonly #consumed: Topic;
   readonly #stepLength: number;

@@ -63,7 +63,7 @@ export interface CatalogProblem {
 
 /** What a catalog file holds. */
 export interface CatalogScan {
-  /** By recording id; of all states. */
+  /** The recordings in all states, by id. */
   readonly entries: CatalogEntry[];
   readonly problems: readonly CatalogProblem[];
 }

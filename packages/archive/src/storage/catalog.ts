@@ -83,7 +83,7 @@ export class Catalog {
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #boot: number;
-  /** By recording id; of all states. */
+  /** The recordings in all states, by id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
   /** Ends of recordings that the file did not take, by recording id. */

@@ -42,7 +42,7 @@ export class FrameCursor {
   /** Why the walk ended, if something is there that is not a frame of this recording. */
   problem: string | undefined;
   readonly buffer: AtomicBuffer;
-  /** Of the frame in the buffer. */
+  /** Offset of the frame in the buffer. */
   offset = 0;
   readonly #facts: FrameFacts;
   readonly #verifier: FrameVerifier;

@@ -16,7 +16,7 @@ import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.t
 /** So many epochs behind the last known one are recognised. */
 export const LATER_EPOCHS = 4096;
 
-/** That of a new recording whose seal file was restored from the catalog. */
+/** The generation of a new recording whose seal file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
 export interface RestartFacts {

@@ -9,7 +9,7 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions } from '../server/archive-options.ts';
 
 const HOST = 'archive-host';
-/** Of the media driver. */
+/** The directory of the media driver. */
 export const AERON_DIRECTORY = '/dev/shm/aeron-archive-stage';
 export const ARCHIVE_DIRECTORY = '/data/archive';
 const DEFAULT_LIMIT_MS = 60_000;
@@ -26,7 +26,7 @@ export class ArchiveStage {
   /** What the error handler of the archive was given. */
   readonly errors: Error[] = [];
   #archive: Archive | undefined;
-  /** Of the process of the archive. */
+  /** The platform of the archive's process. */
   #platform: SimulatedPlatform | undefined;
   #options: ArchiveOptions = {};
   readonly #invoked = new Set<Invoked>();

@@ -47,7 +47,7 @@ export interface RawClientOptions {
   readonly version?: number;
   readonly encodedCredentials?: Uint8Array;
   readonly responseChannel?: string;
-  /** That of another archive. */
+  /** The control stream of another archive. */
   readonly controlStreamId?: number;
 }
 

@@ -28,7 +28,7 @@ export interface CatalogView {
   /** Bytes of the file. */
   readonly capacity: number;
   readonly version: number;
-  /** Of all states, by recording id. */
+  /** The recordings in all states, sorted by id. */
   readonly recordings: readonly RecordingDescriptor[];
   /** By recording id. */
   readonly entries: ReadonlyMap<number, EntryFacts>;

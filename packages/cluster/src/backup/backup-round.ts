@@ -60,7 +60,7 @@ export class BackupRound {
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
       const entryCount = context.recordingLog.entries.length;
       yield* this.#retrieveSnapshots(source.archive, response);
-      const problem = `the log does not arrive: catchupChannel=${context.config.catchupChannel}`;
+      const problem = `timed out waiting for the log: catchupChannel=${context.config.catchupChannel}`;
       recordingId ??= yield* within(
         context.platform.clock,
         context.config.progressTimeoutNs,

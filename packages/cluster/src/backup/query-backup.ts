@@ -25,7 +25,7 @@ export interface BackupQuery {
   readonly streamId: number;
   /** Receives the answer. The query polls it, and drops all other messages. */
   readonly subscription: Subscription;
-  /** By which the member reaches `subscription`. */
+  /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
   readonly credentialsSupplier?: CredentialsSupplier | undefined;

@@ -55,7 +55,7 @@ export interface ClusterClientEvents {
 export interface ClusterWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
-  /** By default the message timeout of the client. */
+  /** The default is the message timeout of the client. */
   readonly timeoutMs?: number | undefined;
 }
 

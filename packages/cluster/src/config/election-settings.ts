@@ -53,7 +53,7 @@ export const electionSettings = settingsTable(
     serviceJoinTimeoutNs: duration({
       default: '60s',
       min: '1ms',
-      doc: 'How long the services may take until they read a new log. After that the member looks for a leader again.',
+      doc: 'How long the services may take until they read a new log. After that the member starts an election.',
     }),
   },
   'Elections',

@@ -5,7 +5,7 @@ import type { LogTerm } from './log-terms.ts';
 /** Times are in milliseconds of a monotonic clock. */
 export interface ConsensusSettings {
   readonly memberId: number;
-  /** Of all members, this one included. */
+  /** The ids of all members, this one included. */
   readonly memberIds: readonly number[];
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;

@@ -55,7 +55,7 @@ export class ModuleStatus {
     }
   }
 
-  /** The member looks for a leader: what its own term has not committed may never have happened. */
+  /** An election has started. Uncommitted entries of the member's term may be lost. */
   onElection(commitPosition: number): void {
     this.onCommit(commitPosition);
     const [first] = this.#uncommitted.splice(0);

@@ -30,7 +30,7 @@ export interface RejoinPlan {
   readonly isRejoining: boolean;
   /** The member votes only in later terms, and follows no leader of an earlier one. */
   readonly candidateTermId: number;
-  /** Of the snapshots to copy. 0: none, the member copies the whole log. */
+  /** Position of the snapshots to copy. With 0 there are none, and the member copies the whole log. */
   readonly logPosition: number;
 }
 

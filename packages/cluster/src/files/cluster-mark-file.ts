@@ -47,7 +47,7 @@ export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | '
   readonly isOwn?: boolean;
   /** Bytes. */
   readonly errorBufferLength: number;
-  /** Of the media driver, in bytes. */
+  /** Page size of the media driver, in bytes. */
   readonly filePageSize: number;
 }
 

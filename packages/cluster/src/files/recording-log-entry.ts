@@ -27,7 +27,7 @@ export interface RecordingLogEntry {
   readonly logPosition: number;
   /** Cluster time. */
   readonly timestamp: number;
-  /** Of a snapshot; -1 for that of the consensus module, and for a term. */
+  /** The service that took the snapshot. -1 for the consensus module, and for a term. */
   readonly serviceId: number;
   /** Invalid entries are ignored. */
   readonly isValid: boolean;

@@ -31,7 +31,7 @@ const REMOVED = -1;
 
 /** A term that begins. */
 export interface NewTerm {
-  /** Of the log. All terms are in one recording. */
+  /** The recording of the log. All terms are in one recording. */
   readonly recordingId: number;
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;

@@ -10,7 +10,7 @@ export const DEFAULT_BASE_PORT = 9000;
 
 const PORTS_PER_MEMBER = 100;
 
-/** Of each member. */
+/** Offsets of a member's ports from its first port. */
 const PORT_OFFSETS = {
   archiveEndpoint: 1,
   ingressEndpoint: 2,

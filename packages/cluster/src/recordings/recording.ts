@@ -133,7 +133,7 @@ export class Recording {
     }
   }
 
-  /** Of the counter with its position, while it is active. */
+  /** Id of the counter with its position, while it is active. */
   get counterId(): number | undefined {
     return this.#hasStopped ? undefined : this.#counterId;
   }

@@ -19,7 +19,7 @@ export interface LeadershipTerm {
   readonly leaderMemberId: number;
   readonly logSessionId: number;
   readonly timeUnit: ClusterTimeUnitName;
-  /** Of the leader's application: major * 65536 + minor * 256 + patch. */
+  /** Version of the leader's application: major * 65536 + minor * 256 + patch. */
   readonly appVersion: number;
 }
 

@@ -161,7 +161,7 @@ export class ServiceLife {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
-          throw new AeronError('TIMEOUT', 'it does not arrive');
+          throw new AeronError('TIMEOUT', 'timed out waiting for the log image');
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isOld() ? 'OLD' : undefined);

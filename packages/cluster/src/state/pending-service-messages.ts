@@ -18,7 +18,7 @@ export interface PendingServiceMessage {
 /** State of the queue in a snapshot. */
 export interface PendingServiceMessagesState {
   readonly nextServiceSessionId: bigint;
-  /** Of the last message that is in the log. */
+  /** Id of the last message that is in the log. */
   readonly logServiceSessionId: bigint;
   readonly messages: readonly PendingServiceMessage[];
 }

@@ -201,7 +201,7 @@ export class SessionTable {
     return lost;
   }
 
-  /** Of the state at `logPosition`, up to which everything is committed. */
+  /** Copies the state at `logPosition`. Everything up to that position is committed. */
   snapshot(logPosition: number): ClientSessionsSnapshot {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]

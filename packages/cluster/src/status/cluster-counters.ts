@@ -106,7 +106,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster timed out client count',
     kind: 'count',
     owner: 'module',
-    doc: 'Clients whose session was closed because nothing was heard of them.',
+    doc: 'Clients whose session was closed because they timed out.',
   },
   CONTAINER_ERRORS: {
     typeId: 215,

@@ -17,7 +17,7 @@ export class Handshake {
   readonly proxy: ArchiveProxy;
   readonly #config: ArchiveClientConfig;
   readonly #responses: ControlStream;
-  /** Of the connect request, or of the last response to a challenge. */
+  /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId = 0;
   #encodedCredentials: Uint8Array | undefined;
   #refusal: ArchiveError | undefined;

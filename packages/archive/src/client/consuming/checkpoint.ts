@@ -16,7 +16,7 @@ export interface RecordingProgress {
   readonly recordingId: number;
   /** Behind the last message that was consumed. */
   readonly position: number;
-  /** Of the recording. It shows whether the archive still means the same recording by this id. */
+  /** Start time of the recording. It shows whether the id still names the same recording. */
   readonly startTimestamp: number;
   /** Whether the recording had stopped, and was consumed to its end. */
   readonly isFinished: boolean;

@@ -86,7 +86,7 @@ export class CountedRecording {
     return count;
   }
 
-  /** Those who still wait ask the archive instead. */
+  /** Pending waits continue by querying the archive. */
   close(): void {
     const nowNs = this.#client.config.platform.clock.nanoTime();
     this.#watch.close();

@@ -233,7 +233,7 @@ export class ReplayMerge {
     if (image !== undefined && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
-        `the image does not begin where it must: joinPosition=${image.joinPosition} ${this.#facts}`,
+        `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#facts}`,
       );
     }
     return image;

@@ -142,7 +142,7 @@ class ReplayOpening {
     const { recordingId, params } = this.#target;
     if (params.position !== undefined && params.position !== joinPosition) {
       const facts = `recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
-      throw new AeronError('AERON', `the replay does not begin where it must: ${facts}`);
+      throw new AeronError('AERON', `unexpected replay start position: ${facts}`);
     }
   }
 

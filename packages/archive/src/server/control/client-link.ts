@@ -11,7 +11,7 @@ import { ControlResponses } from './control-responses.ts';
 /** A client that wants to connect. */
 export interface ControlSessionFacts {
   readonly controlSessionId: number;
-  /** Of the connect request. */
+  /** Correlation id of the connect request. */
   readonly correlationId: number | bigint;
   /** Where the requests of the client come from. */
   readonly image: Image;

@@ -26,7 +26,7 @@ const BUFFER_LENGTH = 16 * 1024;
 
 /** What happened to a recording. */
 export interface RecordingSignalFacts {
-  /** Of the request that began the recording, replication or deletion. */
+  /** Correlation id of the request that began the recording, replication or deletion. */
   readonly correlationId: number | bigint;
   readonly recordingId: number;
   /** -1: none. */

@@ -61,7 +61,7 @@ export class ControlSession implements Session, SessionProxy {
   readonly #onClosed: (session: ControlSession) => void;
   readonly #state: StateMachine<State>;
   #responses: ControlResponses | undefined;
-  /** Of the connect request, or of the last response to a challenge. */
+  /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId: number | bigint;
   /** When the client must have connected, or must have taken a response. */
   #deadlineNs = NEVER;

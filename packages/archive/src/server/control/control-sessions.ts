@@ -62,7 +62,7 @@ const STOP_REQUESTS: ReadonlySet<number> = new Set(
 interface SessionMessage extends SbeFlyweight {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  /** Of replay requests. */
+  /** Only replay requests have this field. */
   readonly recordingId?: number | bigint;
   readonly replayChannel?: string;
   readonly replayToken?: bigint;

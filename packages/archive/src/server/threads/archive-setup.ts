@@ -26,7 +26,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   /** How the conductor shares its thread. Left out in INVOKER mode. */
   readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;
-  /** Of a media driver that runs in the same thread and only when it is invoked. */
+  /** The invoker of a media driver that runs in the same thread and only when it is invoked. */
   readonly driverAgentInvoker: ClientWiring['driverAgentInvoker'];
   /** Ends the start. */
   readonly signal: AbortSignal | undefined;

@@ -11,7 +11,7 @@ import { createConfigured } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ArchiveSecurity } from './archive-setup.ts';
 
-/** By the names of the reference as well. */
+/** The names of the reference are accepted too. */
 const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
   ['io.aeron.security.DefaultAuthenticatorSupplier', ALLOW_ALL_AUTHENTICATOR],
 ]);

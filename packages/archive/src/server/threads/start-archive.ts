@@ -18,7 +18,7 @@ import { conductorThreadName } from './thread-names.ts';
 export interface RunningArchive {
   readonly server: RunningServer;
   readonly archiveId: bigint;
-  /** In INVOKER mode. */
+  /** Only INVOKER mode has one. */
   readonly invoker?: AgentInvoker;
 }
 

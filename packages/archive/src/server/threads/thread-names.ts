@@ -11,7 +11,7 @@ const AGENTS = {
 
 type ThreadConfig = Pick<ArchiveConfig, 'threadingMode' | 'threadNaming'>;
 
-/** Of the thread with the conductor, which runs the other agents as well except in DEDICATED mode. */
+/** Names the thread of the conductor. It runs the other agents as well except in DEDICATED mode. */
 export function conductorThreadName({ threadingMode, threadNaming }: ThreadConfig): string {
   return (threadingMode === 'DEDICATED' ? CONDUCTOR : SHARED)[threadNaming];
 }

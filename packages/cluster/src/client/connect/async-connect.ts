@@ -42,7 +42,7 @@ const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
 export interface OpenedSession {
   readonly clusterSessionId: number;
-  /** Of the request that has opened it. */
+  /** Correlation id of the request that opened the session. */
   readonly correlationId: number | bigint;
   /** The text of the leader's answer. */
   readonly detail: string;

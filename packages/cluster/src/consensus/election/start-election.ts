@@ -3,7 +3,7 @@
 import type { ConflictingSuffix } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
 
-/** Closes the log, whatever is being done with it, and looks for a leader. No-op for a member that is ending. */
+/** Closes the log, ends all work on it, and starts an election. No-op for a member that is ending. */
 export function startElection(member: Member, reason: string, suffix?: ConflictingSuffix): void {
   const { effects, leadershipTermId, log, module, succession } = member;
   if (module.isEnding || member.electionState === 'INIT') {

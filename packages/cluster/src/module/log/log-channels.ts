@@ -60,7 +60,7 @@ export function publicationChannel(
   return uri.toString();
 }
 
-/** By which the archive of the leader finds the publication. Services read a spy of it. */
+/** With this the archive of the leader finds the publication. Services read a spy of it. */
 export function localLogChannel({ logChannel }: ConsensusModuleConfig, channelTag: number, sessionId: number): string {
   const { media } = ChannelUri.parse(logChannel);
   return `aeron:${media}?tags=${channelTag}|session-id=${sessionId}|alias=log`;

@@ -14,7 +14,7 @@ import type { ModuleLogReader } from './module-log-reader.ts';
 
 /** How the member takes part in the log of a leader, which may be itself. */
 export interface LogStreams {
-  /** Of the leader: the tag by which archive and services find the publication. */
+  /** The tag by which archive and services find the leader's publication. */
   channelTag: number;
   publication: ExclusivePublication | undefined;
   subscription: Subscription | undefined;

@@ -29,7 +29,7 @@ export class LogRecording {
     return this.#position;
   }
 
-  /** Of the counter with that position, while the log is recorded. */
+  /** Id of the counter with that position, while the log is recorded. */
   get counterId(): number | undefined {
     return this.#extension?.counterId;
   }

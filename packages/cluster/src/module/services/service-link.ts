@@ -94,7 +94,7 @@ export class ServiceLink {
     );
   }
 
-  /** Of a message to the services. */
+  /** The longest message to the services, in bytes. */
   get maxMessageLength(): number {
     return this.#publication.maxMessageLength;
   }

@@ -23,7 +23,7 @@ export interface ConnectRequest {
   readonly responseChannel: string;
   /** Correlation id of the image that has brought the request. It tells the client's messages from those of others. */
   readonly imageId: number;
-  /** Of that image. It names no sender: a publication may choose it, and UDP and IPC may have the same. */
+  /** Session id of that image. It names no sender: a publication may choose it, and UDP and IPC may have the same. */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;
   /** The address from which the client sends. */

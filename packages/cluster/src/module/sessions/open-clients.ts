@@ -17,14 +17,14 @@ import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
 import { SessionCounter } from './session-counter.ts';
 
-/** How long a client that was closed is told so. */
-const FAREWELL_MS = 5_000;
+/** How long the leader tries to send a close notice. */
+const CLOSE_NOTICE_MS = 5_000;
 
 /** Bounds the memory for clients that ask and never read. */
 const MAX_UNSENT_RESPONSES = 1024;
 
-/** What a client must be told next. It is tried until it succeeds. */
-type News = 'OPENED' | 'NEW_LEADER' | undefined;
+/** The next session event for a client. Sending is retried until it succeeds. */
+type PendingEvent = 'OPENED' | 'NEW_LEADER' | undefined;
 
 interface OpenClient {
   readonly stream: ResponseStream;
@@ -35,10 +35,10 @@ interface OpenClient {
   readonly clientInfo?: string;
   /** Correlation id of the client's ingress image. Undefined until this leader has heard from the client. */
   imageId: number | undefined;
-  readonly news: News;
+  readonly pendingEvent: PendingEvent;
 }
 
-interface Farewell {
+interface CloseNotice {
   readonly session: SessionIdentity;
   readonly stream: ResponseStream;
   readonly detail: string;
@@ -48,9 +48,9 @@ interface Farewell {
 export class OpenClients {
   readonly #context: SessionContext;
   readonly #clients = new Map<number, OpenClient>();
-  /** The clients that have news. */
-  readonly #untold = new Map<number, OpenClient>();
-  #farewells: Farewell[] = [];
+  /** Clients with an unsent session event. */
+  readonly #pendingEvents = new Map<number, OpenClient>();
+  #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
   #firstTermId: number | undefined;
 
@@ -60,14 +60,14 @@ export class OpenClients {
 
   /** Whether all session events were sent. */
   get isIdle(): boolean {
-    return this.#untold.size === 0 && this.#farewells.length === 0;
+    return this.#pendingEvents.size === 0 && this.#closeNotices.length === 0;
   }
 
   /** Takes over a client that has just got its session. */
   add({ sessionId, stream, principal, request }: ConnectingClient): void {
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
-    this.#add(sessionId, { stream, principal, counter, clientInfo, imageId, news: 'OPENED' });
+    this.#add(sessionId, { stream, principal, counter, clientInfo, imageId, pendingEvent: 'OPENED' });
   }
 
   /** The member leads or follows. */
@@ -82,9 +82,9 @@ export class OpenClients {
     for (const { clusterSessionId, responseChannel, responseStreamId, encodedPrincipal: principal } of state.sessions) {
       if (!this.#clients.has(clusterSessionId)) {
         const stream = new ResponseStream(this.#context, responseChannel, responseStreamId);
-        const news: News = isStartup ? undefined : 'NEW_LEADER';
+        const pendingEvent: PendingEvent = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
-        const client = { stream, principal, counter, imageId: undefined, news };
+        const client = { stream, principal, counter, imageId: undefined, pendingEvent };
         this.#add(clusterSessionId, client);
       }
     }
@@ -110,10 +110,15 @@ export class OpenClients {
   /** A client goes on with a session that has ended: it is told so again. */
   onHeardOfFormer(clusterSessionId: number, nowMs: number): void {
     const session = this.#context.state.sessions.former(clusterSessionId);
-    const isTold = this.#farewells.some((farewell) => farewell.session.clusterSessionId === clusterSessionId);
-    if (session !== undefined && !isTold) {
+    const hasNotice = this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
+    if (session !== undefined && !hasNotice) {
       const stream = new ResponseStream(this.#context, session.responseChannel, session.responseStreamId);
-      this.#farewells.push({ session, stream, detail: 'the session has ended before', untilMs: nowMs + FAREWELL_MS });
+      this.#closeNotices.push({
+        session,
+        stream,
+        detail: 'the session has ended before',
+        untilMs: nowMs + CLOSE_NOTICE_MS,
+      });
     }
   }
 
@@ -129,7 +134,7 @@ export class OpenClients {
     }
   }
 
-  /** Sends news, and closes sessions. Only while the leader may append to the log. @returns how much was done. */
+  /** Sends pending events, and closes sessions. Only while the leader may append to the log. @returns how much was done. */
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
     for (const { counter, stream } of this.#clients.values()) {
@@ -144,18 +149,18 @@ export class OpenClients {
     for (const session of this.#context.state.sessions.closing(nowMs)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
     }
-    this.#sayFarewell(nowNs);
+    this.#sendCloseNotices(nowNs);
     return workCount;
   }
 
-  /** A client ignores all that comes before the news of its session. So call this before the services see a new commit position. */
+  /** A client ignores all that comes before the event of its session. So call this before the services see a new commit position. */
   sendNews(): void {
-    if (this.#untold.size === 0) {
+    if (this.#pendingEvents.size === 0) {
       return;
     }
-    for (const [clusterSessionId, client] of this.#untold) {
-      if (this.#tell(clusterSessionId, client)) {
-        this.#untold.delete(clusterSessionId);
+    for (const [clusterSessionId, client] of this.#pendingEvents) {
+      if (this.#sendEvent(clusterSessionId, client)) {
+        this.#pendingEvents.delete(clusterSessionId);
       }
     }
   }
@@ -167,16 +172,16 @@ export class OpenClients {
       stream.close();
     }
     this.#clients.clear();
-    this.#untold.clear();
-    for (const { stream } of this.#farewells.splice(0)) {
+    this.#pendingEvents.clear();
+    for (const { stream } of this.#closeNotices.splice(0)) {
       stream.close();
     }
   }
 
   #add(clusterSessionId: number, client: OpenClient): void {
     this.#clients.set(clusterSessionId, client);
-    if (client.news !== undefined) {
-      this.#untold.set(clusterSessionId, client);
+    if (client.pendingEvent !== undefined) {
+      this.#pendingEvents.set(clusterSessionId, client);
     }
   }
 
@@ -186,13 +191,13 @@ export class OpenClients {
     return new SessionCounter(aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId });
   }
 
-  #tell(clusterSessionId: number, { stream, news, clientInfo = '' }: OpenClient): boolean {
+  #sendEvent(clusterSessionId: number, { stream, pendingEvent, clientInfo = '' }: OpenClient): boolean {
     const { config, state, view } = this.#context;
     const session = state.sessions.get(clusterSessionId);
     if (session === undefined) {
       return true;
     }
-    if (news === 'OPENED') {
+    if (pendingEvent === 'OPENED') {
       if (session.openedLogPosition > view.commitPosition) {
         return false; // the next leader may not know the session
       }
@@ -234,15 +239,20 @@ export class OpenClients {
     this.#clients.delete(clusterSessionId);
     client?.counter.close();
     if (client !== undefined && closeReason !== 'CLIENT_ACTION') {
-      this.#farewells.push({ session, stream: client.stream, detail: closeReason, untilMs: nowMs + FAREWELL_MS });
+      this.#closeNotices.push({
+        session,
+        stream: client.stream,
+        detail: closeReason,
+        untilMs: nowMs + CLOSE_NOTICE_MS,
+      });
     } else {
       client?.stream.close();
     }
     return true;
   }
 
-  #sayFarewell(nowNs: number): void {
-    this.#farewells = this.#farewells.filter(({ session, stream, detail, untilMs }) => {
+  #sendCloseNotices(nowNs: number): void {
+    this.#closeNotices = this.#closeNotices.filter(({ session, stream, detail, untilMs }) => {
       const { clusterSessionId, correlationId } = session;
       const event = { clusterSessionId, correlationId, code: EventCode.CLOSED, detail };
       stream.poll(nowNs);

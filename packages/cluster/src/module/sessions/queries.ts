@@ -36,7 +36,7 @@ export class Queries {
   readonly #links: QueryLinks;
   readonly #otherIds: readonly number[];
   #barrier = new ReadBarrier([]);
-  /** Of the barrier and of all waiting queries. */
+  /** The leadership term of the barrier and of all waiting queries. */
   #termId = -1;
   #waiting: WaitingQuery[] = [];
   #waitingLength = 0;

@@ -13,7 +13,7 @@ export interface SessionCounterFacts {
   readonly clusterSessionId: number;
   /** Name and version of the client; empty if an earlier leader has opened the session. */
   readonly clientInfo: string;
-  /** Of the client's ingress. */
+  /** Session id of the client's ingress. */
   readonly ingressSessionId: number | undefined;
 }
 

@@ -10,7 +10,7 @@ export interface ObservedEntry {
   readonly callback: CallbackName;
   readonly logPosition: number;
   readonly timestamp: number;
-  /** Of the session, timer or leadership term; -1 for a message of a service. */
+  /** Id of the session, timer or leadership term; -1 for a message of a service. */
   readonly id: number | bigint;
   /** Valid only during the call. */
   readonly payload: Uint8Array;

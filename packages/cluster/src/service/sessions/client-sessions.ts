@@ -17,7 +17,7 @@ export class ClientSessions {
   /** In the order of the ids. */
   #entries = new Map<number, Entry>();
   #highestId = -1;
-  /** Those that have something to do. */
+  /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
 
   constructor(link: ModuleLink, services: Omit<EgressServices, 'postClose' | 'busy' | 'claims' | 'hold'>) {

@@ -42,7 +42,7 @@ export interface EgressServices {
   /** Bytes that may wait for one client. */
   readonly maxWaitingLength: number;
   readonly onError: ErrorHandler;
-  /** Those to poll. */
+  /** The sessions to poll. */
   readonly busy: Set<SessionEgress>;
   /** Asks the consensus module for the end of a session. */
   readonly postClose: (clusterSessionId: number) => void;

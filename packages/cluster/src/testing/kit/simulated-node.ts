@@ -64,7 +64,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#process?.isAlive === true;
   }
 
-  /** Undefined while the node is down, starts, or looks for a leader. */
+  /** Undefined while the node is down, starts, or is in an election. */
   get role(): 'LEADER' | 'FOLLOWER' | undefined {
     if (this.counter('ELECTION_STATE')?.get() !== ELECTION_STATES.CLOSED) {
       return undefined;

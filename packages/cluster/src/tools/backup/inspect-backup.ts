@@ -19,7 +19,7 @@ export interface BackupContents {
   readonly terms: readonly NewTerm[];
   /** All from which the log goes on. */
   readonly snapshots: readonly RecordingLogEntry[];
-  /** Those that a member loads. */
+  /** The snapshots that a member loads. */
   readonly latest: SnapshotEntries | undefined;
   readonly appVersion: number;
 }
