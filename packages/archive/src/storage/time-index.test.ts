@@ -32,12 +32,12 @@ describe('the time index of a recording', () => {
     return positionAtTime({ ...where, recording: RECORDING, endPosition }, epochMs);
   };
 
-  it('tells the last position that was reached by then', () => {
+  it('tells the last position that was reached before that millisecond', () => {
     const entries = Array.from({ length: 100 }, (_, i) => [1000 * (i + 1), 200 * (i + 1)] as const);
     note(100, entries);
-    expect(positionAt(999)).toBe(100);
+    expect(positionAt(1000)).toBe(100);
     for (const [epochMs, position] of entries) {
-      expect([epochMs, epochMs + 999].map((time) => positionAt(time))).toEqual([position, position]);
+      expect([epochMs + 1, epochMs + 1000].map((time) => positionAt(time))).toEqual([position, position]);
     }
     expect(positionAt(5000, 300)).toBe(300);
   });
@@ -59,7 +59,7 @@ describe('the time index of a recording', () => {
       [3000, 400],
     ]);
     note(250, [[9000, 260]]);
-    expect([1000, 2000, 8999, 9000].map((time) => positionAt(time))).toEqual([200, 200, 200, 260]);
+    expect([1001, 2001, 9000, 9001].map((time) => positionAt(time))).toEqual([200, 200, 200, 260]);
   });
 
   it('knows nothing better than the start if there are no entries, unless whole segments are older', () => {

@@ -81,7 +81,8 @@ function positionInIndex({ files, archiveDirectory, recording }: TimeSearch, epo
   const file = files.open(path, 'read');
   try {
     const entries = new TimeIndexReader(file);
-    const count = entries.countUntil(() => entries.epochMs <= epochMs);
+    // An entry of the same millisecond may cover a message that came after the time in question.
+    const count = entries.countUntil(() => entries.epochMs < epochMs);
     return count === 0 ? 0 : entries.read(count - 1).position;
   } finally {
     file.close();
