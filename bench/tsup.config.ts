@@ -32,6 +32,7 @@ export default defineConfig({
     main: 'src/main.ts',
     archives: 'src/archives.ts',
     calls: 'src/calls.ts',
+    spinning: 'src/spinning.ts',
     peer: 'src/programs/peers/peer.ts',
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
   },

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a program gets that uses `await` and default settings, beside NATS doing the same job. */
 import { Agent, get } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ours } from '../contenders/contender.ts';
 import { freePort } from '../contenders/places.ts';
 import { Program, type Values } from '../contenders/program.ts';
-import { timeCalls } from '../programs/everyday/call-times.ts';
 import { onceStarted } from '../programs/everyday/site.ts';
-import { median } from '../report/samples.ts';
 import { loadOf } from './cluster.ts';
 import type { Scale } from './scale.ts';
 import type { Metric, RunningDriver, Workload } from './workload.ts';
 
 const GROUP = 'Everyday programs';
 const SUBSCRIPTIONS = 1000;
-const HTTP_TURNS = 20;
+/** In windows. The p99 of one window differs by a fifth between two equal servers. */
+const HTTP_WARM_UP = 2;
+const HTTP_DURATION = 20;
 
 /** The targets are ours divided by NATS. */
 export const EVERYDAY_JOBS = [
@@ -70,9 +69,10 @@ const idleSubscriptions: Workload = {
 
 export const everyday: readonly Workload[] = [...jobs, idleSubscriptions];
 
-async function runJob(system: 'ours' | 'nats', job: string, { warmUpMs, windowMs }: Scale): Promise<Values> {
+async function runJob(system: 'ours' | 'nats', job: string, scale: Scale): Promise<Values> {
+  const { warmUpMs, windowMs, settleMs, idleMs } = scale;
   const result = await new Program(
-    ours.program('everyday', { role: 'main', system, job, warmUpMs, windowMs }, {}),
+    ours.program('everyday', { role: 'main', system, job, warmUpMs, windowMs, pacedMs: settleMs + idleMs }, {}),
   ).result();
   return Object.fromEntries(Object.entries(result).map(([key, value]) => [`everyday.${job}.${key}`, value]));
 }
@@ -81,18 +81,38 @@ async function measureIdle(driver: RunningDriver, { settleMs, idleMs, windowMs }
   const [plain, holding] = [await startServer(driver, 0), await startServer(driver, SUBSCRIPTIONS)];
   try {
     await Promise.all([onceStarted(plain.call), onceStarted(holding.call)]);
-    await sleep(settleMs);
-    const [program, ofDriver] = await Promise.all([loadOf(holding.program, idleMs), loadOf(driver.program, idleMs)]);
-    const ratios: number[] = [];
-    // Short turns, so that both servers meet the same machine.
-    for (let turn = 0; turn < HTTP_TURNS; turn++) {
-      const without = await timeCalls(plain.call, 1, windowMs / 10);
-      ratios.push((await timeCalls(holding.call, 1, windowMs / 10)).p99Us / without.p99Us);
-    }
-    return { 'everyday.idle.program': program, 'everyday.idle.driver': ofDriver, 'everyday.idle.http': median(ratios) };
+    // At some time in the first minute, V8 compacts the heap twice. The window is so long that this does not decide.
+    const durationMs = 4 * settleMs + idleMs;
+    const [program, ofDriver] = await Promise.all([
+      loadOf(holding.program, durationMs),
+      loadOf(driver.program, durationMs),
+    ]);
+    await compareP99(plain.call, holding.call, HTTP_WARM_UP * windowMs);
+    const http = await compareP99(plain.call, holding.call, HTTP_DURATION * windowMs);
+    return { 'everyday.idle.program': program, 'everyday.idle.driver': ofDriver, 'everyday.idle.http': http };
   } finally {
     await Promise.all([plain.program.stop(), holding.program.stop()]);
   }
+}
+
+/** @returns the p99 of the second server divided by that of the first. Chance picks the server for each request. */
+async function compareP99(
+  first: () => Promise<void>,
+  second: () => Promise<void>,
+  durationMs: number,
+): Promise<number> {
+  const [ofFirst, ofSecond]: [number[], number[]] = [[], []];
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+    const [call, timesMs] = Math.random() < 0.5 ? [first, ofFirst] : [second, ofSecond];
+    const startMs = performance.now();
+    await call();
+    timesMs.push(performance.now() - startMs);
+  }
+  return p99Of(ofSecond) / p99Of(ofFirst);
+}
+
+function p99Of(values: readonly number[]): number {
+  return Float64Array.from(values).sort()[Math.floor(values.length * 0.99)] ?? Number.NaN;
 }
 
 async function startServer(driver: RunningDriver, subscriptions: number) {
