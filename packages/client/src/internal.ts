@@ -11,5 +11,4 @@ export { OfferQueue } from './publication/offer-queue.ts';
 export * from './security/fail-closed.ts';
 export { EventLoopPace } from './streams/event-loop-pace.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';
-export { Alarm } from './waiting/alarm.ts';
 export { DeadlineTimer } from './waiting/deadline-timer.ts';

@@ -10,6 +10,8 @@ import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
 
 /** A simulated sync takes a millisecond. A member that is not woken parks for 50 ms. */
 const SYNCED_MS = 5;
+/** Less than the interval of a client's retries. */
+const CONNECTED_MS = 15;
 const TIMER_DELAY_MS = 1337;
 
 /** Echoes each message. A message of one byte schedules a timer, which sends an empty message. */
@@ -86,6 +88,24 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(await world.pass(TIMER_DELAY_MS - 2)).toBeLessThan(TIMER_DELAY_MS / 2);
     expect(onExpired).not.toHaveBeenCalled();
     await world.within(4, expired);
+  });
+
+  it('lets a client sleep while it connects, and wakes it for each step', async () => {
+    const { world } = await dormantCluster(['a'], 0);
+    const connect = (endpoint: string) => {
+      const process = world.process('client');
+      const timers = jest.spyOn(process.platform.scheduler, 'after');
+      const options = { ingressEndpoints: `0=${endpoint}`, egressChannel: 'aeron:udp?endpoint=client:0' };
+      return { timers, client: ClusterClient.connect({ ...process, ...options }) };
+    };
+    const clients = [connect('a:9002'), connect('a:1')] as const;
+    await world.within(CONNECTED_MS, clients[0].client);
+    await world.pass(50);
+    for (const { timers } of clients) {
+      timers.mockClear();
+    }
+    await world.pass(800);
+    expect(Math.max(...clients.map(({ timers }) => timers.mock.calls.length))).toBeLessThan(8);
   });
 
   it('wakes a client whose offers are back-pressured, which does not poll meanwhile', async () => {

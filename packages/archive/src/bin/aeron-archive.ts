@@ -67,7 +67,8 @@ async function launch(call: ProgramCall<typeof settings>): Promise<Launched | un
       return { archive, closed: archive.closed, close: () => archive.close() };
     }
     refuseInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
-    return await ArchivingMediaDriver.launch({ ...sources, signal });
+    // The main thread has nothing else to do, and each further thread has a heap of its own.
+    return await ArchivingMediaDriver.launch({ ...sources, signal, driver: { callingThread: 'owner' } });
   } catch (error) {
     if (signal.aborted) {
       return undefined;

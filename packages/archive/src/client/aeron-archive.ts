@@ -18,7 +18,7 @@ import type { ArchiveRequest, RequestFollower } from './control/archive-request.
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
-import { pollUntil, runTask } from './poll-until.ts';
+import { runTask, untilConnected } from './poll-until.ts';
 import { Polling } from './polling.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './recording/record-options.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
@@ -83,7 +83,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
       }));
     const connecting = new AsyncConnect(aeron, config);
     try {
-      return new AeronArchive(await pollUntil(aeron, config, () => connecting.poll(), signal));
+      return new AeronArchive(await untilConnected(aeron, config, connecting, signal));
     } catch (error) {
       connecting.close();
       if (config.aeron === undefined) {

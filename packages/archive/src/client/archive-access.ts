@@ -6,6 +6,7 @@ import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations
 import type { ArchiveClientConfig } from './config/archive-client-options.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
+import type { WaitLimits } from './waiters.ts';
 
 /** Which recordings to find. What is left out does not matter. */
 export interface RecordingFilter extends ArchiveWaitOptions {
@@ -25,6 +26,8 @@ export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof Eve
   readonly isConnected: boolean;
   readonly isClosed: boolean;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
+  /** Resolves with the first result of `probe`, which is called after each poll. */
+  until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;
   /** @returns work count. */
   poll(): number;
 }

@@ -4,8 +4,7 @@
  * the media driver goes away, it connects again, and says so by events.
  */
 
-import { Aeron, type Message } from '@aeron/client';
-import { delay } from '@aeron/client/internal';
+import { Aeron, type Message, type Subscription } from '@aeron/client';
 import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
@@ -40,8 +39,7 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
 import { requestOf } from './request-of.ts';
 import type { StorageSpace } from './storage-space.ts';
-
-const LOOK_INTERVAL_MS = 5;
+import { Waiters, type WaitLimits } from './waiters.ts';
 
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
@@ -82,18 +80,17 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #polling: Polling;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
+  readonly #waiters: Waiters;
   #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
-  #waiterCount = 0;
-  /** All who wait for a session share it, so that their requests keep their order. */
-  #nextLook: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
     super();
     this.config = config;
     this.#aeron = aeron;
+    this.#waiters = new Waiters(config.platform.clock);
     this.#link = new ArchiveLink(() => this.#openAeron(), config, {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
@@ -272,6 +269,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#polling.stop();
     this.#link.close();
     this.#recorded.close();
+    this.#waiters.check();
     if (this.config.aeron === undefined) {
       await this.#aeron.close();
     }
@@ -284,12 +282,30 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal Called by the event loop. */
   poll(): number {
-    return this.#link.poll() + this.#recorded.poll();
+    const workCount = this.#link.poll() + this.#recorded.poll();
+    this.#waiters.check();
+    return workCount;
+  }
+
+  /** @internal */
+  until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T> {
+    this.#polling.wake();
+    return this.#waiters.until(probe, limits, timeoutError);
+  }
+
+  /** @internal */
+  get nextPollNs(): number {
+    return Math.min(this.#link.nextPollNs, this.#waiters.nextDeadlineNs);
+  }
+
+  /** @internal */
+  get subscription(): Subscription | undefined {
+    return this.session?.subscription;
   }
 
   /** @internal */
   get isAwaited(): boolean {
-    return this.#waiterCount > 0 || this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
+    return !this.#waiters.isEmpty || this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
   }
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
@@ -317,39 +333,23 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /** @param failure ends the wait as soon as there is one. */
-  async #awaitSession(
+  #awaitSession(
     deadlineNs: number,
     signal: AbortSignal | undefined,
     failure: () => Error | undefined = () => undefined,
   ): Promise<ArchiveSession> {
-    const { clock, scheduler } = this.config.platform;
-    this.#waiterCount++;
-    this.#polling.wake();
-    try {
-      for (;;) {
-        signal?.throwIfAborted();
-        if (this.#isClosed) {
-          throw new AeronError('CLOSED', 'the archive client is closed');
-        }
-        const { session } = this.#link;
-        if (session !== undefined) {
-          return session;
-        }
-        const error = failure();
-        if (error !== undefined) {
-          throw error;
-        }
-        if (clock.nanoTime() >= deadlineNs) {
-          throw this.#notConnected();
-        }
-        this.#nextLook ??= delay(scheduler, LOOK_INTERVAL_MS).finally(() => {
-          this.#nextLook = undefined;
-        });
-        await this.#nextLook;
+    const probe = (): ArchiveSession | undefined => {
+      if (this.#isClosed) {
+        throw new AeronError('CLOSED', 'the archive client is closed');
       }
-    } finally {
-      this.#waiterCount--;
-    }
+      const error = failure();
+      if (error !== undefined) {
+        throw error;
+      }
+      return this.#link.session;
+    };
+    const timeoutMs = (deadlineNs - this.config.platform.clock.nanoTime()) / NS_PER_MS;
+    return this.until(probe, { signal, timeoutMs }, () => this.#notConnected());
   }
 
   #notConnected(): AeronError {

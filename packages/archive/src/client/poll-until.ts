@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs polled, non-blocking code from the event loop. */
 import type { Aeron } from '@aeron/client';
-import { EventLoopPace } from '@aeron/client/internal';
+import { DeadlineTimer, EventLoopPace, onAbort } from '@aeron/client/internal';
 import type { Task } from '@aeron/core/internal';
 import type { ArchiveSession } from './control/archive-session.ts';
-import { invokeAgents, type PollingConfig } from './polling.ts';
+import { hasInvokedAgents, invokeAgents, type PollingConfig, pollTimeNs } from './polling.ts';
 
 /**
  * Calls `step` until it returns something: after each event of the driver, and once per millisecond.
@@ -26,6 +26,42 @@ export async function pollUntil<T>(
       return result;
     }
     await pace.untilNextPoll(0, true);
+  }
+}
+
+/** Opens a session in steps. */
+interface Connecting<Session> {
+  readonly step: string;
+  /** See `Polled`. */
+  readonly nextPollNs: number;
+  poll(): Session | undefined;
+}
+
+/** Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal. */
+export async function untilConnected<Session>(
+  aeron: Aeron,
+  config: PollingConfig,
+  connecting: Connecting<Session>,
+  signal?: AbortSignal,
+): Promise<Session> {
+  const pace = new EventLoopPace(aeron.poller.anything, { eagerTurns: 0 });
+  const timer = new DeadlineTimer(config.platform, () => pace.wake());
+  const removeListener = onAbort(signal, () => pace.wake());
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      invokeAgents(aeron, config);
+      const { step } = connecting;
+      const session = connecting.poll();
+      if (session !== undefined) {
+        return session;
+      }
+      timer.cover(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
+      await pace.untilNextPoll(step === connecting.step ? 0 : 1, hasInvokedAgents(aeron, config));
+    }
+  } finally {
+    timer.clear();
+    removeListener();
   }
 }
 

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls an archive client from the event loop. While something is awaited every signal of its Aeron client makes it poll.
- * Otherwise it polls just often enough that the
- * archive, which pings its clients, never finds the response stream full and ends the session.
+ * Polls a client of an archive or a cluster from the event loop. While something is awaited, every signal of its Aeron
+ * client makes it poll. Otherwise only its own subscription does. One timer follows its next deadline.
  */
-import type { Aeron } from '@aeron/client';
-import { Alarm, EventLoopPace } from '@aeron/client/internal';
-import type { AgentInvoker, Platform } from '@aeron/core/internal';
+import type { Aeron, Subscription } from '@aeron/client';
+import { DeadlineTimer, EventLoopPace } from '@aeron/client/internal';
+import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
 
 /** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
 const EAGER_ROUNDS = 100;
-/** Also the precision of timeouts. */
-const IDLE_INTERVAL_MS = 20;
+/** For retries, and for a subscription whose publisher wakes nobody. */
+const RETRY_INTERVAL_NS = 20_000_000;
+/** The application can make requests on a session directly. Their deadlines are found this late. */
+const LONGEST_PAUSE_NS = 1_000_000_000;
+
+/** A `nextPollNs` for something that has failed, and whose cause can end without a signal. */
+export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
 /** What a client needs to run in the event loop. */
 export interface PollingConfig {
@@ -26,8 +30,10 @@ export interface Polled {
   poll(): number;
   /** Whether somebody waits for a result. Only then the process stays alive. */
   readonly isAwaited: boolean;
-  /** Connecting has steps that nobody signals. Default true. */
-  readonly isConnected?: boolean;
+  /** When `poll` has work that nobody signals. A time in the past is treated as `RETRY_SOON`. */
+  readonly nextPollNs: number;
+  /** Where it receives what it has not asked for. Undefined while it is not connected. */
+  readonly subscription: Subscription | undefined;
 }
 
 export class Polling {
@@ -35,28 +41,27 @@ export class Polling {
   readonly #config: PollingConfig;
   readonly #run = (): void => this.#poll();
   readonly #pace: EventLoopPace;
-  readonly #timer: Alarm;
+  readonly #timer: DeadlineTimer;
+  readonly #waiter = { wake: (): void => this.#schedule() };
+  #ownInterest: Subscription['interest'] | undefined;
+  #version: number | undefined;
   #isStopped = false;
 
   constructor(polled: Polled, config: PollingConfig) {
     this.#polled = polled;
     this.#config = config;
     this.#pace = new EventLoopPace(polled.aeron.poller.anything, { eagerTurns: EAGER_ROUNDS });
-    this.#timer = new Alarm(config.platform.scheduler, IDLE_INTERVAL_MS, () => {
-      this.#timer.set(false);
+    this.#timer = new DeadlineTimer(config.platform, () => {
       this.#pace.cancel();
       this.#poll();
     });
-    this.#timer.set(false);
+    this.#timer.cover(config.platform.clock.nanoTime());
   }
 
   /** Polls soon, because what is awaited has changed. */
   wake(): void {
-    if (this.#pace.isScheduled) {
-      this.#pace.wake();
-    } else if (!this.#isStopped) {
-      this.#pace.yieldTurn(this.#run);
-    }
+    this.#pace.wake();
+    this.#schedule();
     this.#pace.expectWork();
   }
 
@@ -64,6 +69,13 @@ export class Polling {
     this.#isStopped = true;
     this.#timer.clear();
     this.#pace.cancel();
+    this.#ownInterest?.remove(this.#waiter);
+  }
+
+  #schedule(): void {
+    if (!this.#pace.isScheduled && !this.#isStopped) {
+      this.#pace.yieldTurn(this.#run);
+    }
   }
 
   #poll(): void {
@@ -88,7 +100,7 @@ export class Polling {
     if (workCount > 0) {
       pace.worked(workCount);
     }
-    if (this.#isStopped || pace.isScheduled || !polled.isAwaited) {
+    if (this.#isStopped || pace.isScheduled) {
       return false;
     }
     pace.interest = polled.aeron.poller.anything; // another one after the media driver was restarted
@@ -96,8 +108,38 @@ export class Polling {
       pace.yieldTurn(this.#run);
       return false;
     }
-    return pace.idled(this.#run, polled.isConnected === false || hasInvokedAgents(polled.aeron, this.#config));
+    this.#timer.cover(pollTimeNs(this.#config.platform.clock.nanoTime(), polled.nextPollNs));
+    return polled.isAwaited ? pace.idled(this.#run, hasInvokedAgents(polled.aeron, this.#config)) : this.#rest();
   }
+
+  /** Waits for the subscription, without keeping the process alive. @returns whether to poll again at once. */
+  #rest(): boolean {
+    const { aeron, subscription } = this.#polled;
+    const canBeWoken = !hasInvokedAgents(aeron, this.#config) && aeron.poller.canBeWoken;
+    const interest = canBeWoken ? subscription?.interest : undefined;
+    if (interest !== this.#ownInterest) {
+      this.#ownInterest?.remove(this.#waiter);
+      this.#ownInterest = interest;
+      interest?.add(this.#waiter);
+    }
+    const version = interest?.arm();
+    if (version !== this.#version) {
+      this.#version = version;
+      return true;
+    }
+    const nowNs = this.#config.platform.clock.nanoTime();
+    if (interest === undefined || interest.isPolled) {
+      this.#timer.cover(nowNs + RETRY_INTERVAL_NS);
+    } else if (interest.watches.isUnsure) {
+      this.#timer.cover(nowNs + NS_PER_MS);
+    }
+    return false;
+  }
+}
+
+/** When to poll next if no signal comes. */
+export function pollTimeNs(nowNs: number, nextPollNs: number): number {
+  return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_NS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
 }
 
 /** Nobody signals when these have work. */

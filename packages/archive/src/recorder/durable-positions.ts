@@ -25,6 +25,15 @@ export class DurablePositions {
     return this.#syncs.size === 0;
   }
 
+  /** The earliest of all recordings. */
+  get nextDeadlineNs(): number {
+    let nextNs = Number.POSITIVE_INFINITY;
+    for (const sync of this.#syncs.values()) {
+      nextNs = Math.min(nextNs, sync.nextDeadlineNs);
+    }
+    return nextNs;
+  }
+
   /** The sync of a recording, which is created if there is none. @param position how far it was written, at least. */
   track(recording: SyncedRecording, position: number): RecordingSync {
     const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#services, recording);

@@ -94,6 +94,10 @@ export class Recorder implements Agent {
     return !this.#queues.replies.hasUnsent;
   }
 
+  get longestParkNs(): number {
+    return this.#durable.nextDeadlineNs - this.#services.clock.nanoTime();
+  }
+
   hasPendingWork(): boolean {
     return (
       !this.#queues.commands.isEmpty ||
@@ -162,6 +166,7 @@ export class Recorder implements Agent {
         this.#durable.fail(sync, error); // clearing the tail syncs the file
       }
       const failure = failureOf(error);
+      this.#warnIfFull(failure);
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
     }
   }
@@ -225,9 +230,7 @@ export class Recorder implements Agent {
     const { recordingId, position, failure: error } = session;
     session.publishPosition(this.#services.clock.nanoTime());
     this.#sessions = this.#sessions.filter((other) => other !== session);
-    if (error?.code === 'STORAGE_SPACE') {
-      this.#watchSpace(true); // the disk may have filled up since the last look
-    }
+    this.#warnIfFull(error);
     this.#attempt(() => session.close());
     if (error !== undefined) {
       this.#discardTail(session);
@@ -258,6 +261,15 @@ export class Recorder implements Agent {
           this.#warn({ kind: 'segmentRestored', recordingId: session.recordingId, segmentFile });
         }
       });
+    }
+  }
+
+  /** The disk may have filled up since the last look. The next look waits, or it could take the warning back before it is sent. */
+  #warnIfFull(failure: ArchiveFailure | undefined): void {
+    if (failure?.code === 'STORAGE_SPACE') {
+      this.#watchSpace(true);
+      this.#lastWatchNs = this.#services.clock.nanoTime();
+      this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
     }
   }
 

@@ -69,6 +69,15 @@ export class RecordingSync {
     );
   }
 
+  /** When `doWork` has work that nothing else announces. */
+  get nextDeadlineNs(): number {
+    const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#target);
+    return Math.min(
+      hasUnsynced ? this.#nextStartNs : Number.POSITIVE_INFINITY,
+      this.checkpointPosition < this.durablePosition ? this.#nextCheckpointNs : Number.POSITIVE_INFINITY,
+    );
+  }
+
   /** Takes over what the conductor knows. After a truncation, a running sync counts only if it fails. */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {

@@ -3,6 +3,7 @@
 import type { ArchiveServices } from './archive-services.ts';
 import { Integrity } from './integrity/integrity.ts';
 import { Listings } from './listing/listings.ts';
+import { DurableWaits } from './recording/durable-waits.ts';
 import { Recordings } from './recording/recordings.ts';
 import { ReplayTokens } from './replay/replay-tokens.ts';
 import { Replays } from './replay/replays.ts';
@@ -13,6 +14,7 @@ import { Segments } from './segments/segments.ts';
 export interface ServerOperations {
   readonly services: ArchiveServices;
   readonly recordings: Recordings;
+  readonly durableWaits: DurableWaits;
   readonly integrity: Integrity;
   readonly replays: Replays;
   readonly replayTokens: ReplayTokens;
@@ -30,6 +32,7 @@ export function createOperations(services: ArchiveServices): ServerOperations {
   return Object.freeze({
     services,
     recordings,
+    durableWaits: new DurableWaits(services, recordings),
     integrity,
     replays,
     replayTokens: new ReplayTokens(platform, config.connectTimeoutNs),

@@ -119,6 +119,13 @@ export class ClientConductor implements Agent, ConductorParts {
     return this.#adapter.hasNext || this.#liveness.isKeepAliveDue(this.config.platform.clock.nanoTime());
   }
 
+  /** When a duty cycle has work that the driver does not signal: a heartbeat, or the timeout of a command. */
+  get nextDeadlineNs(): number {
+    const { nextKeepAliveNs, lastServiceNs } = this.#liveness;
+    const serviceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
+    return Math.min(serviceNs, this.commands.nextDeadlineNs);
+  }
+
   /** Whether the driver has sent something that the next duty cycle will receive. */
   get hasDriverEvents(): boolean {
     return this.callbacks.guard.isActive && this.#adapter.hasNext;

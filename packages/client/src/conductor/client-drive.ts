@@ -9,8 +9,8 @@ import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic, type W
 import type { ClientConfig } from '../config/client-options.ts';
 import type { ClientConductor } from './client-conductor.ts';
 
-/** Not a whole number, so that a duty cycle comes just after the heartbeat is due. */
-const CYCLES_PER_KEEP_ALIVE = 3.9;
+/** Timers are rounded, and can fire a millisecond early. A duty cycle just before its deadline would be in vain. */
+const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
 
 export interface ClientDrive {
   /** The invoker for the application. Undefined when the event loop runs the client. */
@@ -75,7 +75,7 @@ class LoopDrive implements ClientDrive {
   }
 
   /** Sleeps until the driver has an event, unless the application has chosen a strategy or the driver wakes nobody. */
-  #idle({ idleStrategy, wiring, settings }: ClientConfig, workCount: number): number {
+  #idle({ idleStrategy, wiring, platform }: ClientConfig, workCount: number): number {
     const strategy = this.#strategy(idleStrategy);
     const isChosen = strategy === wiring.idleStrategy || strategy === wiring.awaitingIdleStrategy;
     if (workCount > 0 || isChosen || !this.#agent.poller.canBeWoken) {
@@ -84,10 +84,10 @@ class LoopDrive implements ClientDrive {
     if (this.#events.arm()) {
       return IDLE_CONTINUE;
     }
-    if (this.#wasAwaited || this.#events.isUnsure) {
-      return NS_PER_MS; // the duty cycle checks the deadlines of commands
+    if (this.#events.isUnsure || this.#events.isPolled) {
+      return NS_PER_MS;
     }
-    return Math.max(settings.idleSleepDurationNs, settings.keepAliveIntervalNs / CYCLES_PER_KEEP_ALIVE);
+    return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
   }
 
   /** Chooses the idle strategy. Stops keeping the process alive after the last answer. */

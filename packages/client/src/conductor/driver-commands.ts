@@ -87,6 +87,15 @@ export class DriverCommands {
     return this.#waiterCount > 0;
   }
 
+  /** When `rejectExpired` has work. */
+  get nextDeadlineNs(): number {
+    let nextNs = Number.POSITIVE_INFINITY;
+    for (const { waiter } of this.#pending.values()) {
+      nextNs = Math.min(nextNs, waiter?.deadlineNs ?? nextNs);
+    }
+    return nextNs;
+  }
+
   find(correlationId: number): PendingCommand | undefined {
     return this.#pending.get(correlationId);
   }

@@ -68,6 +68,12 @@ export class Liveness {
     this.#lastServiceNs = nowNs;
   }
 
+  /** When `keepAlive` has work. Without a heartbeat counter that is always so, and it is checked once per interval. */
+  get nextKeepAliveNs(): number {
+    const lastNs = this.#heartbeat === undefined ? this.#lastServiceNs : this.#lastKeepAliveNs;
+    return lastNs + this.#config.settings.keepAliveIntervalNs;
+  }
+
   isKeepAliveDue(nowNs: number): boolean {
     return nowNs - this.#lastKeepAliveNs > this.#config.settings.keepAliveIntervalNs;
   }

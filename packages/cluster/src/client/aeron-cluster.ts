@@ -9,7 +9,7 @@
  *                               └─────────────────────┴──→ CLOSED ←─────────────────────────┘
  * ```
  */
-import { pollUntil } from '@aeron/archive/internal';
+import { untilConnected } from '@aeron/archive/internal';
 import {
   Aeron,
   type BufferClaim,
@@ -115,7 +115,7 @@ export class AeronCluster {
     const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
     const connecting = new AsyncConnect(aeron, config);
     try {
-      const session = await pollUntil(aeron, config, () => connecting.poll(), signal);
+      const session = await untilConnected(aeron, config, connecting, signal);
       return new AeronCluster(aeron, config, listener, session);
     } catch (error) {
       connecting.close();

@@ -4,7 +4,7 @@
  * whole cluster was restarted or the network was cut, it opens another one. Events say which of these has happened.
  */
 import { EventEmitter } from 'node:events';
-import { Polling } from '@aeron/archive/internal';
+import { Polling, RETRY_SOON, Waiters } from '@aeron/archive/internal';
 import {
   Aeron,
   CLOSED,
@@ -13,6 +13,7 @@ import {
   type MessageParts,
   NOT_CONNECTED,
   type OfferOptions,
+  type Subscription,
 } from '@aeron/client';
 import { OfferQueue } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
@@ -29,7 +30,6 @@ import { MessageQueue } from './message-queue.ts';
 import { PendingRequests } from './requests/pending-requests.ts';
 import type { RequestKey } from './requests/request-list.ts';
 import type { SessionLossCause } from './session-loss.ts';
-import { Waiters } from './waiters.ts';
 
 /** A session with the leader of a cluster. */
 export interface ClusterSessionFacts {
@@ -402,6 +402,19 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     );
   }
 
+  /** @internal */
+  get nextPollNs(): number {
+    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent) {
+      return RETRY_SOON;
+    }
+    return Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs, this.#waiters.nextDeadlineNs);
+  }
+
+  /** @internal */
+  get subscription(): Subscription | undefined {
+    return this.#link.session?.egressSubscription;
+  }
+
   #openAeron(): Aeron {
     if (this.#aeron.isClosed && this.config.aeron === undefined) {
       this.#aeron = Aeron.connectNow(aeronOptions(this.config));
@@ -470,15 +483,16 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   #until<T>(what: string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
+    const limitMs = timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
     const found = this.#waiters.until(
-      what,
       () => {
         if (this.#isClosed) {
           throw closedError();
         }
         return probe();
       },
-      { signal, timeoutMs: timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS },
+      { signal, timeoutMs: limitMs },
+      () => new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${limitMs}`),
     );
     this.#polling.wake();
     return found;

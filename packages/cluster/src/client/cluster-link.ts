@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keeps a session with a cluster open: sends signs of life, and opens another one whenever it is lost. It works only while `poll` is called. */
+import { RETRY_SOON } from '@aeron/archive/internal';
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { toError } from '@aeron/core/internal';
 import type { SessionName } from '../state/replaced-session.ts';
@@ -96,6 +97,15 @@ export class ClusterLink {
   async close(): Promise<void> {
     this.#connecting?.close();
     await this.#session?.close();
+  }
+
+  /** When `poll` has work that nobody signals. */
+  get nextPollNs(): number {
+    if (this.#session === undefined) {
+      return this.#connecting?.nextPollNs ?? this.#retryAtNs;
+    }
+    const keepAliveNs = this.#lastSentNs + this.#config.settings.keepAliveIntervalNs;
+    return this.#session.state === 'CONNECTED' ? keepAliveNs : RETRY_SOON;
   }
 
   #onLost(reason: Error): void {

@@ -66,6 +66,17 @@ export const retentionResult = message(
   { doc: 'The part of a recording that is beyond the limits of a RetentionRequest.' },
 );
 
+export const awaitDurableRequest = message(
+  archive,
+  1006,
+  'AwaitDurableRequest',
+  RECORDING,
+  { position: i64.at(24) },
+  {
+    doc: 'As DurablePositionRequest, but answered when the position is durable or beyond the stop, and otherwise within a second.',
+  },
+);
+
 export const protectRecordingsRequest = message(
   archive,
   1110,

@@ -14,6 +14,7 @@ import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import { ArchiveSession } from '../control/archive-session.ts';
 import { neededVersion } from '../control/older-archives.ts';
+import { RETRY_SOON } from '../polling.ts';
 import { CONNECT_STEPS, type ConnectStep } from './connect-steps.ts';
 import { ControlStreams } from './control-streams.ts';
 import { Handshake } from './handshake.ts';
@@ -42,6 +43,12 @@ export class AsyncConnect {
       return this.#isDone ? 'DONE' : 'AWAIT_ARCHIVE_ID_RESPONSE';
     }
     return this.#handshake?.step ?? 'ADD_STREAMS';
+  }
+
+  /** @internal When `poll` has work that nobody signals. Connections and responses are signalled. */
+  get nextPollNs(): number {
+    const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
+    return this.step.startsWith('AWAIT_') ? Math.min(nextNs, this.#deadlineNs) : RETRY_SOON;
   }
 
   /**

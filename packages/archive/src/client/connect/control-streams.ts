@@ -34,15 +34,18 @@ export class ControlStreams {
     return this.#subscription;
   }
 
-  /** One step towards both streams. @throws RegistrationError if the driver refuses one. */
+  /** Asks for the second stream as soon as the first is there. @throws RegistrationError if the driver refuses one. */
   poll(): void {
     const nowNs = this.#config.platform.clock.nanoTime();
+    if (this.#isResponseMode) {
+      this.#pollSubscription(nowNs);
+    }
     if (this.#publication === undefined && (!this.#isResponseMode || this.#subscription !== undefined)) {
       this.#pendingPublication ??= this.#addPublication();
       this.#publication = this.#pendingPublication.poll(nowNs);
-    } else if (this.#subscription === undefined) {
-      this.#pendingSubscription ??= this.#addSubscription();
-      this.#subscription = this.#pendingSubscription.poll(nowNs);
+    }
+    if (this.#publication !== undefined) {
+      this.#pollSubscription(nowNs);
     }
   }
 
@@ -50,6 +53,11 @@ export class ControlStreams {
   close(): void {
     this.#pendingPublication?.cancel();
     this.#pendingSubscription?.cancel();
+  }
+
+  #pollSubscription(nowNs: number): void {
+    this.#pendingSubscription ??= this.#addSubscription();
+    this.#subscription ??= this.#pendingSubscription.poll(nowNs);
   }
 
   #addPublication(): PendingResource<ExclusivePublication> {

@@ -41,6 +41,11 @@ export class ArchiveLink {
     return this.#session?.state === 'CONNECTED' ? this.#session : undefined;
   }
 
+  /** When `poll` has work that nobody signals. */
+  get nextPollNs(): number {
+    return (this.session ?? this.#connecting)?.nextPollNs ?? this.#retryAtNs;
+  }
+
   /** Polls the session, or connects. @returns how much there was to do. */
   poll(): number {
     if (this.#isClosed) {

@@ -108,6 +108,16 @@ export class ArchiveSession {
     return this.#pending.count > 0;
   }
 
+  /** @internal When `poll` has work that nobody signals. */
+  get nextPollNs(): number {
+    return this.#pending.nextPollNs;
+  }
+
+  /** @internal Of the responses. */
+  get subscription(): Subscription {
+    return this.#stream.subscription;
+  }
+
   /**
    * Makes a request. It is sent at once if possible, and otherwise by `poll`.
    *

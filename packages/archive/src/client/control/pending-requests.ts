@@ -6,6 +6,7 @@
  */
 import { errorString, isRetryable, offerAdvice } from '@aeron/client';
 import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { RETRY_SOON } from '../polling.ts';
 import type { ArchiveRequest } from './archive-request.ts';
 
 export interface PendingRequest {
@@ -44,6 +45,14 @@ export class PendingRequests {
 
   get count(): number {
     return this.#entries.size;
+  }
+
+  /** When `send` or `expire` has work that nobody signals. */
+  get nextPollNs(): number {
+    if (this.#unsent.size > 0 || (this.#heldListings.size > 0 && this.#listing === undefined)) {
+      return RETRY_SOON;
+    }
+    return this.#entries.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }
 
   add(pending: PendingRequest): void {

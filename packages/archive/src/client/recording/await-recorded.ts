@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Waits until an archive has written a stream up to a position, or until that would survive a power failure. */
 import { NULL_VALUE } from '@aeron/client';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { queryUntil } from './query-until.ts';
+
+/** An archive answers `AwaitDurableRequest` within about a second, whatever has happened. */
+const LONGEST_HOLD_MS = 1200;
 
 /** @param session in which the wait began. @returns how far the recording has got, at least `position`. */
 export async function queryRecorded(
@@ -47,26 +50,40 @@ export async function awaitDurable(
   options: ArchiveWaitOptions,
 ): Promise<number> {
   const facts = `recordingId=${recordingId} position=${position}`;
-  const query = async (): Promise<number | undefined> => {
-    const durablePosition = await client.getDurablePosition(recordingId, options);
+  const timeoutError = () => new AeronError('TIMEOUT', `not durable in time: ${facts} timeoutMs=${options.timeoutMs}`);
+  const answerLimitMs = LONGEST_HOLD_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
+  const fields = {
+    recordingId,
+    position: position < Number.MAX_SAFE_INTEGER ? Math.ceil(position) : Number.MAX_SAFE_INTEGER,
+  };
+  const awaitAnswer = async (leftMs: number): Promise<number> => {
+    try {
+      const limits = { ...options, timeoutMs: Math.min(leftMs, answerLimitMs) };
+      return (await client.request('AwaitDurableRequest', fields, limits)).relevantId;
+    } catch (error) {
+      throw isAeronError(error, 'TIMEOUT') && leftMs < answerLimitMs ? timeoutError() : error;
+    }
+  };
+  const query = async (leftMs: number): Promise<number | undefined> => {
+    // The reference would never answer the second request. The first one finds that out.
+    const known = await client.getDurablePosition(recordingId, options);
+    const durablePosition = known >= position ? known : await awaitAnswer(leftMs);
     if (durablePosition >= position) {
       return durablePosition;
     }
     checkNotStoppedBefore(position, await client.getStopPosition(recordingId, options), facts);
     return undefined;
   };
-  return await queryUntil(client, withinOneSession(client, facts, query), options, () => {
-    return new AeronError('TIMEOUT', `not durable in time: ${facts} timeoutMs=${options.timeoutMs}`);
-  });
+  return await queryUntil(client, withinOneSession(client, facts, query), options, timeoutError);
 }
 
 /** An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer proves nothing. */
 function withinOneSession<T>(
   client: ArchiveAccess,
   facts: string,
-  query: () => Promise<T>,
+  query: (leftMs: number) => Promise<T>,
   first = client.session,
-): () => Promise<T> {
+): (leftMs: number) => Promise<T> {
   let session = first;
   const check = (): void => {
     session ??= client.session;
@@ -79,9 +96,9 @@ function withinOneSession<T>(
       );
     }
   };
-  return () => {
+  return (leftMs) => {
     check();
-    return query().finally(check);
+    return query(leftMs).finally(check);
   };
 }
 

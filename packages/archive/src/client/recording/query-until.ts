@@ -10,12 +10,12 @@ const FIRST_INTERVAL_MS = 1;
 const MAX_INTERVAL_MS = 50;
 
 /**
- * @param query returns undefined if the answer is not the wanted one yet.
+ * @param query gets the time that is left. It returns undefined if the answer is not the wanted one yet.
  * @param timeoutError made when `timeoutMs` is over. Without `timeoutMs` it never is.
  */
 export async function queryUntil<T>(
   { config }: ArchiveAccess,
-  query: () => Promise<T | undefined>,
+  query: (leftMs: number) => Promise<T | undefined>,
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: ArchiveWaitOptions,
   timeoutError: () => Error,
 ): Promise<T> {
@@ -23,7 +23,7 @@ export async function queryUntil<T>(
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   for (let intervalMs = FIRST_INTERVAL_MS; ; intervalMs = Math.min(2 * intervalMs, MAX_INTERVAL_MS)) {
     signal?.throwIfAborted();
-    const answer = await query();
+    const answer = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
     if (answer !== undefined) {
       return answer;
     }

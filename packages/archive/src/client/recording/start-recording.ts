@@ -4,7 +4,6 @@ import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 import { checkNotControlStream } from '../config/control-channels.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
-import { pollUntil } from '../poll-until.ts';
 import type { RecordingSignalEvent } from '../recording-signal.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './record-options.ts';
 
@@ -32,7 +31,7 @@ export async function startRecording(
   target: RecordTarget,
   options: RecordOptions,
 ): Promise<StartedRecording> {
-  const { config, aeron } = client;
+  const { config } = client;
   checkNotControlStream(config, target.channel, target.streamId);
   const { clock } = config.platform;
   const timeoutMs = options.timeoutMs ?? config.settings.messageTimeoutNs / NS_PER_MS;
@@ -50,19 +49,18 @@ export async function startRecording(
   });
   const subscriptionId = request.relevantId;
   try {
-    const { recordingId, position } = await pollUntil(
-      aeron,
-      config,
+    const { recordingId, position } = await client.until(
       () => {
         if (failure !== undefined) {
           throw failure;
         }
-        if (!client.isConnected || clock.nanoTime() >= deadlineNs) {
+        if (!client.isConnected) {
           throw notStarted(client, target, timeoutMs);
         }
         return start;
       },
-      options.signal,
+      { signal: options.signal, timeoutMs: (deadlineNs - clock.nanoTime()) / NS_PER_MS },
+      () => notStarted(client, target, timeoutMs),
     );
     return { recordingId, subscriptionId, position };
   } catch (error) {

@@ -102,6 +102,7 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
+    this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
     this.isPausing = workCount === 0 && this.#idlePauseNs > 0;
     this.#pauseDeadlineNs = this.isPausing ? nowNs + this.#idlePauseNs : nowNs;
     return workCount;
@@ -131,7 +132,6 @@ export class ArchiveConductor implements Agent {
     if (aeron.isClosed) {
       throw new AgentTerminationError('archive has lost its media driver: the Aeron client is closed');
     }
-    this.#controlSessions.announceStorageSpace(nowNs);
     counters.controlSessions.set(this.#controlSessions.count);
     counters.recordingSessions.set(recordings.activeCount);
     counters.replaySessions.set(replays.activeCount);

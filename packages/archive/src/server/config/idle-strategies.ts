@@ -34,20 +34,12 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
   return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
 }
 
-/** For a thread that has the timers of syncs, or that its driver does not wake. */
-const SHORT_PARK_NS = 20_000_000;
+/** The events of a Java or C driver wake nobody. */
+const UNWOKEN_PARK_NS = 20_000_000;
 
-/** Timers wake no thread, and a sync must not be late by much. */
-export function longestParkNs(
-  thread: ArchiveThread,
-  config: ThreadConfig & { readonly fileSyncIntervalNs: number },
-  isWoken: boolean,
-): number {
-  const { dormantParkPeriodNs, fileSyncIntervalNs, threadingMode } = config;
-  if (isWoken && thread !== 'recorder' && threadingMode === 'DEDICATED') {
-    return dormantParkPeriodNs;
-  }
-  return Math.min(dormantParkPeriodNs, SHORT_PARK_NS, fileSyncIntervalNs / 10 || SHORT_PARK_NS);
+/** The recorder ends its park earlier when a sync is due. */
+export function longestParkNs({ dormantParkPeriodNs }: ThreadConfig, isWoken: boolean): number {
+  return isWoken ? dormantParkPeriodNs : Math.min(dormantParkPeriodNs, UNWOKEN_PARK_NS);
 }
 
 /** Each strategy must take its arguments. */

@@ -46,8 +46,8 @@ export const threadSettings = settingsTable(
       property: 'aeron.archive.dormant.park.period',
       default: '100ms',
       doc:
-        'Longest sleep of a thread with the idle strategy `wake`, from 1 ms on. It can delay timers. The recorder sleeps for at ' +
-        'most 20 ms, and so do all threads on a Java or C driver.',
+        'Longest sleep of a thread with the idle strategy `wake`, from 1 ms on. It can delay timers, but no sync. ' +
+        'On a Java or C driver, threads sleep for at most 20 ms.',
     }),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),

@@ -146,6 +146,9 @@ export const REQUESTS: RequestTable = {
     return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
+  AwaitDurableRequest: answeredLater(({ recordingId, position }, { durableWaits }, request) =>
+    durableWaits.add(request, recordingId, position),
+  ),
   ProtectRecordingsRequest: (_message, { services }, { session }) => {
     session.protectsRecordings = true;
     services.nameWeakSettings();

@@ -148,9 +148,10 @@ export class Recordings {
   /**
    * How much of a recording survives a power failure. The rest is synced now.
    *
+   * @param mayStartSync false if the caller has already asked for a sync of what it waits for.
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
-  durablePosition(recordingId: number): number {
+  durablePosition(recordingId: number, mayStartSync = true): number {
     const { catalog, durability } = this.#services;
     const recording = knownRecording(catalog, recordingId);
     const active = this.find(recordingId);
@@ -158,7 +159,9 @@ export class Recordings {
       return active.position;
     }
     const position = active?.position ?? recording.stopPosition;
-    durability.request(recording, position);
+    if (mayStartSync) {
+      durability.request(recording, position);
+    }
     return durability.poll(recording, position);
   }
 

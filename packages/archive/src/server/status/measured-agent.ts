@@ -21,6 +21,10 @@ export class MeasuredAgent implements Agent {
     return this.#agent.isDormant === true;
   }
 
+  get longestParkNs(): number | undefined {
+    return this.#agent.longestParkNs;
+  }
+
   hasPendingWork(): boolean {
     return this.#agent.hasPendingWork?.() !== false;
   }

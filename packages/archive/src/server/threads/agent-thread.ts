@@ -55,7 +55,7 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const tracker = cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]);
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
-  const dormantParkPeriodNs = longestParkNs(thread, config, ports.wakeFile !== undefined);
+  const dormantParkPeriodNs = longestParkNs(config, ports.wakeFile !== undefined);
   const running = runAgent(
     { agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError },
     platform,

@@ -147,7 +147,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       archiveId,
       agent: isDedicated ? conductor : createSharedAgent(agentServices, conductor),
       idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
-      dormantParkPeriodNs: longestParkNs('conductor', config, thread.wakeFile !== undefined),
+      dormantParkPeriodNs: longestParkNs(config, thread.wakeFile !== undefined),
       threads,
       onError,
       close: () => release(holdings),

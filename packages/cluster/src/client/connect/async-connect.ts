@@ -9,6 +9,7 @@
  * ```
  */
 
+import { RETRY_SOON } from '@aeron/archive/internal';
 import {
   type Aeron,
   ControlledAction,
@@ -78,6 +79,8 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #patienceNs = FIRST_PATIENCE_NS;
+  /** When the member that was asked is given up. */
+  #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
 
   /** @param replaced the last session of this client, which the cluster may end at once. */
@@ -97,6 +100,15 @@ export class AsyncConnect {
   /** What is being done or waited for. */
   get step(): ConnectStep {
     return this.#step;
+  }
+
+  /** @internal When `poll` has work that nobody signals. Connections and answers are signalled. */
+  get nextPollNs(): number {
+    if (!this.#step.startsWith('AWAIT_')) {
+      return RETRY_SOON;
+    }
+    const nextNs = this.#step === 'AWAIT_INGRESS_CONNECTED' ? this.#members.nextPollNs : this.#overdueNs;
+    return Math.min(nextNs, this.#deadlineNs);
   }
 
   /**
@@ -215,7 +227,8 @@ export class AsyncConnect {
     const { clock } = this.#config.platform;
     const retryAtNs = clock.nanoTime() + this.#patienceNs;
     // Near the deadline, a slow answer has a better chance than another attempt.
-    const isOverdue = (): boolean => clock.nanoTime() >= retryAtNs && retryAtNs + FIRST_PATIENCE_NS <= this.#deadlineNs;
+    this.#overdueNs = retryAtNs + FIRST_PATIENCE_NS <= this.#deadlineNs ? retryAtNs : Number.POSITIVE_INFINITY;
+    const isOverdue = (): boolean => clock.nanoTime() >= this.#overdueNs;
     yield* until(step, () => answers.poll() !== undefined || !publication.isConnected || isOverdue() || undefined);
     if (isOverdue()) {
       this.#patienceNs *= 2;

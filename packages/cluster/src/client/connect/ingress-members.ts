@@ -42,6 +42,11 @@ export class IngressMembers {
     this.#members = this.#open(new Map([...all.slice(first), ...all.slice(0, first)]));
   }
 
+  /** When `poll` has work that nobody signals. */
+  get nextPollNs(): number {
+    return Math.min(this.#startOverAtNs, ...[...this.#members.values()].map(({ nextPollNs }) => nextPollNs));
+  }
+
   /** The first member that takes messages. */
   poll(): ConnectedMember | undefined {
     for (const ingress of this.#members.values()) {

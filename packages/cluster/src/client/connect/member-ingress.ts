@@ -45,6 +45,11 @@ export class MemberIngress {
     this.channel = uri.toString();
   }
 
+  /** When `poll` has work that nobody signals. It is in the past until the driver has added the publication. */
+  get nextPollNs(): number {
+    return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
+  }
+
   /** The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet. */
   poll(): Publication | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();

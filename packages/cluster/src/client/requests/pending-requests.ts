@@ -84,6 +84,11 @@ export class PendingRequests {
     });
   }
 
+  /** Whether a request has not been taken yet. */
+  get hasUnsent(): boolean {
+    return this.#unsent.size > 0;
+  }
+
   /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
   poll(): number {
     const nowNs = this.#port.clock.nanoTime();

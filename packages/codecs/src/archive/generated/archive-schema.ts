@@ -5,6 +5,7 @@ import type { SbeSchema } from '../../sbe/router.ts';
 import { ArchiveIdRequestFlyweight } from './archive-id-request.ts';
 import { AttachSegmentsRequestFlyweight } from './attach-segments-request.ts';
 import { AuthConnectRequestFlyweight } from './auth-connect-request.ts';
+import { AwaitDurableRequestFlyweight } from './await-durable-request.ts';
 import { BoundedReplayRequestFlyweight } from './bounded-replay-request.ts';
 import { CatalogHeaderFlyweight } from './catalog-header.ts';
 import { ChallengeResponseFlyweight } from './challenge-response.ts';
@@ -151,6 +152,7 @@ export const ARCHIVE_SCHEMA = {
     StorageSpaceEvent: { templateId: 1003, sinceVersion: 0, Flyweight: StorageSpaceEventFlyweight },
     RetentionRequest: { templateId: 1004, sinceVersion: 0, Flyweight: RetentionRequestFlyweight },
     RetentionResult: { templateId: 1005, sinceVersion: 0, Flyweight: RetentionResultFlyweight },
+    AwaitDurableRequest: { templateId: 1006, sinceVersion: 0, Flyweight: AwaitDurableRequestFlyweight },
     ProtectRecordingsRequest: { templateId: 1110, sinceVersion: 0, Flyweight: ProtectRecordingsRequestFlyweight },
     VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
     ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },

@@ -5,6 +5,7 @@ export * from './archive-mark-schema.ts';
 export * from './archive-schema.ts';
 export * from './attach-segments-request.ts';
 export * from './auth-connect-request.ts';
+export * from './await-durable-request.ts';
 export * from './bounded-replay-request.ts';
 export * from './catalog-header.ts';
 export * from './challenge.ts';

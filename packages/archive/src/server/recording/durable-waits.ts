@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Holds the answers to `AwaitDurableRequest`, so that clients need not ask again and again. */
+import { counterTopic, type Watch } from '@aeron/core/internal';
+import { ArchiveError } from '../../errors/archive-error.ts';
+import type { ArchiveServices } from '../archive-services.ts';
+import type { Session } from '../conductor/sessions.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import { knownRecording } from '../rules/known-recording.ts';
+import type { Recordings } from './recordings.ts';
+
+/** A client that gives up does not say so. After this time all waits of a recording are answered, and their clients ask again. */
+const HOLD_NS = 1_000_000_000;
+/** Of one recording. Further requests are answered at once. */
+const MAX_WAIT_COUNT = 10_000;
+
+interface Wait {
+  readonly request: ControlRequest;
+  readonly position: number;
+}
+
+export class DurableWaits {
+  readonly #services: ArchiveServices;
+  readonly #recordings: Recordings;
+  readonly #byRecordingId = new Map<number, RecordingWaits>();
+
+  constructor(services: ArchiveServices, recordings: Recordings) {
+    this.#services = services;
+    this.#recordings = recordings;
+  }
+
+  /** Answers with the durable position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
+  add(request: ControlRequest, recordingId: number, position: number): void {
+    knownRecording(this.#services.catalog, recordingId);
+    let waits = this.#byRecordingId.get(recordingId);
+    if (waits === undefined) {
+      const onClosed = (): void => void this.#byRecordingId.delete(recordingId);
+      waits = new RecordingWaits(this.#services, this.#recordings, recordingId, onClosed);
+      this.#byRecordingId.set(recordingId, waits);
+      this.#services.sessions.add(waits);
+    }
+    if (!waits.tryAdd({ request, position })) {
+      request.ok(this.#recordings.durablePosition(recordingId));
+    }
+  }
+}
+
+class RecordingWaits implements Session {
+  /** The counter of the recording, the replies of the recorder and the end of a sync all wake the thread. */
+  readonly isDormant = true;
+  readonly #services: ArchiveServices;
+  readonly #recordings: Recordings;
+  readonly #recordingId: number;
+  readonly #onClosed: () => void;
+  readonly #deadlineNs: number;
+  #waits: Wait[] = [];
+  #lowestPosition = Number.POSITIVE_INFINITY;
+  /** A sync has been requested up to here. */
+  #requestedPosition = -1;
+  #counterId: number | undefined;
+  #counterWatch: Watch | undefined;
+
+  constructor(services: ArchiveServices, recordings: Recordings, recordingId: number, onClosed: () => void) {
+    this.#services = services;
+    this.#recordings = recordings;
+    this.#recordingId = recordingId;
+    this.#onClosed = onClosed;
+    this.#deadlineNs = services.platform.clock.nanoTime() + HOLD_NS;
+  }
+
+  get isDone(): boolean {
+    return this.#waits.length === 0;
+  }
+
+  tryAdd(wait: Wait): boolean {
+    if (this.#waits.length >= MAX_WAIT_COUNT) {
+      return false;
+    }
+    this.#waits.push(wait);
+    this.#lowestPosition = Math.min(this.#lowestPosition, wait.position);
+    return true;
+  }
+
+  doWork(nowNs: number): number {
+    try {
+      return this.#poll(nowNs);
+    } catch (error) {
+      if (!(error instanceof ArchiveError)) {
+        throw error;
+      }
+      this.fail(error); // a purge or a failed sync: only the clients need to know
+      return 1;
+    }
+  }
+
+  #poll(nowNs: number): number {
+    const active = this.#recordings.find(this.#recordingId);
+    this.#watchCounter(active?.positionCounter?.id);
+    const recorded = active?.position ?? knownRecording(this.#services.catalog, this.#recordingId).stopPosition;
+    const needsSync = recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
+    if (needsSync) {
+      this.#requestedPosition = recorded;
+    }
+    const durablePosition = this.#recordings.durablePosition(this.#recordingId, needsSync);
+    const isOver = nowNs >= this.#deadlineNs;
+    if (!isOver && active !== undefined && durablePosition < this.#lowestPosition) {
+      return needsSync ? 1 : 0;
+    }
+    const endPosition = active === undefined ? recorded : Number.POSITIVE_INFINITY;
+    return this.#answer(durablePosition, isOver ? durablePosition : endPosition) + (needsSync ? 1 : 0);
+  }
+
+  fail(error: Error): void {
+    for (const { request } of this.#waits.splice(0)) {
+      if (!request.session.isDone) {
+        request.fail(error);
+      }
+    }
+  }
+
+  close(): void {
+    this.#counterWatch?.close();
+    this.#onClosed();
+  }
+
+  /** Keeps the waits behind `durablePosition`, up to `endPosition`. @returns how many were answered. */
+  #answer(durablePosition: number, endPosition: number): number {
+    const waits = this.#waits;
+    this.#waits = [];
+    this.#lowestPosition = Number.POSITIVE_INFINITY;
+    for (const wait of waits) {
+      if (wait.position > durablePosition && wait.position <= endPosition) {
+        this.tryAdd(wait);
+      } else if (!wait.request.session.isDone) {
+        wait.request.ok(durablePosition);
+      }
+    }
+    return waits.length - this.#waits.length;
+  }
+
+  #watchCounter(counterId: number | undefined): void {
+    if (counterId !== this.#counterId) {
+      const { poller, countersReader } = this.#services.aeron;
+      this.#counterId = counterId;
+      this.#counterWatch?.close();
+      this.#counterWatch =
+        counterId === undefined
+          ? undefined
+          : poller.agentWatches?.add(counterTopic(poller.file, countersReader, counterId));
+    }
+  }
+}
