@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run bench`: see `--help`. docs/performance.md explains what is measured and how. */
+/** `npm run bench`: see `--help`. bench/README.md explains what is measured and how. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { REFERENCE, referenceContender } from './contenders/contender.ts';
@@ -8,22 +8,23 @@ import { runMicro } from './micro-runner.ts';
 import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { prepareReference, REFERENCE_VERSION } from './reference/maven.ts';
-import { writeChart } from './report/chart.ts';
+import { writeEverydayChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
-import { mergeResults, type Results, writeResults } from './report/results.ts';
+import { mergeResults, type Results, readResults, writeResults } from './report/results.ts';
 import { rowsOf } from './report/rows.ts';
 import { Samples } from './report/samples.ts';
 import { textTable } from './report/table.ts';
 import { runAll } from './run.ts';
 import { WORKLOADS } from './workloads/all.ts';
+import { headlineWorkloads } from './workloads/headlines.ts';
 import type { Workload } from './workloads/workload.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const COMMANDS = {
   help: () => say(HELP),
   list: () => say(WORKLOADS.flatMap(({ metrics }) => metrics.slice(0, 1).map(({ id }) => id)).join('\n')),
-  docs: () => say(`wrote ${writeDocs(ROOT)}`),
-  chart: async ({ chart }: Options) => say(`wrote ${await writeChart(ROOT, chart ?? '')}`),
+  docs: async () => say(`wrote ${(await writeDocs(ROOT)).join(', ')}`),
+  chart: async ({ chart }: Options) => say(`wrote ${await writeEverydayChart(ROOT, readResults(chart ?? '').samples)}`),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
   run,
@@ -85,8 +86,8 @@ function write({ json, record }: Options, results: Results): void {
   }
 }
 
-function chosen({ only, isQuick }: Options): readonly Workload[] {
-  return WORKLOADS.filter(
+function chosen({ only, isQuick, isHeadlines }: Options): readonly Workload[] {
+  return (isHeadlines ? headlineWorkloads() : WORKLOADS).filter(
     (workload) =>
       (!isQuick || workload.isQuick || only.length > 0) &&
       (only.length === 0 || only.some((text) => matches(workload, text))),

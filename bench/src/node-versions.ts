@@ -97,7 +97,7 @@ function install(folder: string, version: string): Version {
   return { name: said.stdout.trim().replace(/^v/, ''), binary, samples: new Samples() };
 }
 
-/** Formats the table for docs/performance.md. It has a row for each metric that at least one version has. */
+/** Formats the table for docs/reference/benchmarks.md. It has a row for each metric that at least one version has. */
 function comparison(versions: readonly Version[]): string {
   const byVersion = versions.map(({ samples }) => rowsOf(WORKLOADS, samples));
   const rows = rowsOf(

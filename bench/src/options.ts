@@ -5,12 +5,13 @@ import { FULL, QUICK, type Scale } from './workloads/scale.ts';
 
 export const HELP = `npm run bench -- [options]
   --quick         only the most telling workloads, briefly: within two minutes
+  --headlines     only what docs/performance.md compares with the reference
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves the reference and the peers out
   --rounds N      how often each is measured
   --json FILE     also writes everything that was measured
   --record NAME   the same into bench/results/NAME.json, beside what other parts of the run put there; with --node into nodes/NAME.md
-  --docs          measures nothing: writes the tables of docs/performance.md from bench/results
+  --docs          measures nothing: writes the tables and charts of the docs from bench/results
   --chart FILE    measures nothing: draws the chart of the README from the results of --only everyday
   --node LIST     compares Node versions, such as 20,22,24,26, which are installed for it
   --micro [TEXT]  runs the micro-benchmarks of bench/micro, or those whose file name contains the text
@@ -19,6 +20,7 @@ export const HELP = `npm run bench -- [options]
 export interface Options {
   readonly scale: Scale;
   readonly isQuick: boolean;
+  readonly isHeadlines: boolean;
   readonly only: readonly string[];
   readonly isOursAlone: boolean;
   readonly json: string | undefined;
@@ -36,6 +38,7 @@ export function parseOptions(args: readonly string[]): Options {
     allowPositionals: true,
     options: {
       quick: { type: 'boolean', default: false },
+      headlines: { type: 'boolean', default: false },
       json: { type: 'string' },
       record: { type: 'string' },
       chart: { type: 'string' },
@@ -61,6 +64,7 @@ export function parseOptions(args: readonly string[]): Options {
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: roundsOf(values.rounds) },
     isQuick: values.quick,
+    isHeadlines: values.headlines,
     only: listOf(values.only ?? ''),
     isOursAlone: values.ours,
     chart: values.chart,

@@ -1,36 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Draws the chart of the README: the everyday workloads, as ratios to NATS. */
+/** Draws the charts of README and docs: bars that show how many times better or worse this implementation is. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { PlotOptions } from '@observablehq/plot';
 import { OURS } from '../contenders/contender.ts';
 import { EVERYDAY_JOBS, EVERYDAY_MEASURES } from '../workloads/everyday.ts';
-import { readResults } from './results.ts';
+import type { Row } from './rows.ts';
 import type { Samples } from './samples.ts';
 
 const MEASURES = EVERYDAY_MEASURES.filter(({ key }) => key !== 'heap');
+const BAR_HEIGHT = 22;
 
 interface Bar {
   readonly job: string;
-  readonly measure: string;
+  /** The column, in charts that have several. */
+  readonly measure?: string;
   /** Above 1 if this implementation is better. */
   readonly ratio: number;
 }
 
-/** @returns the path of the picture. @throws Error if the file lacks a value. */
-export async function writeChart(root: string, resultsPath: string): Promise<string> {
-  const [Plot, { parseHTML }] = await Promise.all([import('@observablehq/plot'), import('linkedom')]);
-  const bars = barsOf(readResults(resultsPath).samples);
-  const place = { y: 'job', fx: 'measure' };
-  const chart = Plot.plot({
-    document: parseHTML('<html></html>').document,
+/** The everyday workloads, as ratios to NATS. @returns the path of the picture. @throws Error if a value is missing. */
+export function writeEverydayChart(root: string, samples: Samples): Promise<string> {
+  return writeBars(join(root, 'docs', 'images', 'everyday.svg'), everydayBars(samples), {
     width: 860,
     height: 160,
     marginLeft: 160,
+    x: { type: 'log', domain: [1 / 30, 200], clamp: true, axis: null },
+    fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
+  });
+}
+
+/** The headlines, as ratios to the reference. @returns the path of the picture. */
+export function writeHeadlinesChart(root: string, rows: readonly Row[]): Promise<string> {
+  const bars = rows.flatMap(({ name, ratio }) => (ratio === undefined ? [] : [{ job: name, ratio }]));
+  return writeBars(join(root, 'docs', 'images', 'headlines.svg'), bars, {
+    width: 680,
+    height: (bars.length + 1) * BAR_HEIGHT,
+    marginLeft: 250,
+    x: { type: 'log', domain: [1 / 10, 30], clamp: true, axis: null },
+  });
+}
+
+async function writeBars(path: string, bars: readonly Bar[], layout: PlotOptions): Promise<string> {
+  const [Plot, { parseHTML }] = await Promise.all([import('@observablehq/plot'), import('linkedom')]);
+  const place = layout.fx === undefined ? { y: 'job' } : { y: 'job', fx: 'measure' };
+  const chart = Plot.plot({
+    ...layout,
+    document: parseHTML('<html></html>').document,
     marginBottom: 5,
     style: { background: 'white', color: '#222', fontSize: '12px' },
-    x: { type: 'log', domain: [1 / 30, 200], clamp: true, axis: null },
-    y: { domain: EVERYDAY_JOBS.map(({ name }) => name), label: null, tickSize: 0 },
-    fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
+    y: { domain: bars.map(({ job }) => job), label: null, tickSize: 0 },
     marks: [
       Plot.barX(bars, { ...place, x1: 1, x2: 'ratio', fill: ({ ratio }: Bar) => (ratio >= 1 ? '#9ecae1' : '#fd8d3c') }),
       Plot.ruleX([1]),
@@ -38,12 +57,11 @@ export async function writeChart(root: string, resultsPath: string): Promise<str
     ],
   });
   chart.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
-  const path = join(root, 'docs', 'images', 'everyday.svg');
   writeFileSync(path, `${chart.outerHTML}\n`);
   return path;
 }
 
-function barsOf(samples: Samples): Bar[] {
+function everydayBars(samples: Samples): Bar[] {
   const medianOf = (column: string, id: string): number => {
     const summary = samples.summary(column, id);
     if (summary === undefined) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Stored comparisons of Node versions: one Markdown file each, shown in docs/performance.md. */
+/** Stored comparisons of Node versions: one Markdown file each, shown in docs/reference/benchmarks.md. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folded } from './table.ts';

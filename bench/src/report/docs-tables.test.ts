@@ -2,65 +2,54 @@
 import { OURS, REFERENCE } from '../contenders/contender.ts';
 import { EVERYDAY_JOBS } from '../workloads/everyday.ts';
 import { FULL } from '../workloads/scale.ts';
-import { generatedPart, type NamedResults } from './docs-tables.ts';
+import { allRowsPart, everydayPart, headlinesPart, type NamedResults } from './docs-tables.ts';
 import { machine } from './machine.ts';
 import { Samples } from './samples.ts';
 
-const FACTS = { date: '2026-01-01', machine: machine(), scale: FULL, reference: '1.51.0' };
-
-function run(name: string, ids: readonly string[], ours: number): NamedResults {
-  const values = (value: number) => Object.fromEntries(ids.map((id) => [id, [value]]));
+function run(date: string, ids: readonly string[], columns: Readonly<Record<string, number>>): NamedResults {
+  const values = Object.entries(columns).map(([column, value]) => [
+    column,
+    Object.fromEntries(ids.map((id) => [id, [value]])),
+  ]);
   return {
-    name,
-    facts: FACTS,
-    samples: Samples.from({
-      values: { [OURS]: values(ours), [`${OURS} dgram`]: values(1), [REFERENCE]: values(10) },
-      failures: {},
-    }),
+    name: date,
+    facts: { date, machine: machine(), scale: FULL, reference: '1.51.0' },
+    samples: Samples.from({ values: Object.fromEntries(values), failures: {} }),
   };
 }
 
-const IDS = ['ipc.rate.offer.32.1x1.poll', 'ipc.rate.exclusive.32.1x1.poll', 'ipc.rate.claim.32.1x1.poll'];
+const [SHORT, LONG] = ['ipc.rate.offer.32.1x1.poll', 'ipc.rate.offer.1344.1x1.poll'];
+const RUNS = [
+  run('2026-01-01', [SHORT, LONG, 'ipc.rate.claim.32.1x1.poll'], { [OURS]: 5, [REFERENCE]: 10 }),
+  run('2026-02-02', [SHORT], { [OURS]: 20, [REFERENCE]: 10 }),
+];
 
-describe('the page of performance', () => {
-  it('shows the latest run that is full, and of the others the targets', () => {
-    const page = generatedPart([run('a', IDS, 5), run('b', IDS, 20), run('c', IDS.slice(0, 1), 30)]);
-    expect(page).toMatch(/^## Targets\n\nRun b: /);
-    expect(page).toContain('| IPC, messages a second | wins | 3 | 3 | 2.00 | 2.00 | 2.00 |');
-    expect([...page.matchAll(/<summary>(.*)<\/summary>/g)].map(([, title]) => title)).toEqual([
-      'IPC, messages a second',
-      'Targets, run c',
-      'Targets, run a',
-    ]);
-    expect(page).toContain('## Rows that lose against the reference\n\nNone.');
+describe('the tables of the docs', () => {
+  it('show each headline from the latest run that has it, with its day', () => {
+    const part = headlinesPart(RUNS);
+    expect(part).toMatch(/\| IPC rate, 32 bytes \| M msg\/s \| 20.0 \| 10.0 \| 2.00 \|.*\| 2026-02-02 \|/);
+    expect(part).toMatch(/\| IPC rate, 1,344 bytes \| M msg\/s \| 5.00 \| 10.0 \| 0.50 \|.*\| 2026-01-01 \|/);
+    expect(part.match(/^\| IPC/gm)).toHaveLength(2);
   });
 
-  it('shows all that a run of parts measured where nothing is asked of it', () => {
-    const page = generatedPart([run('a', IDS, 5), run('part', IDS.slice(2), 30)]);
-    const [, part] = page.split('<summary>IPC, messages a second, run part</summary>');
-    expect(part).toContain('| tryClaim, 32 bytes | M msg/s | 30.0 | 10.0 | 3.00 |');
+  it('take the headlines from the transport that a driver chooses by itself', () => {
+    const columns = { [`${OURS} dgram`]: 1, [`${OURS} offload`]: 30, [REFERENCE]: 10 };
+    const rows = headlinesPart([run('2026-01-01', ['udp.rate.32.1408'], columns)]).match(/^\| UDP.*?\| 10.0/gm);
+    expect(rows).toEqual(process.platform === 'linux' ? ['| UDP rate, 32 bytes | k msg/s | 30.0 | 10.0'] : null);
   });
 
-  it('counts and lists what loses, apart from transports that a driver does not take by itself', () => {
-    const page = generatedPart([run('a', [...IDS, 'udp.rate.32.1408'], 5)]);
-    expect(page).toContain('| IPC, messages a second | loses | 3 | 0 | 0.50 | 0.50 | 0.50 |');
-    const [visible, folded] = page.split('<summary>1 more with other transports</summary>');
-    expect(visible).toContain('| IPC, messages a second: tryClaim, 32 bytes | M msg/s | 5.00 | 10.0 | 0.50 |');
-    expect(folded).toContain('| UDP, messages a second: 32 bytes, MTU 1408 [dgram] | k msg/s | 1.00 | 10.0 | 0.10 |');
+  it('list each row once, below its run, without empty columns', () => {
+    const [, latest, earlier] = allRowsPart(RUNS).split(/^Run /m);
+    expect(latest).toMatch(/^2026-02-02: [\s\S]*\| concurrent, 32 bytes \| M msg\/s \| 20.0 \|/);
+    expect(earlier).toContain('| tryClaim, 32 bytes | M msg/s | 5.00 | 10.0 | 0.50 |\n');
+    expect(earlier).not.toContain('concurrent, 32 bytes');
   });
 
-  it('begins with the everyday workloads, as ratios to NATS', () => {
+  it('show the everyday workloads as ratios to NATS', () => {
     const ids = EVERYDAY_JOBS.flatMap(({ job }) => [`everyday.${job}.single`, `everyday.${job}.rate`]);
-    const values = (value: number) => Object.fromEntries(ids.map((id) => [id, [value]]));
-    const samples = Samples.from({ values: { [OURS]: values(4), NATS: values(8) }, failures: {} });
-    const page = generatedPart([run('a', IDS, 5), { name: 'b', facts: FACTS, samples }]);
-    expect(page).toMatch(/^## Everyday programs\n\nRun b: /);
-    expect(page).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 0.2: MISSED |');
-    expect(page).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 1: met |');
-    expect(page).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 | ≥ 5: MISSED |');
-  });
-
-  it('is empty before anything was recorded', () => {
-    expect(generatedPart([])).toBe('');
+    const part = everydayPart([run('2026-01-01', ids, { [OURS]: 4, NATS: 8 }), ...RUNS]);
+    expect(part).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 0.2: MISSED |');
+    expect(part).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 1: met |');
+    expect(part).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 | ≥ 5: MISSED |');
   });
 });
