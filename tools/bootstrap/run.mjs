@@ -27,6 +27,7 @@ const tasks = {
   interop,
   docs,
   api: () => node(join(root, 'tools', 'api', 'main.mjs'), args),
+  site,
   'install-into': () => installInto(root, args),
 };
 if (!Object.hasOwn(tasks, task ?? '')) {
@@ -117,6 +118,15 @@ function docs() {
   const pages = node(bin('tsx'), [join(root, 'tools', 'docs', 'main.ts')]);
   const options = join(root, 'tools', 'docs', 'typedoc.config.mjs');
   return pages === 0 ? node(bin('typedoc'), ['--options', options]) : pages;
+}
+
+/** Builds docs/.vitepress/dist. With `--serve`, also serves it. Its tools are installed only here. */
+function site() {
+  const folder = join(root, 'docs');
+  ensureInstalled(folder);
+  const vitepress = (command) =>
+    node(join(folder, 'node_modules', 'vitepress', 'bin', 'vitepress.js'), [command, folder]);
+  return docs() || vitepress('build') || (args.includes('--serve') ? vitepress('preview') : 0);
 }
 
 function jest(extra) {

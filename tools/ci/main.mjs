@@ -44,6 +44,7 @@ const NIGHTLY_STEPS = [
   step('packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`, 15),
   step('readme', 'npm test -- --selectProjects readme', 10),
   step('interop', `${ALL_VARIANTS} npm run test:interop`, 50),
+  step('site', 'npm run site', 15),
   step('fuzz', 'npm run sim -- --fuzz-minutes 5 --first random', 10),
   step('bench', 'npm run bench -- --quick', 10),
   step(

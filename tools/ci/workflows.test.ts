@@ -10,6 +10,7 @@ const ANY_MACHINE = ['apt-get', 'git', 'sed'];
 const SUPPORTED_MAJORS = [20, 22, 24, 26];
 
 interface Step {
+  readonly id?: string;
   readonly uses?: string;
   readonly run?: string;
   readonly with?: Readonly<Record<string, unknown>>;
@@ -105,10 +106,13 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
   });
 
   it('refers only to existing variables', () => {
-    const matrixKeys = new Set(jobs.flatMap(([, { strategy }]) => Object.keys(strategy?.matrix ?? {})));
+    const keys: Record<string, (string | undefined)[]> = {
+      matrix: jobs.flatMap(([, { strategy }]) => Object.keys(strategy?.matrix ?? {})),
+      steps: jobs.flatMap(([, { steps }]) => steps.map(({ id }) => id)),
+    };
     for (const [, expression = ''] of text.matchAll(/\$\{\{\s*(.*?)\s*\}\}/g)) {
       const [context, key] = expression.split('.');
-      const known = context === 'matrix' ? matrixKeys.has(key ?? '') : ['github', 'secrets'].includes(context ?? '');
+      const known = keys[context ?? '']?.includes(key) ?? ['github', 'secrets'].includes(context ?? '');
       expect([expression, known]).toEqual([expression, true]);
     }
   });

@@ -24,7 +24,6 @@ export default {
   tsconfig: join(root, 'tsconfig.json'),
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
-  plugin: ['typedoc-plugin-markdown'],
   out: join(root, 'docs', 'api'),
   excludePrivate: true,
   excludeProtected: true,
