@@ -18,6 +18,9 @@ export default defineConfig({
   srcExclude: ['api/**'],
   ignoreDeadLinks: 'localhostLinks',
   rewrites: (path) => path.replace(/README\.md$/, 'index.md'),
+  transformPageData: ({ relativePath, frontmatter }) => {
+    frontmatter.pageClass = relativePath === 'reference/CONFIG.md' ? 'settings' : undefined;
+  },
   markdown: {
     anchor: { slugify: (heading) => anchorsOf(`# ${heading}`)[0] },
     config: (markdown) => markdown.use(asOnGitHub, { docs, sources }),

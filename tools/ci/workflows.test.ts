@@ -75,7 +75,7 @@ describe.each(workflows)('%s', (_file, workflow, text) => {
       expect(name).toMatch(/^[a-z_][a-z0-9_-]*$/);
       const needs = [job.needs ?? []].flat();
       expect(needs.filter((needed) => !(needed in workflow.jobs))).toEqual([]);
-      expect(job['runs-on']).toMatch(/^(ubuntu-latest|macos-latest|\$\{\{ matrix\.os \}\})$/);
+      expect(job['runs-on']).toMatch(/^(ubuntu-latest|macos-latest|windows-latest|\$\{\{ matrix\.os \}\})$/);
     }
   });
 

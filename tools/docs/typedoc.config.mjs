@@ -24,6 +24,7 @@ export default {
   tsconfig: join(root, 'tsconfig.json'),
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
+  plugin: [join(root, 'tools', 'docs', 'entry-names.mjs')],
   out: join(root, 'docs', 'api'),
   excludePrivate: true,
   excludeProtected: true,

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+// A plugin of TypeDoc. It names each entry as users import it: `cluster/src/typed` becomes `@aeron/cluster/typed`.
+import { Converter } from 'typedoc';
+
+export function load({ converter }) {
+  converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+    for (const entry of project.children) {
+      entry.name = `@aeron/${entry.name.replace('/src', '')}`;
+    }
+  });
+}
