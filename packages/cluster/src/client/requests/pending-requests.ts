@@ -4,6 +4,7 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ClusterMessage } from '../cluster-message.ts';
 import { AbortGroups } from './abort-groups.ts';
+import { RequestIndex } from './request-index.ts';
 import { type PendingRequest, type RequestKey, RequestList } from './request-list.ts';
 
 /** A request that makes the service close the session would do so for ever. */
@@ -29,7 +30,7 @@ export class PendingRequests {
   readonly #unsent = new RequestList();
   readonly #sentWithKey = new RequestList();
   readonly #sentWithPredicate = new RequestList();
-  readonly #byKey = new Map<RequestKey, PendingRequest>();
+  readonly #byKey = new RequestIndex();
   readonly #signals = new AbortGroups<PendingRequest>((request, reason) => this.#fail(request, reason));
   #sequence = 0;
 
@@ -71,7 +72,7 @@ export class PendingRequests {
       };
       if (typeof match !== 'function') {
         this.#checkKey(match);
-        this.#byKey.set(match, request);
+        this.#byKey.add(match, request);
       }
       if (signal !== undefined) {
         this.#signals.add(signal, request);
