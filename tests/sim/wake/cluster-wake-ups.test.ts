@@ -12,10 +12,12 @@ import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
 const SYNCED_MS = 5;
 /** Less than the interval of a client's retries. */
 const CONNECTED_MS = 15;
+/** The longest time for which a leader holds a commit position. */
+const HELD_MS = 10;
 const TIMER_DELAY_MS = 1337;
 
 /** Echoes each message. A message of one byte schedules a timer, which sends an empty message. */
-function echoService(): ClusteredService {
+function echoService(onApplied: () => void): ClusteredService {
   let cluster: Cluster;
   let onTimer = (): void => undefined;
   return {
@@ -23,6 +25,7 @@ function echoService(): ClusteredService {
       cluster = started;
     },
     onSessionMessage: (session, timestamp, buffer, offset, length) => {
+      onApplied();
       if (length === 1) {
         cluster.scheduleTimer(1, timestamp + TIMER_DELAY_MS);
         onTimer = () => void session?.send(new Uint8Array(0));
@@ -39,13 +42,15 @@ async function dormantCluster(hosts: readonly string[], syncLevel: number) {
     'aeron.cluster.members': members.join('|'),
     'aeron.archive.file.sync.level': String(syncLevel),
   });
+  const onApplied = jest.fn();
   for (const host of ['client', ...hosts]) {
     await world.driver(host);
   }
   for (const [clusterMemberId, host] of hosts.entries()) {
     await world.archive(host);
     await world.within(100, ConsensusModule.launch({ ...world.server(host), clusterMemberId }));
-    await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service: echoService() }));
+    const service = echoService(onApplied);
+    await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
   }
   const client = await world.within(
     5000,
@@ -58,7 +63,7 @@ async function dormantCluster(hosts: readonly string[], syncLevel: number) {
   const request = (length: number) => client.request(new Uint8Array(length), () => true);
   await world.within(1000, request(2)); // connects the service
   await world.pass(300);
-  return { world, client, request };
+  return { world, client, request, onApplied };
 }
 
 describe('without the fall-back timer, a dormant cluster', () => {
@@ -77,6 +82,20 @@ describe('without the fall-back timer, a dormant cluster', () => {
       await world.afterPause(SYNCED_MS, () => request(2000));
     }
     expect(world.errors).toEqual([]);
+  });
+
+  it('tells its followers of commits in quick succession together, and is not late for that', async () => {
+    const { world, request, onApplied } = await dormantCluster(['a', 'b', 'c'], 0);
+    for (let i = 0; i < 5; i++) {
+      onApplied.mockClear();
+      await world.within(AT_ONCE_MS, request(2));
+      await world.within(AT_ONCE_MS, request(2));
+      await world.pass(2);
+      expect(onApplied).toHaveBeenCalledTimes(4);
+      await world.pass(HELD_MS);
+      expect(onApplied).toHaveBeenCalledTimes(6);
+      await world.pass(137);
+    }
   });
 
   it('sleeps until the next timer of its service, and is not late for it', async () => {

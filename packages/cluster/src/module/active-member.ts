@@ -203,12 +203,13 @@ export class ActiveMember {
     );
   }
 
-  /** The time until the leader has to append a timer. */
+  /** The time until the leader has to append a timer, or to send a commit position. */
   get longestParkNs(): number {
     const { timers } = this.#parts.state;
+    const { longestParkNs } = this.#links;
     return this.view.isAppending && timers.size > 0
-      ? this.#context.clusterClock.nsUntil(timers.earliestDeadline)
-      : Number.POSITIVE_INFINITY;
+      ? Math.min(longestParkNs, this.#context.clusterClock.nsUntil(timers.earliestDeadline))
+      : longestParkNs;
   }
 
   /** One duty cycle. @returns how much was done. */
@@ -235,7 +236,7 @@ export class ActiveMember {
     this.#divergence.sendNews(nowNs);
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     publishCommitPosition(this.#context, this.view, this.#commitTopic);
-    return workCount + this.#queries.poll(nowNs);
+    return workCount + this.#queries.poll(nowNs) + this.#links.sendDue(nowNs);
   }
 
   /** What need not be done in each duty cycle: every few milliseconds. */

@@ -5,28 +5,37 @@ import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
 import type { ReadHeartbeatFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
+import { type Clock, toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { MessageWriter } from '../../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
+import { CommitPacer } from './commit-pacer.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 
 type ReadMessage = ReadHeartbeatFields & { readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck' };
+type LinkMessage = MemberMessage | DigestMessage | ReadMessage;
 
 export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
-  readonly #writer: MessageWriter;
+  readonly #clock: Clock;
+  #dueNs = Number.POSITIVE_INFINITY;
 
   constructor(services: ModuleServices) {
-    this.#writer = new MessageWriter(new ClusterStamp(services.config).buffer);
+    this.#clock = services.platform.clock;
+    const writer = new MessageWriter(new ClusterStamp(services.config).buffer);
     const { members, member: own } = services.config;
     for (const member of members.filter(({ id }) => id !== own.id)) {
-      this.#links.set(member.id, new MemberLink(services, member));
+      this.#links.set(member.id, new MemberLink(services, member, writer));
     }
+  }
+
+  /** The time until `sendDue` has something to send. */
+  get longestParkNs(): number {
+    return this.#dueNs === Number.POSITIVE_INFINITY ? this.#dueNs : this.#dueNs - this.#clock.nanoTime();
   }
 
   /** Opens what is not open. Call it every few milliseconds. */
@@ -36,29 +45,67 @@ export class MemberLinks {
     }
   }
 
-  /** Sends without waiting. What can't be sent is dropped. */
-  send(memberId: number, message: MemberMessage | DigestMessage | ReadMessage): void {
-    this.#writer.send(this.#links.get(memberId)?.publication, message.type, message as never);
+  /** Sends in order, without waiting. What can't be sent is dropped. A commit position may be held for `sendDue`. */
+  send(memberId: number, message: LinkMessage): void {
+    const link = this.#links.get(memberId);
+    if (link === undefined) {
+      return;
+    }
+    const nowNs = this.#clock.nanoTime();
+    if (message.type === 'CommitPosition') {
+      link.commits.offer(message, nowNs);
+    } else {
+      link.commits.flush(nowNs);
+      link.send(message);
+    }
+    this.#updateDue();
+  }
+
+  /** Sends the commit positions that were held long enough. @returns how much was done. */
+  sendDue(nowNs: number): number {
+    if (nowNs < this.#dueNs) {
+      return 0;
+    }
+    for (const { commits } of this.#links.values()) {
+      commits.flush(nowNs);
+    }
+    this.#updateDue();
+    return 1;
   }
 
   close(): void {
     for (const link of this.#links.values()) {
+      link.commits.flush(this.#clock.nanoTime());
       link.close();
+    }
+  }
+
+  #updateDue(): void {
+    this.#dueNs = Number.POSITIVE_INFINITY;
+    for (const { commits } of this.#links.values()) {
+      this.#dueNs = Math.min(this.#dueNs, commits.dueNs);
     }
   }
 }
 
 class MemberLink {
   publication: ExclusivePublication | undefined;
+  readonly commits = new CommitPacer((message) => this.send(message));
+  readonly #writer: MessageWriter;
   readonly #services: ModuleServices;
   readonly #channel: string;
   #pending: PendingResource<ExclusivePublication> | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
 
-  constructor(services: ModuleServices, member: ClusterMember) {
+  constructor(services: ModuleServices, member: ClusterMember, writer: MessageWriter) {
     this.#services = services;
     this.#channel = channelTo(services, member);
+    this.#writer = writer;
+  }
+
+  send(message: LinkMessage): void {
+    this.#writer.send(this.publication, message.type, message as never);
   }
 
   poll(nowNs: number): void {
