@@ -22,6 +22,8 @@ const ROUND_TRIP_TARGET = { '': { ratio: 0.67 } };
 /** For both contenders. Terms are short, so that all their pages have been touched after the warm-up. */
 const TERMS = { 'aeron.term.buffer.length': '1m' };
 const SETTINGS = { ...TERMS, 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' };
+/** On a disk, the rate varies more from second to second. */
+const DISK_WINDOW_FACTOR = 3;
 const AS_FAST = { '': { ratio: 1 } };
 
 const busyCluster: Workload = {
@@ -138,7 +140,10 @@ function runClient(stage: Stage, setup: Setup, parts: string): Promise<Values> {
     stage.withDriver(TERMS, (driver) => {
       const { warmUpMs, windowMs } = stage.scale;
       const pids = members.map(({ pid }) => pid).join();
-      const times = { warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs };
+      const times = {
+        warmUpMs: warmUpMs * WARM_UP_FACTOR,
+        windowMs: setup.isOnDisk ? windowMs * DISK_WINDOW_FACTOR : windowMs,
+      };
       return driver.start('cluster-client', { ingress, pids, parts, length: 32, window: WINDOW, ...times }).result();
     }),
   );
