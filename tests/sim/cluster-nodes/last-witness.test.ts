@@ -6,10 +6,15 @@ import { count, createCounter, hasReported } from './counter-service.ts';
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
+type Damage = (node: Node, cluster: Cluster) => unknown;
 
 const SEGMENT = '/data/archive/0-0.rec';
 const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
 const SEAL = '/data/archive/0.seal';
+/** The seal file keeps a copy of a short commit, in one of two slots. */
+const SHORT = 'one more';
+const COPY_OFFSETS = [512 + 20, 4096 + 20];
+const LONG = 'x'.repeat(4000);
 /** Longer than a restarted quorum waits for silent members. */
 const ELECTION_MS = 6000;
 /** After a shorter one, a start waits until its mark files are stale. */
@@ -39,33 +44,53 @@ async function loseSealTwice(node: Node, cluster: Cluster): Promise<void> {
   node.disk.delete(SEAL);
 }
 
-it.each<[string, (node: Node, cluster: Cluster) => unknown]>([
-  ['nothing else', () => undefined],
-  ['a flipped bit in its seal file', ({ disk }) => disk.flip(SEAL, 20)],
-  ['a block of noise in its seal file', ({ disk }) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
-  ['neither segment nor seal file', ({ disk }) => [SEGMENT, SEAL].map((path) => disk.delete(path))],
-  ['a seal file that is lost again during the repair', loseSealTwice],
-])('a member notices the loss of its very last commit, with a power cut and %s', (_, damage) =>
-  run(async (cluster, [leader, witness, lagging]) => {
-    const client = await cluster.connect();
-    await count(client);
-    lagging.kill();
-    await cluster.advance(500);
-    await count(client);
-    const older = witness.disk.copy(SEGMENT);
-    const answered = await count(client);
-    leader.kill();
-    witness.losePower('lost');
-    witness.disk.restore(older);
-    await damage(witness, cluster);
-    await cluster.advance(REBOOT_MS);
-    witness.start();
-    lagging.start();
-    await cluster.advance(ELECTION_MS);
+/** The leader dies, and the only other member with the last commit loses it. @returns the last answer. */
+async function loseLastCommit(
+  cluster: Cluster,
+  [leader, witness, lagging]: [Node, Node, Node],
+  message: string,
+  damage: Damage,
+): Promise<number> {
+  const client = await cluster.connect();
+  await count(client);
+  lagging.kill();
+  await cluster.advance(500);
+  await count(client);
+  const older = witness.disk.copy(SEGMENT);
+  const answered = Number((await client.request(message, () => true)).text());
+  leader.kill();
+  witness.losePower('lost');
+  witness.disk.restore(older);
+  await damage(witness, cluster);
+  await cluster.advance(REBOOT_MS);
+  witness.start();
+  lagging.start();
+  await cluster.advance(ELECTION_MS);
+  return answered;
+}
+
+it.each<[string, string, Damage]>([
+  ['nothing else', LONG, () => undefined],
+  ['a flipped bit in its seal file', LONG, ({ disk }) => disk.flip(SEAL, 20)],
+  ['a damaged copy of it', SHORT, ({ disk }) => COPY_OFFSETS.map((offset) => disk.flip(SEAL, offset))],
+  ['a block of noise in its seal file', SHORT, ({ disk }) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
+  ['neither segment nor seal file', SHORT, ({ disk }) => [SEGMENT, SEAL].map((path) => disk.delete(path))],
+  ['a seal file that is lost again during the repair', SHORT, loseSealTwice],
+])('a member notices the loss of its very last commit, with a power cut and %s', (_, message, damage) =>
+  run(async (cluster, roles) => {
+    const answered = await loseLastCommit(cluster, roles, message, damage);
     expect(cluster.leader).toBeUndefined();
     await expectCount(cluster, answered);
   }),
 );
+
+it('a member restores a short last commit from its seal file, and needs no repair', () =>
+  run(async (cluster, roles) => {
+    const answered = await loseLastCommit(cluster, roles, SHORT, () => undefined);
+    await cluster.until(() => roles[2].service.count === answered);
+    expect(hasReported(roles[1], 'needs a repair')).toBe(false);
+    await expectCount(cluster, answered);
+  }));
 
 it('a member with an empty disk founds no new cluster with one that has only seen the first election', () =>
   run(

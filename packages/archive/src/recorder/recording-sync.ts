@@ -3,14 +3,14 @@
  * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers
  * all that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits
  * for the interval, a request or the end of the recording. A protected recording then syncs its confirmation, while
- * the next data is synced already.
+ * the next data is synced already. A short group is confirmed with a copy of it, and both syncs run at the same time.
  *
  * ```
  *   durablePosition        syncedPosition          syncEnd              writtenPosition
  *   |--- being confirmed --->|---- being synced ---->|---- next time ---->|
  * ```
  */
-import { type FileSync, startFileSync } from '@aeron/core/internal';
+import type { FileSync, OpenFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import { sealFilePath } from '../storage/seal-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
@@ -48,6 +48,8 @@ export class RecordingSync {
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
   #syncs: readonly FileSync[] | undefined;
   #syncEnd = 0;
+  /** Whether `#syncs` includes that of the confirmation. */
+  #isConfirming = false;
   /** The directory entries of all segments before this position are on the disk. */
   #namedEnd = 0;
 
@@ -170,14 +172,34 @@ export class RecordingSync {
     const { recordingId, segmentFileLength } = this.recording;
     const basePosition = segmentBasePosition(this.recording, this.#syncedPosition);
     this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
-    let sync: FileSync;
+    let segment: OpenFile;
     try {
-      sync = startFileSync(store.files, store.pathOf(recordingId, basePosition), this.#syncLevel > 1);
+      segment = store.open(recordingId, basePosition, 'read-write');
     } catch (error) {
       return this.#skipMissingSegment(error);
     }
-    this.#syncs = this.#syncEnd > this.#namedEnd ? [sync, store.files.startDirectorySync(store.directory)] : [sync];
+    try {
+      const sync = segment.startSync(this.#syncLevel > 1);
+      const isNamed = this.#syncEnd <= this.#namedEnd;
+      const other = isNamed
+        ? this.#confirmAhead(segment, basePosition)
+        : store.files.startDirectorySync(store.directory);
+      this.#isConfirming = isNamed && other !== undefined;
+      this.#syncs = other === undefined ? [sync] : [sync, other];
+    } finally {
+      segment.close();
+    }
     return 1;
+  }
+
+  /** @returns undefined if the confirmation has to follow the sync of the segment. */
+  #confirmAhead(segment: OpenFile, basePosition: number): FileSync | undefined {
+    const from = this.#syncedPosition;
+    if (this.#syncLevel === 0 || this.#confirmationSync !== undefined || this.durablePosition < from) {
+      return undefined;
+    }
+    this.#confirmationEnd = this.#syncEnd; // before the write, which may fail halfway
+    return this.#confirmation?.startWithCopy(from, this.#syncEnd, segment, from - basePosition);
   }
 
   #skipMissingSegment(error: unknown): number {
@@ -197,6 +219,9 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
+      if (this.#isConfirming) {
+        this.durablePosition = position;
+      }
       this.#namedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
     }
   }

@@ -16,6 +16,7 @@ import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
+import { completeTail } from './complete-tail.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd, type IntactEnd } from './intact-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
@@ -173,6 +174,7 @@ class Recovery {
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
     const found = this.#services.sealFiles?.get(recordingId);
     const seal = { ...record, durablePosition };
+    completeTail(this.#store, descriptor, found);
     const { stopPosition, damage } = findSealedEnd(this.#store, seal, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:

@@ -3,19 +3,25 @@
  * The side file `<recordingId>.seal` of a protected recording. The reference ignores it.
  *
  * ```
- * 0                                  512
- * | confirmation twice, set in place   | record | record | …
+ * 0                    512                                7680
+ * | confirmation twice | two slots for a copy of the tail | record | record | …
  * ```
  *
- * The recorder writes the confirmation, and the catalog appends the records. Each is one line with a checksum and
- * JSON. The last intact record counts.
+ * The recorder writes confirmation and slots in place, and the catalog appends the records. Confirmations and records
+ * are lines with a checksum and JSON. The last intact record counts.
  */
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/epoch-spans.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
+import { type CopyLabel, readCopy, SECTOR_LENGTH, SLOTS_END } from './tail-copy.ts';
 
-export const SEAL_RECORDS_OFFSET = 512;
+export const SEAL_RECORDS_OFFSET = SLOTS_END;
+
+/** Each commit checks a confirmation, and a new AtomicBuffer costs more than its checksum. */
+const shortText = Buffer.alloc(128);
+const shortBuffer = new AtomicBuffer(shortText);
+const encoder = new TextEncoder();
 
 /** How far the recorder has synced an active recording. It is on the disk before anybody is told. */
 export interface Confirmation {
@@ -23,6 +29,19 @@ export interface Confirmation {
   readonly epoch: number;
   /** See `bootTag`. */
   readonly boot: number;
+}
+
+interface StoredConfirmation extends Confirmation {
+  /** Set if the frames from `position` on were synced at the same time as this note. */
+  readonly copy?: Pick<CopyLabel, 'slot' | 'to'>;
+}
+
+/** Frames that count as confirmed, although their segment may not have been synced. */
+export interface CopiedTail {
+  readonly from: number;
+  readonly to: number;
+  /** Undefined if the copy is damaged. */
+  readonly frames: Uint8Array | undefined;
 }
 
 /** Confirmed data that is not intact any more. */
@@ -47,6 +66,8 @@ export interface SealRecord {
 /** Parts that are missing or damaged are undefined. */
 export interface SealContent {
   readonly confirmation: Confirmation | undefined;
+  /** It ends at the position of the confirmation. */
+  readonly tail: CopiedTail | undefined;
   /** Whether there was a confirmation that can't be read. */
   readonly isConfirmationLost: boolean;
   readonly record: SealRecord | undefined;
@@ -69,28 +90,39 @@ export function listSealFiles(files: Files, directory: string): number[] {
 }
 
 /** The line begins with a line break too, which separates it from a torn one. */
-export function encodeSealLine(value: Confirmation | SealRecord): Uint8Array {
-  const json = JSON.stringify(value, (_key, each) => (typeof each === 'bigint' ? { bigint: String(each) } : each));
-  return Buffer.from(`\n${checkOf(json)} ${json}\n`);
+export function encodeSealLine(record: SealRecord): Uint8Array {
+  const json = JSON.stringify(record, (_key, each) => (typeof each === 'bigint' ? { bigint: String(each) } : each));
+  return Buffer.from(lineOf(json));
 }
 
-/** Twice, so that a flipped bit does not lose it. */
-export function encodeConfirmation(confirmation: Confirmation): Uint8Array {
-  const line = encodeSealLine(confirmation);
-  return Buffer.concat([line, line]);
+/** Fills the first sector of `head`. The line is there twice, so that a flipped bit does not lose it. */
+export function putConfirmation(head: Uint8Array, confirmation: StoredConfirmation): void {
+  const line = lineOf(JSON.stringify(confirmation));
+  head.fill(0, encoder.encodeInto(line + line, head).written, SECTOR_LENGTH);
 }
 
 export function readSealFile(files: Files, directory: string, recordingId: number): SealContent {
   const path = sealFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
   const record = lastIntactLine<SealRecord>(content.subarray(SEAL_RECORDS_OFFSET));
-  const head = content.subarray(0, SEAL_RECORDS_OFFSET);
-  const confirmation = lastIntactLine<Confirmation>(head);
+  const head = content.subarray(0, SECTOR_LENGTH);
+  const stored = lastIntactLine<StoredConfirmation>(head);
+  const tail = stored && tailOf(content, stored);
   return {
-    confirmation,
-    isConfirmationLost: confirmation === undefined && head.some((byte) => byte !== 0),
+    confirmation: stored && { position: tail?.to ?? stored.position, epoch: stored.epoch, boot: stored.boot },
+    tail,
+    isConfirmationLost: stored === undefined && head.some((byte) => byte !== 0),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
+}
+
+/** A damaged copy may have been whole, so its frames may have been confirmed. */
+function tailOf(content: Uint8Array, { position: from, epoch, copy }: StoredConfirmation): CopiedTail | undefined {
+  if (copy === undefined) {
+    return undefined;
+  }
+  const frames = readCopy(content, { ...copy, epoch, from });
+  return frames === 'torn' ? undefined : { from, to: copy.to, frames: frames === 'damaged' ? undefined : frames };
 }
 
 function lastIntactLine<Value>(bytes: Buffer): Value | undefined {
@@ -103,7 +135,15 @@ function lastIntactLine<Value>(bytes: Buffer): Value | undefined {
   return undefined;
 }
 
+function lineOf(json: string): string {
+  return `\n${checkOf(json)} ${json}\n`;
+}
+
 function checkOf(json: string): number {
-  const bytes = new AtomicBuffer(Buffer.from(json));
-  return crc32c(bytes, 0, bytes.capacity) >>> 0;
+  const length = Buffer.byteLength(json);
+  if (length > shortText.length) {
+    return crc32c(new AtomicBuffer(Buffer.from(json)), 0, length) >>> 0;
+  }
+  shortText.write(json);
+  return crc32c(shortBuffer, 0, length) >>> 0;
 }

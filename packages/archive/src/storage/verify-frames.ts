@@ -7,9 +7,8 @@ import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import type { FrameFacts } from './frame-cursor.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { SegmentStore } from './segment-store.ts';
+import { SECTOR_LENGTH } from './tail-copy.ts';
 
-/** A disk writes this many bytes wholly or not at all. */
-const SECTOR_LENGTH = 512;
 /** The longest frame, with the rest of its last sector. */
 const FRAME_ROOM = 64 * 1024 + SECTOR_LENGTH;
 const buffer = AtomicBuffer.allocate(4 * FRAME_ROOM);

@@ -82,6 +82,99 @@ describe('group commit', () => {
   });
 });
 
+describe('a short commit', () => {
+  const LONG = 'x'.repeat(1000);
+  const withSectors = (older: Uint8Array, newer: Uint8Array, isNew: (sector: number) => boolean): Uint8Array =>
+    newer.map((byte, index) => (isNew(index >> 9) ? byte : (older[index] ?? 0)));
+
+  /** Commits a text, and then one that takes three sectors. @returns the files before each commit, and after both. */
+  async function commitTwice() {
+    await open({ segmentFileLength: '64k' });
+    const publication = await record();
+    const states = [member.copyFiles()];
+    for (const text of ['before', LONG]) {
+      await stage.settle(member.client.awaitRecorded(0, publication.offer(text)));
+      states.push(member.copyFiles());
+    }
+    return (name: string) => states.map((files) => files.get(name)) as [Uint8Array, Uint8Array, Uint8Array];
+  }
+
+  it('waits for one sync, and a long one for two', async () => {
+    await open();
+    const publication = await record();
+    stage.host.disk.faults.syncMs = 100;
+    const commit = (text: string) => stage.settle(member.client.awaitRecorded(0, publication.offer(text)), 150);
+    await commit(LONG);
+    await expect(commit(LONG.repeat(4))).rejects.toThrow();
+  });
+
+  it.each(['.rec', '.seal'])('is not confirmed if the sync of %s fails', async (pathIncludes) => {
+    await open();
+    const publication = await record();
+    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes }, 'EIO');
+    await expect(stage.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow();
+    await member.restart('lost');
+    expect([await member.run(listDamage), await member.read(0)]).toEqual([[], TEXTS]);
+  });
+
+  // The first sector of the seal file has the confirmation. The copy is in the sectors 1 to 3, or 8 to 10.
+  it.each<[string, (sector: number) => boolean, (sector: number) => boolean, boolean]>([
+    ['only the seal file', () => true, () => false, true],
+    ['the seal file and a part of the segment', () => true, (sector) => sector !== 1, true],
+    ['only the segment', () => false, () => true, true],
+    ['only the confirmation', (sector) => sector === 0, () => false, false],
+    ['only the copy', (sector) => sector > 0, () => false, false],
+    ['parts of both', (sector) => sector % 7 !== 2, (sector) => sector !== 1, false],
+  ])('is no damage if %s got to the disk', async (_, isSealNew, isSegmentNew, isKept) => {
+    const statesOf = await commitTwice();
+    const [[, olderSeal, seal], [, olderSegment, segment]] = [statesOf('0.seal'), statesOf('0-0.rec')];
+    await member.restart('lost', () => {
+      member.plant('0.seal', withSectors(olderSeal, seal, isSealNew));
+      member.plant('0-0.rec', withSectors(olderSegment, segment, isSegmentNew));
+    });
+    await member.restart('lost');
+    expect(await member.run(listDamage)).toEqual([]);
+    expect(await member.read(0)).toEqual([...TEXTS, 'before', ...(isKept ? [LONG] : [])]);
+  });
+
+  it('that the segment has lost is restored while the next copy is torn', async () => {
+    const statesOf = await commitTwice();
+    const [, olderSeal, seal] = statesOf('0.seal');
+    await member.restart('lost', () => {
+      member.plant(
+        '0.seal',
+        withSectors(olderSeal, seal, (sector) => sector > 0),
+      );
+      member.plant('0-0.rec', statesOf('0-0.rec')[0]);
+    });
+    expect(await member.read(0)).toEqual([...TEXTS, 'before']);
+  });
+
+  it.each<[string, (seal: Uint8Array) => Uint8Array]>([
+    ['a flipped bit', (seal) => seal.map((byte, index) => (index % (7 * 512) === 1100 ? byte ^ 1 : byte))],
+    ['zeros', (seal) => seal.slice().fill(0, 512, 15 * 512)],
+  ])('that the segment has lost is damage if its copy has %s', async (_, damage) => {
+    const statesOf = await commitTwice();
+    await member.restart('lost', () => {
+      member.plant('0.seal', damage(statesOf('0.seal')[2]));
+      member.plant('0-0.rec', statesOf('0-0.rec')[1]);
+    });
+    expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END + FRAME_LENGTH }]);
+  });
+
+  it('whose archive is killed during its syncs is synced by the next start', async () => {
+    await open();
+    const publication = await record();
+    stage.host.disk.faults.syncMs = 200;
+    publication.offer('last');
+    await stage.advance(20);
+    stage.host.disk.faults.syncMs = 1;
+    await member.restart('kill');
+    await member.restart('lost');
+    expect([await member.run(listDamage), await member.read(0)]).toEqual([[], [...TEXTS, 'last']]);
+  });
+});
+
 describe('awaitDurable of a recording without protection', () => {
   it.each(['restart', 'extension'])('keeps its word after a failed sync and the next %s', async (next) => {
     await open({}, false);
