@@ -2,7 +2,7 @@
 // A plugin of TypeDoc. It names each entry as users import it: `cluster/src/typed` becomes `@aeron/cluster/typed`.
 import { Converter } from 'typedoc';
 
-export function load({ converter }) {
+export function nameEntries({ converter }) {
   converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
     for (const entry of project.children) {
       entry.name = `@aeron/${entry.name.replace('/src', '')}`;

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OptionDefaults } from 'typedoc';
 import { readPackages } from '../bootstrap/packages.cjs';
+import { nameEntries } from './entry-names.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
@@ -24,7 +25,7 @@ export default {
   tsconfig: join(root, 'tsconfig.json'),
   skipErrorChecking: true, // `npm run check` checks the types
   readme: 'none',
-  plugin: [join(root, 'tools', 'docs', 'entry-names.mjs')],
+  plugin: [nameEntries],
   out: join(root, 'docs', 'api'),
   excludePrivate: true,
   excludeProtected: true,

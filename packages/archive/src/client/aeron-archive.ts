@@ -98,7 +98,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#session.state;
   }
 
-  /** The session, for {@link ReplayMerge} and for duty cycles that poll it themselves. */
+  /** The session, for `ReplayMerge` and for duty cycles that poll it themselves. */
   get session(): ArchiveSession {
     return this.#session;
   }

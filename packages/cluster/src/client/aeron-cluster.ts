@@ -58,7 +58,7 @@ const SEND_ATTEMPTS = 3;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
- * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use {@link ClusterClient}, which does both.
+ * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does both.
  *
  * @source aeron-cluster/AeronCluster
  */

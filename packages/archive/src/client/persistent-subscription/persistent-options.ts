@@ -11,7 +11,7 @@ export interface PersistentSubscriptionOptions {
   /** How to reach the archive, and the Aeron client to use. */
   readonly archive: ArchiveClientOptions;
   readonly recordingId: number;
-  /** {@link FROM_START}, {@link FROM_LIVE} (the default), or the position behind the last message that was read. */
+  /** `FROM_START`, `FROM_LIVE` (the default), or the position behind the last message that was read. */
   readonly startPosition?: number | undefined;
   readonly liveChannel: string;
   readonly liveStreamId: number;
