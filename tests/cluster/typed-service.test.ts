@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `serve` and `connect` in real processes. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, defineService, serve } from '@aeron/cluster/typed';
+import { connect, defineService, type KeyFileOptions, serve } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
@@ -11,6 +12,7 @@ import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
 const LIMIT_MS = 300_000;
+const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 
 jest.setTimeout(LIMIT_MS);
 
@@ -23,8 +25,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function start(peers: readonly string[], id: number, step = 1): Child {
-  const directory = join(folder, `${peers.length}-${id}`);
+function start(peers: readonly string[], id: number, step = 1, keys: KeyFileOptions = {}): Child {
+  const directory = join(folder, `${peers[id]}`.replace(':', '-'));
   const properties = {
     'aeron.dir': join(directory, 'driver'),
     // Longer than any pause of a busy machine.
@@ -37,7 +39,7 @@ function start(peers: readonly string[], id: number, step = 1): Child {
     'aeron.archive.segment.file.length': '1m',
     'aeron.archive.low.storage.space.threshold': '1m',
   };
-  const options = JSON.stringify({ self: peers[id], peers, directory, properties, step });
+  const options = JSON.stringify({ self: peers[id], peers, directory, properties, step, ...keys });
   const child = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
   children.push(child);
   return child;
@@ -84,10 +86,28 @@ it('a single member that was killed ends its process rather than replay with a c
   expect(await start(peers, 0, 2).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
+it('a member with keys serves clients with a trusted key, and no others', async () => {
+  const securityPeersFile = join(folder, 'peers.txt');
+  const keysOf = (name: string, ...flags: string[]) => {
+    const securityKeyFile = join(folder, `${name}.key`);
+    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, ...flags]);
+    return { securityKeyFile, securityPeersFile };
+  };
+  const [memberKeys, clientKeys] = [keysOf('member'), keysOf('shop', '--client')];
+  const peers = [await freeAddress()];
+  const member = start(peers, 0, 1, memberKeys);
+  await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
+  await expect(connect(counter, { peers, connectTimeoutMs: 2000 })).rejects.toThrow();
+  expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
+  await expect(connect(counter, { peers, aeronDirectoryName: folder, ...clientKeys })).rejects.toThrow('runs already');
+  await member.kill();
+});
+
 it.each([
   [{ self: 'a:9000', peers: ['b:9000'] }, 'also this one'],
   [{ self: 'a:9000', peers: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
   [{ self: 'a' }, 'address=a'],
+  [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],
 ])('serve refuses %j', async (options, problem) => {
   await expect(serve(counter, { ...options, directory: folder })).rejects.toThrow(problem);
 });

@@ -5,7 +5,7 @@
  *
  * @packageDocumentation
  */
-export { type ConnectOptions, connect } from './launcher/connect.ts';
+export { type ConnectOptions, connect, type KeyFileOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
 export type { EventOptions } from './typed/client/event-reader.ts';

@@ -18,13 +18,22 @@ import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 /** Fits the messages of terms from 1 MiB on. */
 const EVENT_BATCH_LENGTH = 64 * 1024;
 
+/** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
+export interface KeyFileOptions {
+  /** The private key of this process. */
+  readonly securityKeyFile?: string | undefined;
+  /** The public keys that this process trusts. */
+  readonly securityPeersFile?: string | undefined;
+}
+
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
-export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> & {
-  /** The addresses of all members, as given to `serve`; default `['localhost:9000']`. */
-  readonly peers?: readonly string[] | undefined;
-  /** How long to keep trying while the cluster starts or elects a leader; default 30 s. */
-  readonly connectTimeoutMs?: number | undefined;
-};
+export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
+  KeyFileOptions & {
+    /** The addresses of all members, as given to `serve`; default `['localhost:9000']`. */
+    readonly peers?: readonly string[] | undefined;
+    /** How long to keep trying while the cluster starts or elects a leader; default 30 s. */
+    readonly connectTimeoutMs?: number | undefined;
+  };
 
 /**
  * Connects to a typed service. It launches a media driver of its own, unless `aeron` or `aeronDirectoryName` is given.
@@ -37,21 +46,28 @@ export async function connect<S extends Shape>(
   service: Definition<S>,
   options: ConnectOptions = {},
 ): Promise<ServiceClient<S>> {
-  const { peers = [DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...given } = options;
+  const { peers = [DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...rest } = options;
+  const { securityKeyFile, securityPeersFile, ...given } = rest;
   const ingressEndpoints = given.ingressEndpoints ?? formatIngressEndpoints(membersOf(peers));
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
   const egressChannel = given.egressChannel ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
   const { aeron, aeronDirectoryName, properties, errorHandler } = given;
-  const driver =
-    aeron === undefined && aeronDirectoryName === undefined
-      ? await MediaDriver.launch({
-          // Not the directory that AERON_DIR names: another driver may use that.
-          aeronDirectoryName: randomAeronDirectory(nodePlatform().host),
-          dirDeleteOnShutdown: true,
-          ...(properties && { properties }),
-          ...(errorHandler && { errorHandler }),
-        })
-      : undefined;
+  const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
+  if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
+    const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
+    throw new ConfigurationError(`this client uses a media driver that runs already. Give the keys to that: ${files}`);
+  }
+  const driver = needsDriver
+    ? await MediaDriver.launch({
+        // Not the directory that AERON_DIR names: another driver may use that.
+        aeronDirectoryName: randomAeronDirectory(nodePlatform().host),
+        dirDeleteOnShutdown: true,
+        ...(securityKeyFile !== undefined && { securityKeyFile }),
+        ...(securityPeersFile !== undefined && { securityPeersFile }),
+        ...(properties && { properties }),
+        ...(errorHandler && { errorHandler }),
+      })
+    : undefined;
   const clientOptions = {
     ...given,
     ingressEndpoints,

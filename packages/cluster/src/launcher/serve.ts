@@ -17,7 +17,7 @@ import type { Shape } from '../typed/definition/shape.ts';
 import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import type { Definition } from '../typed/service-definition.ts';
-import { type ConnectOptions, connect } from './connect.ts';
+import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { answerProbes } from './health/answer-probes.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
@@ -38,7 +38,7 @@ const DEFAULTS = {
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
 /** The options of {@link serve}. */
-export interface ServeOptions extends MemberCredentials {
+export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   /** Holds log and snapshots, in the folders `cluster` and `archive`. Each member needs its own. */
   readonly directory: string;
   /** `host:port` of this member; default `localhost:9000`. It uses the five UDP ports above that port. */
@@ -52,6 +52,18 @@ export interface ServeOptions extends MemberCredentials {
   /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
   readonly errorHandler?: ErrorHandler | undefined;
 }
+
+const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
+  directory: true,
+  self: true,
+  peers: true,
+  properties: true,
+  health: true,
+  errorHandler: true,
+  credentialsSupplier: true,
+  securityKeyFile: true,
+  securityPeersFile: true,
+};
 
 /** A member that this process runs. */
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
@@ -73,6 +85,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  * @throws ConfigurationError; AeronError ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
+  refuseUnknownOptions(options);
   const { self = DEFAULT_ADDRESS, peers = [self], credentialsSupplier } = options;
   const { errorHandler = (error) => console.error(consoleText(error)) } = options;
   const sources = sourcesOf(options, self, peers);
@@ -107,7 +120,17 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   };
 }
 
-function sourcesOf({ directory, properties }: ServeOptions, self: string, peers: readonly string[]): NodeSources {
+/** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */
+function refuseUnknownOptions(options: ServeOptions): void {
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
+  if (unknown !== undefined) {
+    const known = Object.keys(OPTION_NAMES).join(', ');
+    throw new ConfigurationError(`serve has no such option: option=${unknown}. It has ${known}`);
+  }
+}
+
+function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]): NodeSources {
+  const { directory, properties, securityKeyFile, securityPeersFile } = options;
   const members = membersOf(peers);
   if (!peers.includes(self)) {
     throw new ConfigurationError(`peers must list all members, also this one: self=${self} peers=${peers.join()}`);
@@ -120,7 +143,11 @@ function sourcesOf({ directory, properties }: ServeOptions, self: string, peers:
   // The same after a crash, so that the next start replaces the shared memory that was left.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
   return {
-    environment: Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
+    environment: {
+      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
+      ...(securityKeyFile !== undefined && { AERON_SECURITY_KEY_FILE: securityKeyFile }),
+      ...(securityPeersFile !== undefined && { AERON_SECURITY_PEERS_FILE: securityPeersFile }),
+    },
     properties: {
       ...DEFAULTS,
       'aeron.dir': `${defaultAeronDirectory(host)}-member-${suffix}`,
