@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
+import { MemoryPool } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../../attacker.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
@@ -11,6 +12,9 @@ import { createTally } from '../tally-service.ts';
 import { giveKeys } from './keys.ts';
 import { choosePlan, type Plan } from './plan.ts';
 import { Script } from './script.ts';
+
+/** A process runs one seed at a time. */
+const memory = new MemoryPool();
 
 export class SwarmRun implements SimulatedRun {
   world = { nowNs: 0 };
@@ -39,9 +43,11 @@ export class SwarmRun implements SimulatedRun {
       prepare: this.#isSecure ? giveKeys : undefined,
       service,
       log,
+      memory,
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
+    memory.reclaim();
     let script!: Script;
     let attacker: Attacker | undefined;
     const { virtualMs, entryCount } = await simulate(options, (cluster) => {

@@ -63,7 +63,7 @@ export async function simulate(
 ): Promise<SimulationReport> {
   validate(options);
   const { seed = 1, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options;
-  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log);
+  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log, options.memory);
   const cluster = new SimulatedCluster(timeline, options);
   const report = (): SimulationReport => ({
     seed,

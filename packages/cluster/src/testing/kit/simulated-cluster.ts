@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a script of a simulation works with: nodes, network, clients and time. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
+import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
@@ -42,6 +42,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly prepare?: ((cluster: SimulatedCluster) => void) | undefined;
   /** Receives each line of the trace when it is written. */
   readonly log?: (line: string) => void;
+  /** @internal Lets a series of simulations use the same memory. */
+  readonly memory?: MemoryPool;
 }
 
 const CLIENT_HOST = 'clients';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
 import { NS_PER_MS } from '@aeron/core/internal';
-import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { type MemoryPool, type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
 import type { Duty } from './duty.ts';
 
 /** While nobody has work, steps grow up to this length. */
@@ -29,8 +29,8 @@ export class Timeline {
   readonly #busyStepMs: number;
   #stepMs = 1;
 
-  constructor(seed: number, busyStepMs: number, log: ((line: string) => void) | undefined) {
-    this.world = new SimulatedWorld(seed);
+  constructor(seed: number, busyStepMs: number, log: ((line: string) => void) | undefined, memory?: MemoryPool) {
+    this.world = new SimulatedWorld(seed, { memory });
     this.#random = this.world.random.fork();
     this.#log = log;
     this.#busyStepMs = busyStepMs;

@@ -3,6 +3,7 @@
  * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced and names
  * whose directory was synced are still there; the rest may be lost.
  */
+import type { MemoryPool } from './memory.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { FileMode } from '../ports.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
@@ -34,12 +35,12 @@ export class SimulatedDisk {
   readonly #random: SeededRandom;
   readonly #epochMs: () => number;
 
-  constructor(random: SeededRandom, epochMs: () => number, volumes: readonly VolumeOptions[] = DEFAULT_VOLUMES) {
+  constructor(random: SeededRandom, epochMs: () => number, volumes: readonly VolumeOptions[] = DEFAULT_VOLUMES, memory?: MemoryPool) {
     this.#random = random;
     this.#epochMs = epochMs;
     this.faults = new DiskFaults(random);
     // Longest root first: the first match for a path is then its volume.
-    this.volumes = volumes.map((each) => new Volume(each)).sort((a, b) => b.root.length - a.root.length);
+    this.volumes = volumes.map((each) => new Volume(each, memory)).sort((a, b) => b.root.length - a.root.length);
     for (const path of [...DIRECTORIES, ...volumes.map(({ root }) => root)]) {
       this.#nodes.set(path, 'directory');
     }

@@ -3,6 +3,7 @@
  * The bytes of a simulated file, in consecutive pieces. A mapped piece is pinned: it keeps its ArrayBuffer, so that all mappings, reads and writes of the same bytes use the
  * same memory. The zeros behind the last piece take no memory: most of a segment file is never written.
  */
+import type { MemoryPool } from './memory.ts';
 
 interface Piece {
   readonly start: number;
@@ -41,6 +42,16 @@ export class FileContent {
     return Math.max(0, end - position);
   }
 
+  /** @returns the bytes without a copy; undefined unless one piece has them all. */
+  view(position: number, length: number): Uint8Array | undefined {
+    for (const { start, bytes } of this.#pieces) {
+      if (position >= start && position + length <= Math.min(start + bytes.length, this.#length)) {
+        return bytes.subarray(position - start, position - start + length);
+      }
+    }
+    return undefined;
+  }
+
   /** Extends the file if needed, with zeros. */
   write(position: number, source: Uint8Array): void {
     const end = position + source.length;
@@ -64,8 +75,11 @@ export class FileContent {
    *
    * @returns undefined if it crosses the border of a pinned piece, because ArrayBuffers can't overlap.
    */
-  pin(offset: number, length: number): PinnedRange | undefined {
+  pin(offset: number, length: number, memory?: MemoryPool): PinnedRange | undefined {
     const end = offset + length;
+    if (memory !== undefined && this.#pieces.length === 0) {
+      this.#pieces.push({ start: 0, bytes: memory.take(this.#length), pins: 0 });
+    }
     this.#reserve(this.#length);
     const parts = this.#pieces.filter((piece) => piece.start < end && piece.start + piece.bytes.length > offset);
     let piece = parts[0];

@@ -5,6 +5,7 @@
  */
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import { FileContent, type PinnedRange } from './file-content.ts';
+import { copyOf } from './memory.ts';
 import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;
@@ -21,6 +22,7 @@ interface Sector {
 }
 
 const HOLE: Sector = { bytes: EMPTY_SECTOR, isWritten: false };
+const ZEROS: Sector = { bytes: EMPTY_SECTOR, isWritten: true };
 
 /** Uses disk space while a name, an open file or a mapping refers to it. */
 export class Inode {
@@ -192,7 +194,7 @@ export class Inode {
         if (this.#droppedSectors.has(sector)) {
           continue;
         }
-        if (this.#writableRanges.size === 0 && isEqual(this.#readSector(sector), durable)) {
+        if (this.#writableRanges.size === 0 && this.#hasContent(sector, durable)) {
           this.#durableSectors.delete(sector);
         } else {
           this.#durableSectors.set(sector, durable);
@@ -252,7 +254,7 @@ export class Inode {
   }
 
   pin(offset: number, length: number, isWritable: boolean): PinnedRange | undefined {
-    const pinned = this.content.pin(offset, length);
+    const pinned = this.content.pin(offset, length, this.volume.memory);
     if (pinned === undefined) {
       return undefined;
     }
@@ -310,9 +312,23 @@ export class Inode {
     if (this.#writtenSectors[sector] !== 1) {
       return HOLE;
     }
-    this.content.read(sector * SECTOR_LENGTH, scratch.fill(0), 0, SECTOR_LENGTH);
-    const bytes = Buffer.compare(scratch, EMPTY_SECTOR) === 0 ? EMPTY_SECTOR : scratch.slice();
-    return { bytes, isWritten: true };
+    const bytes = this.#viewSector(sector);
+    return Buffer.compare(bytes, EMPTY_SECTOR) === 0 ? ZEROS : { bytes: copyOf(bytes, 0, SECTOR_LENGTH), isWritten: true };
+  }
+
+  #hasContent(sector: number, { bytes, isWritten }: Sector): boolean {
+    return this.#writtenSectors[sector] === 1
+      ? isWritten && Buffer.compare(this.#viewSector(sector), bytes) === 0
+      : !isWritten;
+  }
+
+  /** The result is valid until the next call. */
+  #viewSector(sector: number): Uint8Array {
+    const bytes = this.content.view(sector * SECTOR_LENGTH, SECTOR_LENGTH);
+    if (bytes === undefined) {
+      this.content.read(sector * SECTOR_LENGTH, scratch.fill(0), 0, SECTOR_LENGTH);
+    }
+    return bytes ?? scratch;
   }
 
   #markWritten(position: number, length: number): void {
@@ -343,8 +359,4 @@ export class Inode {
       this.allocate(0);
     }
   }
-}
-
-function isEqual(a: Sector, b: Sector): boolean {
-  return a.isWritten === b.isWritten && Buffer.compare(a.bytes, b.bytes) === 0;
 }

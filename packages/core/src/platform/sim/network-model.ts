@@ -64,7 +64,7 @@ const MULTICAST = /^(22[4-9]\.|23\d\.|ff)/i;
 
 /** Whether a numeric address is a multicast group. */
 export function isMulticast(address: string): boolean {
-  return MULTICAST.test(address);
+  return (address[0] === '2' || address[0] === 'f' || address[0] === 'F') && MULTICAST.test(address);
 }
 
 /** Whether a numeric address is a loopback address. */

@@ -239,8 +239,16 @@ export class SimulatedNetwork {
   }
 }
 
+/** Each datagram needs a key several times, and a new string would have to be hashed each time. */
+const linkKeys = new Map<string, Map<string, string>>();
+
 function linkKey(from: string, to: string): string {
-  return `${from} > ${to}`;
+  let key = linkKeys.get(from)?.get(to);
+  if (key === undefined) {
+    key = `${from} > ${to}`;
+    linkKeys.set(from, (linkKeys.get(from) ?? new Map<string, string>()).set(to, key));
+  }
+  return key;
 }
 
 /** Returns the address of `host` that has the same family as the target. */

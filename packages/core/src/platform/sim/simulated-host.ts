@@ -20,7 +20,6 @@ export interface SimulatedHostParts {
 export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
-  interfaces: readonly NetworkInterface[];
   /** Number of datagrams that its sockets have accepted. */
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
@@ -30,6 +29,8 @@ export class SimulatedHost {
   readonly #nowNs: () => number;
   readonly #clock: { skewMs: number };
   readonly #processes = new Map<number, SimulatedProcess>();
+  #interfaces: readonly NetworkInterface[] = [];
+  #addresses: readonly string[] = [];
   #nextPid = FIRST_PID;
   #bootCount = 1;
 
@@ -42,9 +43,18 @@ export class SimulatedHost {
     this.#clock = parts.clock;
   }
 
+  get interfaces(): readonly NetworkInterface[] {
+    return this.#interfaces;
+  }
+
+  set interfaces(interfaces: readonly NetworkInterface[]) {
+    this.#interfaces = interfaces;
+    this.#addresses = interfaces.filter(({ isLoopback }) => !isLoopback).map(({ address }) => address);
+  }
+
   /** Numeric addresses without loopback. */
   get addresses(): readonly string[] {
-    return this.interfaces.filter(({ isLoopback }) => !isLoopback).map(({ address }) => address);
+    return this.#addresses;
   }
 
   /** Increases with each power failure. */

@@ -2,9 +2,13 @@
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
 import type { DatagramHandler, DatagramOptions, DatagramSocket, SocketAddress } from '../ports.ts';
 import { sendEach } from '../send-each.ts';
+import { copyOf } from './memory.ts';
 import { isLoopback, isMulticast, isWildcard } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
+
+/** As with real sockets, the next datagram overwrites it. The driver keeps a wrapper for each buffer that it has seen. */
+const receiveBuffer = new Uint8Array(64 * 1024);
 
 interface Received {
   readonly content: Uint8Array;
@@ -98,7 +102,8 @@ export class SimulatedSocket implements DatagramSocket {
       const { content, sourceAddress, sourcePort } = this.#waiting.shift() as Received;
       this.#waitingLength -= content.length;
       bytesReceived += content.length;
-      handler(content, 0, content.length, sourceAddress, sourcePort, context);
+      receiveBuffer.set(content);
+      handler(receiveBuffer, 0, content.length, sourceAddress, sourcePort, context);
     }
     return bytesReceived;
   }
@@ -115,7 +120,7 @@ export class SimulatedSocket implements DatagramSocket {
     if (to === undefined) {
       throw new Error('a socket that is not connected needs a target address');
     }
-    return this.#network.send(this, source.slice(offset, offset + length), to) === length ? length : 0;
+    return this.#network.send(this, copyOf(source, offset, length), to) === length ? length : 0;
   }
 
   sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {

@@ -11,6 +11,7 @@ import type { NetworkInterface } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { SimulatedDisk, type UnsyncedFate } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
+import type { MemoryPool } from './memory.ts';
 import { SimulatedNetwork } from './network.ts';
 import { NonceLedger } from './simulated-cryptography.ts';
 import { SimulatedHost } from './simulated-host.ts';
@@ -31,6 +32,8 @@ export interface SimulatedWorldOptions {
   readonly socketBuffers?: BufferBounds;
   /** Virtual duration of one turn of an event loop. */
   readonly loopTurnNs?: number;
+  /** Provides the memory of mapped files. */
+  readonly memory?: MemoryPool | undefined;
 }
 
 /** Options of a host. */
@@ -56,10 +59,12 @@ export class SimulatedWorld {
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #threadFunctions = new Map<string, SimulatedThreadFunction>();
   readonly #startEpochMs: number;
+  readonly #memory: MemoryPool | undefined;
   #addressCount = 0;
 
   constructor(seed: number, options: SimulatedWorldOptions = {}) {
     this.seed = seed;
+    this.#memory = options.memory;
     this.random = new SeededRandom(seed);
     this.#portRandom = this.random.fork();
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
@@ -142,7 +147,7 @@ export class SimulatedWorld {
     const epochMs = (): number => this.#startEpochMs + clock.skewMs + Math.floor(this.#events.nowNs / NS_PER_MS);
     const host = new SimulatedHost({
       name,
-      disk: new SimulatedDisk(this.#portRandom.fork(), epochMs, options.volumes),
+      disk: new SimulatedDisk(this.#portRandom.fork(), epochMs, options.volumes, this.#memory),
       interfaces: interfacesOf(addresses),
       nowNs: () => this.#events.nowNs,
       epochMs,

@@ -9,12 +9,12 @@ const EPHEMERAL_PORT_MIN = 32768;
 
 /** Sockets by host and port. */
 export class SocketTable {
-  readonly #sockets = new Map<string, SimulatedSocket[]>();
+  readonly #sockets = new Map<SimulatedHost, Map<number, SimulatedSocket[]>>();
   readonly #nextPorts = new Map<SimulatedHost, number>();
 
   /** Number of bound sockets. */
   get count(): number {
-    return [...this.#sockets.values()].reduce((sum, bound) => sum + bound.length, 0);
+    return [...this.#sockets.values()].flatMap((ports) => [...ports.values()].flat()).length;
   }
 
   /** @returns the port; undefined if it is in use. Port 0 selects a free port. */
@@ -59,9 +59,7 @@ export class SocketTable {
       const { group, interfaceAddress = '' } = socket.options.multicast ?? {};
       return group?.address === datagram.targetAddress && reaches(host, datagram.sourceAddress, interfaceAddress);
     };
-    const isJoinedByHost = [...this.#sockets].some(
-      ([key, sockets]) => key.startsWith(`${host.name} `) && sockets.some(isJoined),
-    );
+    const isJoinedByHost = [...this.#portsOf(host).values()].some((sockets) => sockets.some(isJoined));
     return bound.filter((socket) => {
       const { address } = socket.options.bind;
       const takesGroup = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
@@ -70,12 +68,21 @@ export class SocketTable {
     });
   }
 
+  #portsOf(host: SimulatedHost): Map<number, SimulatedSocket[]> {
+    let ports = this.#sockets.get(host);
+    if (ports === undefined) {
+      ports = new Map();
+      this.#sockets.set(host, ports);
+    }
+    return ports;
+  }
+
   #at(host: SimulatedHost, port: number): SimulatedSocket[] {
-    const key = `${host.name} ${port}`;
-    let bound = this.#sockets.get(key);
+    const ports = this.#portsOf(host);
+    let bound = ports.get(port);
     if (bound === undefined) {
       bound = [];
-      this.#sockets.set(key, bound);
+      ports.set(port, bound);
     }
     return bound;
   }

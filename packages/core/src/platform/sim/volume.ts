@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A file system of a simulated host. */
+import type { MemoryPool } from './memory.ts';
 
 /** One file system. */
 export interface VolumeOptions {
@@ -19,8 +20,10 @@ export class Volume {
   capacity: number;
   /** Bytes. */
   used = 0;
+  readonly memory: MemoryPool | undefined;
 
-  constructor(options: VolumeOptions) {
+  constructor(options: VolumeOptions, memory?: MemoryPool) {
+    this.memory = memory;
     this.root = options.root;
     this.capacity = options.capacity;
     this.isVolatile = options.isVolatile;

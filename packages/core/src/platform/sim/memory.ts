@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Memory for simulated files and datagrams. Each new ArrayBuffer costs a call of the allocator, and large ones cause full collections. */
+
+const SLAB_LENGTH = 32 * 1024;
+/** V8 keeps shorter arrays in its heap, where they are cheap. */
+const MAX_HEAP_ARRAY_LENGTH = 64;
+/** Longer files stay mostly untouched, so clearing them would cost more than new pages. */
+const MAX_POOLED_LENGTH = 16 * 1024 * 1024;
+const MAX_POOL_LENGTH = 512 * 1024 * 1024;
+
+let slab = new ArrayBuffer(0);
+let slabOffset = 0;
+
+/** Copies bytes. Short copies share an ArrayBuffer. */
+export function copyOf(source: Uint8Array, offset: number, length: number): Uint8Array {
+  const copy = length <= MAX_HEAP_ARRAY_LENGTH || length > SLAB_LENGTH / 4 ? new Uint8Array(length) : fromSlab(length);
+  copy.set(source.subarray(offset, offset + length));
+  return copy;
+}
+
+function fromSlab(length: number): Uint8Array {
+  if (slabOffset + length > slab.byteLength) {
+    slab = new ArrayBuffer(SLAB_LENGTH);
+    slabOffset = 0;
+  }
+  const bytes = new Uint8Array(slab, slabOffset, length);
+  slabOffset += Math.ceil(length / 8) * 8;
+  return bytes;
+}
+
+/** Lets worlds that follow each other use the same memory for their mapped files. */
+export class MemoryPool {
+  /** By length. */
+  readonly #free = new Map<number, Uint8Array[]>();
+  readonly #taken: Uint8Array[] = [];
+  #length = 0;
+
+  /** @returns zeros in an ArrayBuffer of their own. */
+  take(length: number): Uint8Array {
+    let bytes = this.#free.get(length)?.pop()?.fill(0);
+    if (bytes === undefined) {
+      bytes = new Uint8Array(length);
+      if (length > MAX_POOLED_LENGTH || this.#length + length > MAX_POOL_LENGTH) {
+        return bytes;
+      }
+      this.#length += length;
+    }
+    this.#taken.push(bytes);
+    return bytes;
+  }
+
+  /** Takes all memory back. No world that has used the pool may run again. */
+  reclaim(): void {
+    if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
+      // It may be full of lengths that nobody needs any more.
+      this.#free.clear();
+      this.#length = this.#taken.reduce((sum, { length }) => sum + length, 0);
+    }
+    for (const bytes of this.#taken.splice(0)) {
+      const free = this.#free.get(bytes.length) ?? [];
+      free.push(bytes);
+      this.#free.set(bytes.length, free);
+    }
+  }
+}
