@@ -79,6 +79,21 @@ describe('status messages', () => {
     expect(publication.senderLimit).toBe(half + 64);
   });
 
+  it('of a receiver that a replay has taken far beyond the sender count up to the end of the published data', () => {
+    const { harness, peer, publication } = connected();
+    let end = 0;
+    while (end <= TERM_LENGTH + MTU_LENGTH) {
+      end = publication.publish(FULL_PAYLOAD);
+    }
+    harness.run(50 * MS);
+    expect(end - publication.senderPosition).toBeGreaterThan(TERM_LENGTH / 2);
+    peer.sendStatusMessage({ position: end + 32 });
+    peer.sendStatusMessage({ position: end });
+    harness.run(50 * MS);
+    expect(harness.system('STATUS_MESSAGES_REJECTED')).toBe(1);
+    expect(publication.senderPosition).toBe(end);
+  });
+
   it('with an implausible position add no destination; SETUP requests and reports for other streams do', () => {
     const harness = new SenderHarness();
     const peer = harness.peer(harness.open(multiDestinationChannel('dynamic')));

@@ -19,6 +19,7 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   isPublicationRevoked,
   type LogBuffers,
+  producerPosition,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import {
@@ -196,12 +197,18 @@ export class SenderPublication {
     return bytesSent;
   }
 
-  /** Whether the position of a status message is plausible: within half a term of the sender position. */
+  /**
+   * Whether the position of a status message is plausible: within half a term of the sender position, or in data that waits to be sent.
+   * A receiver gets there by the replay of a spy's recording. See ADR 130.
+   */
   isPositionPlausible(report: ReceiverReport): boolean {
     this.#position.getInto(this.#cell);
     const distance = report.position - this.#cell.value;
     const halfTerm = this.termLength >> 1;
-    return distance >= -halfTerm && distance <= halfTerm;
+    if (distance > halfTerm) {
+      return report.position <= producerPosition(this.#log.metadata, this.termLength, this.#initialTermId);
+    }
+    return distance >= -halfTerm;
   }
 
   /** Sets the position of a report. */
