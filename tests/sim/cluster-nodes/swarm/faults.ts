@@ -36,6 +36,7 @@ const ofKit = (name: FaultName): Fault => ({ begin: ({ cluster, node }) => clust
 export const FAULTS = {
   kill: { ...ofKit('kill'), isMasked: true },
   stop: { ...ofKit('stop'), isMasked: true },
+  'kill-all': { begin: ({ cluster }) => cluster.nodes.map((node) => node.kill()) },
   'step-down': {
     begin: ({ cluster, node }) => {
       const platform = cluster.world.platform((cluster.leader ?? node).host.name);
@@ -73,6 +74,13 @@ export const FAULTS = {
     },
   },
   isolate: { begin: ({ cluster, node }) => cluster.partition(node), isMasked: true },
+  bridge: {
+    begin: ({ cluster, node, random }) => {
+      const other = random.pick(cluster.nodes.length > 1 ? cluster.nodes.filter((each) => each !== node) : [node]);
+      cluster.cut(node, other);
+      cluster.cut(other, node);
+    },
+  },
   partition: ofKit('partition'),
   'one-way': ofKit('one-way'),
   loss: ofKit('loss'),

@@ -7,6 +7,7 @@ import { SeededRandom } from '@aeron/core/testing';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 
 export const SYNC_LEVEL = 'aeron.archive.file.sync.level';
+export const RETENTION = 'aeron.cluster.retention.snapshots';
 
 export interface Plan {
   readonly nodes: number;
@@ -24,8 +25,12 @@ export interface Plan {
   readonly messageLengths: readonly number[];
   /** Probability of a snapshot before a fault. */
   readonly snapshotRate: number;
+  /** Probability that a fault waits for a change of state, if one can be expected. */
+  readonly triggerRate: number;
   /** Time before the first fault. Some work in the background happens only once in a minute. */
   readonly uptimeMs: number;
+  /** Time before a round, if the cluster is healthy. In the first second after an election a member syncs and checks its files. */
+  readonly restMs: number;
   readonly roundCount: number;
   readonly faults: readonly FaultKind[];
   readonly properties: Readonly<Record<string, string | undefined>>;
@@ -41,36 +46,50 @@ const SHIPPED_LENGTHS = {
   'aeron.cluster.log.channel': undefined,
 };
 
-const LOADS = [
+/** The shortest that are possible. */
+const SHORTEST_LENGTHS = {
+  'aeron.ipc.term.buffer.length': '64k',
+  'aeron.archive.segment.file.length': '64k',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
+};
+
+const SHORT_LOADS = [
   { messagesPerStep: 1, messageLengths: [16] },
   { messagesPerStep: 1, messageLengths: [16, 16, 100, 1500] },
-  { messagesPerStep: 1, messageLengths: [16, 100, 7000] },
   { messagesPerStep: 4, messageLengths: [16, 500] },
+];
+/** These fill a segment within a few bursts. */
+const LONG_LOADS = [
+  { messagesPerStep: 1, messageLengths: [16, 100, 7000] },
   // More than the windows take: the clients meet back pressure.
   { messagesPerStep: 4, messageLengths: [7000] },
 ];
 
 export function choosePlan(seed: number): Plan {
   const random = new SeededRandom(-seed);
-  const nodes = random.pick([1, 3, 3, 3, 3, 3, 3, 5]);
+  const nodes = random.pick([1, 3, 3, 3, 3, 3, 3, 3, 3, 5]);
   const settings = random.chance(0.6) ? chooseSettings(random) : {};
   const faults = random.shuffle([...FAULT_KINDS]).slice(0, random.pick([2, 3, 4, 6, FAULT_KINDS.length]));
+  // Retention has work only if there are snapshots, and whole segments before them.
+  const isPurging = RETENTION in settings;
   return {
     nodes,
     serviceCount: random.pick([1, 1, 1, 1, 2]),
     clientCount: random.pick([1, 1, 2]),
-    stepMs: random.pick(nodes === 5 ? [4, 8] : [1, 2, 4, 4, 8, 8, 8, 8]),
+    stepMs: random.pick(nodes === 5 ? [4, 8] : [1, 2, 4, 4, 4, 8, 8, 8, 8, 8, 8, 8]),
     delayMs: random.pick([0.05, 0.05, 1, 3, 10, 25]),
     syncMs: random.pick([1, 1, 5, 20]),
-    ...random.pick(LOADS),
-    snapshotRate: random.pick([0, 0.3, 0.8]),
-    roundCount: random.nextBetween(2, 4),
+    ...random.pick(isPurging ? LONG_LOADS : [...SHORT_LOADS, ...SHORT_LOADS, ...LONG_LOADS]),
+    snapshotRate: isPurging ? 0.8 : random.pick([0, 0.3, 0.8]),
+    triggerRate: random.pick([0, 0.5, 0.9]),
+    roundCount: random.pick([1, 1, 1, 1, 1, 1, 2, 2, 2, 4]),
     // The sync level matters only if the power fails.
-    faults: SYNC_LEVEL in settings ? [...faults, 'blackout'] : faults,
+    faults: SYNC_LEVEL in settings ? [...faults, ...faults.map(() => 'blackout' as const)] : faults,
     uptimeMs: random.chance(0.05) ? random.nextBetween(50_000, 62_000) : 0,
-    calmStepMs: seed % 8 === 0 ? 1 : 40,
+    restMs: SYNC_LEVEL in settings || random.chance(0.3) ? 1100 : 0,
+    calmStepMs: seed % 16 === 0 ? 1 : 40,
     properties: {
-      ...(random.chance(0.03) && SHIPPED_LENGTHS),
+      ...(random.chance(0.03) ? SHIPPED_LENGTHS : random.chance(isPurging ? 0.8 : 0.3) && SHORTEST_LENGTHS),
       ...settings,
     },
   };
@@ -81,8 +100,8 @@ function chooseSettings(random: SeededRandom): Plan['properties'] {
     ...(random.chance(0.3) && { [SYNC_LEVEL]: random.pick(['0', '0', '0', '2']) }),
     ...(random.chance(0.3) && { 'aeron.cluster.timer.service.supplier': random.pick(['wheel', 'heap']) }),
     ...(random.chance(0.2) && { 'aeron.cluster.snapshot.log.length': '256k' }),
-    ...(random.chance(0.6) && {
-      'aeron.cluster.retention.snapshots': random.pick(['1', '2']),
+    ...(random.chance(0.5) && {
+      [RETENTION]: random.pick(['1', '1', '2']),
       'aeron.cluster.retention.interval': '200ms',
     }),
     ...(random.chance(0.3) && {

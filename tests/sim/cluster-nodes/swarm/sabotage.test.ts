@@ -5,7 +5,7 @@
  */
 import { FOLLOWER_CATCHUP } from '@aeron/cluster/consensus/election/follower-states';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
-import { choosePlan, type Plan, SYNC_LEVEL } from './plan.ts';
+import { choosePlan, type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
 import { SwarmRun } from './swarm-run.ts';
 
 const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
@@ -38,8 +38,8 @@ function endSabotage(): void {
 
 afterEach(endSabotage);
 
-function run(seed: number, choices: Partial<Plan>): Promise<unknown> {
-  return new SwarmRun(seed, { ...choosePlan(seed), ...(!IS_UNGUIDED && { ...CHEAP, ...choices }) }).run();
+function prepare(seed: number, choices: Partial<Plan>): SwarmRun {
+  return new SwarmRun(seed, { ...choosePlan(seed), ...(!IS_UNGUIDED && { ...CHEAP, ...choices }) });
 }
 
 /**
@@ -56,8 +56,10 @@ async function expectFinding(
   while (seed < MAX_SEED && !finding.test(failures)) {
     seed++;
     if (!IS_UNGUIDED || isAffected(choosePlan(seed))) {
-      await run(seed, choices).catch((error) => {
-        failures += `seed=${seed}: ${error.message}\n`;
+      const run = prepare(seed, choices);
+      await run.run().catch((error) => {
+        // If a run only times out, its trace has the reason.
+        failures += `seed=${seed}: ${error.message} ${run.trace.find((line) => finding.test(line)) ?? ''}\n`;
       });
     }
   }
@@ -92,22 +94,23 @@ describe('at sync level 0', () => {
     snapshotRate: 1,
     roundCount: 1,
     delayMs: 1,
-    uptimeMs: 1500, // a member syncs its log within a second of its election
+    restMs: 1100,
   };
 
   it('notices the snapshot of a lost log', async () => {
     const choices = { ...blackout, messagesPerStep: 1, messageLengths: [16], properties: { [SYNC_LEVEL]: '0' } };
     skipsLogSync = true;
     jest.spyOn(RecordingLog.prototype, 'invalidate').mockReturnValue();
-    const seed = await expectFinding(choices, /members have diverged/, isUnsynced);
+    // The member loads it only if a frame of the new log happens to begin at its position.
+    const seed = await expectFinding(choices, /members have diverged|no frame begins here/, isUnsynced);
     endSabotage();
-    await run(seed, choices);
+    await prepare(seed, choices).run();
   });
 
   it('notices retention that deletes the last durable state', async () => {
     const properties = {
       [SYNC_LEVEL]: '0',
-      'aeron.cluster.retention.snapshots': '1',
+      [RETENTION]: '1',
       'aeron.cluster.retention.interval': '200ms',
       'aeron.cluster.log.channel': 'aeron:udp?term-length=64k',
       'aeron.archive.segment.file.length': '64k',
@@ -117,9 +120,9 @@ describe('at sync level 0', () => {
     const seed = await expectFinding(
       choices,
       /has no intact set of snapshots/,
-      (plan) => isUnsynced(plan) && 'aeron.cluster.retention.snapshots' in plan.properties,
+      (plan) => isUnsynced(plan) && RETENTION in plan.properties,
     );
     endSabotage();
-    await run(seed, choices);
+    await prepare(seed, choices).run();
   });
 });

@@ -4,8 +4,9 @@ import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { createTally } from '../tally-service.ts';
 import { FAULTS, type Fault, type FaultKind, skewed } from './faults.ts';
 import { Load } from './load.ts';
-import { type Plan, SYNC_LEVEL } from './plan.ts';
+import { type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
 import { Supervisor } from './supervisor.ts';
+import { awaitTrigger, type Trigger } from './triggers.ts';
 import { Vandal } from './vandal.ts';
 
 type TallyCluster = SimulatedCluster<ReturnType<typeof createTally>>;
@@ -81,15 +82,12 @@ export class Script {
   async #runRound(isHealthy: boolean): Promise<void> {
     const cluster = this.#cluster;
     const { random, nodes } = cluster;
+    await cluster.advance(isHealthy ? this.#plan.restMs : 0);
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
     const faultCount = random.nextBetween(1, 3);
     for (let i = 0; i < faultCount; i++) {
-      if (random.chance(this.#plan.snapshotRate) && cluster.requestSnapshot()) {
-        this.#count('snapshot');
-        await cluster.advance(random.nextInt(random.pick([100 * this.#plan.stepMs, 1500])));
-      }
-      await cluster.advance(random.nextInt(this.load.burst()));
+      await this.#awaitMoment();
       const kind = random.pick(this.#plan.faults);
       const fault: Fault = FAULTS[kind];
       await this.#begin(kind, (random.chance(0.3) ? cluster.leader : undefined) ?? random.pick(nodes));
@@ -107,6 +105,33 @@ export class Script {
       await cluster.advance(skewed(random, 3000));
     }
     await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));
+  }
+
+  /** Waits for the time of the next fault: a random one, or one just after a change that can be expected now. */
+  async #awaitMoment(): Promise<void> {
+    const cluster = this.#cluster;
+    const { random, nodes } = cluster;
+    const { snapshotRate, triggerRate, stepMs, properties } = this.#plan;
+    const isSnapshot = random.chance(snapshotRate) && cluster.requestSnapshot();
+    if (isSnapshot) {
+      this.#count('snapshot');
+    }
+    const electing = nodes.filter(({ isRunning, role }) => isRunning && role === undefined);
+    const triggers: Trigger[] = [
+      ...(electing.length > 0 ? (['election state', 'election state', 'new file'] as const) : []),
+      ...(isSnapshot ? (['stored snapshot', 'new file'] as const) : []),
+      ...(isSnapshot && RETENTION in properties ? (['deleted file', 'deleted file'] as const) : []),
+    ];
+    if (triggers.length > 0 && random.chance(triggerRate)) {
+      const trigger = random.pick(triggers);
+      this.load.burst();
+      if (await awaitTrigger(cluster, trigger, random.pick(electing.length > 0 ? electing : nodes), stepMs)) {
+        this.#count(`after ${trigger}`);
+      }
+      return;
+    }
+    await cluster.advance(isSnapshot ? random.nextInt(random.pick([100 * stepMs, 1500])) : 0);
+    await cluster.advance(random.nextInt(this.load.burst()));
   }
 
   async #begin(kind: FaultKind, node: SimulatedNode): Promise<void> {

@@ -146,7 +146,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const notice = (text: string): void => this.note(`${CLIENT_HOST}: ${text}`);
     const common = {
-      platform: this.world.platform(CLIENT_HOST),
+      platform: this.world.platform(CLIENT_HOST, { minTimerMs: () => this.#timeline.tickMs }),
       properties: this.#setup.properties,
       errorHandler: (error: Error) => notice(error.message),
     };

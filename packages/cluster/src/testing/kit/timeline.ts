@@ -21,6 +21,8 @@ export class Timeline {
   resumeCount = 0;
   /** Shortest step while the cluster is calm. Heartbeats are most of the work then, and long steps bundle them. */
   calmStepMs = 1;
+  /** Length of the present step. No agent runs within it. */
+  tickMs = 1;
   #stirredMs = 0;
   readonly #waiters = new Set<() => void>();
   readonly #random: SeededRandom;
@@ -122,8 +124,9 @@ export class Timeline {
     }
     this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);
     const isCalm = nowMs > this.#stirredMs + STIRRED_STEPS * this.#busyStepMs;
+    this.tickMs = Math.max(this.#busyStepMs, isCalm ? this.calmStepMs : 0);
     do {
-      this.world.step(Math.max(this.#busyStepMs, isCalm ? this.calmStepMs : 0) * NS_PER_MS);
+      this.world.step(this.tickMs * NS_PER_MS);
     } while (this.nowMs < nowMs + this.#stepMs && !this.#isAnyDue());
     for (const check of this.#waiters) {
       check();

@@ -3,11 +3,12 @@
  * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced and names
  * whose directory was synced are still there; the rest may be lost.
  */
-import type { MemoryPool } from './memory.ts';
+
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { FileMode } from '../ports.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
 import { Inode, type UnsyncedFate } from './inode.ts';
+import type { MemoryPool } from './memory.ts';
 import { type NameChange, NameJournal } from './name-journal.ts';
 import { parentPath } from './sim-path.ts';
 import { systemError } from './system-error.ts';
@@ -35,7 +36,12 @@ export class SimulatedDisk {
   readonly #random: SeededRandom;
   readonly #epochMs: () => number;
 
-  constructor(random: SeededRandom, epochMs: () => number, volumes: readonly VolumeOptions[] = DEFAULT_VOLUMES, memory?: MemoryPool) {
+  constructor(
+    random: SeededRandom,
+    epochMs: () => number,
+    volumes: readonly VolumeOptions[] = DEFAULT_VOLUMES,
+    memory?: MemoryPool,
+  ) {
     this.#random = random;
     this.#epochMs = epochMs;
     this.faults = new DiskFaults(random);

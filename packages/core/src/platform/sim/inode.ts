@@ -313,7 +313,9 @@ export class Inode {
       return HOLE;
     }
     const bytes = this.#viewSector(sector);
-    return Buffer.compare(bytes, EMPTY_SECTOR) === 0 ? ZEROS : { bytes: copyOf(bytes, 0, SECTOR_LENGTH), isWritten: true };
+    return Buffer.compare(bytes, EMPTY_SECTOR) === 0
+      ? ZEROS
+      : { bytes: copyOf(bytes, 0, SECTOR_LENGTH), isWritten: true };
   }
 
   #hasContent(sector: number, { bytes, isWritten }: Sector): boolean {

@@ -47,6 +47,8 @@ export interface SharedParts {
 export interface SimulatedProcessOptions {
   readonly environment?: Readonly<Record<string, string>>;
   readonly userName?: string;
+  /** Shortest time that a timer takes now, ms. It saves the polls of a process while nothing else runs. Default 1. */
+  readonly minTimerMs?: () => number;
 }
 
 /** Created by `SimulatedWorld.platform`. */
@@ -74,7 +76,7 @@ export class SimulatedPlatform implements Platform {
     this.mapper = new SimulatedMapper(owner);
     this.datagrams = new SimulatedDatagrams(owner, shared);
     this.names = { lookup: (host) => shared.names.lookup(host) };
-    this.scheduler = new SimulatedScheduler(owner, shared);
+    this.scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
     this.files = new SimulatedFiles(owner, this.scheduler);
     this.doorbells = new SimulatedDoorbells(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions);
@@ -114,10 +116,12 @@ export class SimulatedPlatform implements Platform {
 class SimulatedScheduler implements Scheduler {
   readonly #process: SimulatedProcess;
   readonly #shared: SharedParts;
+  readonly #minTimerMs: (() => number) | undefined;
 
-  constructor(owner: SimulatedProcess, shared: SharedParts) {
+  constructor(owner: SimulatedProcess, shared: SharedParts, minTimerMs: (() => number) | undefined) {
     this.#process = owner;
     this.#shared = shared;
+    this.#minTimerMs = minTimerMs;
   }
 
   soon(callback: () => void): unknown {
@@ -125,7 +129,7 @@ class SimulatedScheduler implements Scheduler {
   }
 
   after(delayMs: number, callback: () => void): unknown {
-    return this.#add(Math.max(1, Math.ceil(delayMs)) * NS_PER_MS, callback);
+    return this.#add(Math.max(this.#minTimerMs?.() ?? 1, Math.ceil(delayMs)) * NS_PER_MS, callback);
   }
 
   cancel(handle: unknown): void {
