@@ -18,7 +18,6 @@ export {
   type ClusterSessionFacts,
   type ClusterWaitOptions,
 } from './client/cluster-client.ts';
-export { ClusterMessage } from './client/cluster-message.ts';
 export type { ClusterChannels } from './client/config/cluster-channels.ts';
 export type {
   ClusterClientConfig,
@@ -27,6 +26,7 @@ export type {
 export { type ClusterClientSettings, clusterClientSettings } from './client/config/cluster-client-settings.ts';
 export type { IngressEndpoints } from './client/config/ingress-endpoints.ts';
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress/egress-listener.ts';
+export { ClusterMessage } from './client/egress/egress-stream.ts';
 export type { RequestKey } from './client/requests/request-list.ts';
 export type { SessionLossCause } from './client/session-loss.ts';
 export type { AppVersionValidator } from './config/app-version.ts';
@@ -67,7 +67,7 @@ export type { ClusterTimeUnitName } from './service/log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
-export { ClientSession } from './service/sessions/client-session.ts';
+export { ClientSession } from './service/sessions/client-sessions.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';
 export { ClusterTool, type ClusterToolOptions, type ClusterToolWiring } from './tools/cluster-tool.ts';
 export type { ClusterMemberStatus, ClusterMembership } from './tools/members.ts';

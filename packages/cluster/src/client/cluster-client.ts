@@ -19,13 +19,13 @@ import { OfferQueue } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import { aeronOptions } from './aeron-cluster.ts';
 import { ClusterLink } from './cluster-link.ts';
-import { ClusterMessage } from './cluster-message.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
   resolveClusterClientOptions,
 } from './config/cluster-client-options.ts';
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
+import { ClusterMessage } from './egress/egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import { PendingRequests } from './requests/pending-requests.ts';
 import type { RequestKey } from './requests/request-list.ts';

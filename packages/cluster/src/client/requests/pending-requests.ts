@@ -2,7 +2,7 @@
 /** Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
-import type { ClusterMessage } from '../cluster-message.ts';
+import type { ClusterMessage } from '../egress/egress-stream.ts';
 import { AbortGroups } from './abort-groups.ts';
 import { RequestIndex } from './request-index.ts';
 import { type PendingRequest, type RequestKey, RequestList } from './request-list.ts';

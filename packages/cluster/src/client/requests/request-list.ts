@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests in the order of their calls. Unlike in a Set, finding the first one costs the same after many removals. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
-import type { ClusterMessage } from '../cluster-message.ts';
+import type { ClusterMessage } from '../egress/egress-stream.ts';
 
 /** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
 export type RequestKey = number | bigint | string;

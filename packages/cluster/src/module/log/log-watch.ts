@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Watches how recording and reading of the log get on, and whether they still work. */
+/** The positions of the log: how far it is recorded and read, whether that still works, and how far the services may apply it. */
+
+import type { Topic } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogContext } from './log-context.ts';
 
@@ -64,5 +67,13 @@ export class LogWatch {
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
     return { type: 'logFailed', reason: 'the log of the leader has ended', isEndOfStream };
+  }
+}
+
+/** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
+export function publishCommitPosition({ counters }: LogContext, view: ConsensusView, topic: Topic): void {
+  if (view.commitPosition > counters.commitPosition.get()) {
+    counters.commitPosition.set(view.commitPosition);
+    topic.signal();
   }
 }

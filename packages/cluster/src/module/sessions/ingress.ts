@@ -8,11 +8,15 @@
 import { ControlledFragmentAssembler, type Image, type Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ModuleServices } from '../module-services.ts';
-import type { ClientRequests } from './client-requests.ts';
+import { ClientRequests } from './client-requests.ts';
+import { ConnectingClients } from './connecting-clients.ts';
+import { OpenClients } from './open-clients.ts';
+import type { Queries } from './queries.ts';
+import type { SessionContext } from './session-context.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -25,7 +29,7 @@ interface IngressStream {
   subscription: Subscription | undefined;
 }
 
-export class Ingress {
+class Ingress {
   readonly #services: ModuleServices;
   readonly #requests: ClientRequests;
   #streams: IngressStream[] = [];
@@ -121,4 +125,70 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
     channels.push('aeron:ipc');
   }
   return channels;
+}
+
+/** Everything between the member and the clients: ingress, authentication, open sessions. */
+export class ClientSide {
+  readonly #connecting: ConnectingClients;
+  readonly #open: OpenClients;
+  readonly #ingress: Ingress;
+
+  /** @param trySnapshot see `ClientRequests`. */
+  constructor(context: SessionContext, queries: Queries, trySnapshot: () => boolean) {
+    this.#open = new OpenClients(context);
+    this.#connecting = new ConnectingClients(context, (client) => this.#open.add(client));
+    this.#ingress = new Ingress(
+      context,
+      new ClientRequests(context, { connecting: this.#connecting, open: this.#open, queries }, trySnapshot),
+    );
+  }
+
+  /** Whether no client is connecting, or waits for a session event. */
+  get isIdle(): boolean {
+    return this.#connecting.isIdle && this.#open.isIdle;
+  }
+
+  /** There is a leader: this member, or another one to which clients are sent. */
+  open({
+    isLeader,
+    isStartup,
+    nowNs,
+  }: {
+    readonly isLeader: boolean;
+    readonly isStartup: boolean;
+    readonly nowNs: number;
+  }): void {
+    this.#open.onElectionCompleted();
+    if (isLeader) {
+      this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
+    }
+    this.#ingress.open(isLeader);
+  }
+
+  /** Receives messages and connects clients. @returns how much was done. */
+  poll(nowNs: number): number {
+    return this.#ingress.poll(nowNs) + this.#connecting.poll(nowNs);
+  }
+
+  /** Only on a leader that may append to the log; every few milliseconds. */
+  pollSessions(nowNs: number): number {
+    return this.#open.poll(nowNs);
+  }
+
+  /** See `OpenClients.sendNews`. */
+  sendNews(): void {
+    this.#open.sendNews();
+  }
+
+  /** @returns whether the message was sent to the client. */
+  sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
+    return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
+  }
+
+  close(): void {
+    this.#connecting.clear();
+    this.#open.clear();
+    // Last: closing it reports its images as lost, which would end their sessions when this member leads again.
+    this.#ingress.close();
+  }
 }
