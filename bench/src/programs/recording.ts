@@ -2,11 +2,16 @@
 /** Measures one archive: its recording rate, the delay until a message is recorded, its replay rate, and how much it slows a publisher. */
 import { REPLAY_ALL_AND_STOP } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
+import { median } from '../report/samples.ts';
 import { ArchiveProbe } from './archive-probe.ts';
 import { connect, integer } from './arguments.ts';
 import { report } from './window.ts';
 
-const count = integer('count');
+/** One turn can meet the compiler or the collector while no core is free, and then takes twice as long (ADR 139). */
+const TURNS = 5;
+
+const turnCount = Math.floor(integer('count') / TURNS);
+const count = TURNS * turnCount;
 const totalCount = integer('warmUpCount') + count + integer('delays');
 
 await using aeron = await connect();
@@ -14,9 +19,17 @@ await using archive = await AeronArchive.connect({ aeron });
 const probe = await ArchiveProbe.start(aeron, archive, integer('length'));
 
 await probe.record(integer('warmUpCount'));
-const recordNs = await probe.record(count);
+const recordNs = await medianOf(() => probe.record(turnCount));
 const delays = await probe.measureDelays(integer('delays'));
 probe.publication.close();
 await probe.replay(REPLAY_ALL_AND_STOP, totalCount);
-const replayNs = await probe.replay(REPLAY_ALL_AND_STOP, totalCount);
+const replayNs = await medianOf(() => probe.replay(REPLAY_ALL_AND_STOP, totalCount));
 report({ count, recordNs, replayNs, ...(await probe.measureBursts()), ...delays });
+
+async function medianOf(turn: () => Promise<number>): Promise<number> {
+  const results: number[] = [];
+  while (results.length < TURNS) {
+    results.push(await turn());
+  }
+  return median(results);
+}

@@ -13,6 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 import java.util.Arrays;
+import java.util.function.DoubleSupplier;
+import java.util.stream.DoubleStream;
 
 /** Publishes until everything is recorded, takes the delay of single messages, and replays the recording. */
 final class Recording
@@ -24,6 +26,7 @@ final class Recording
     private static final int RECORDED_BURST_STREAM_ID = 1004;
     private static final String BURST_CHANNEL = "aeron:ipc?term-length=4m";
     private static final int BURST_BYTES = 256 * 1024;
+    private static final int TURNS = 5;
     private static final int BURSTS = 600;
     private static final int HEADER_LENGTH = 32;
     private static final int FRAGMENT_LIMIT = 10;
@@ -69,17 +72,22 @@ final class Recording
             final Recording recording = new Recording(archive, arguments.integer("length"));
             final long recordingId = RecordingPos.getRecordingId(recording.counters, recording.counterId);
             recording.record(arguments.integer("warmUpCount"));
-            final double recordNs = recording.record(count);
+            final double recordNs = median(() -> recording.record(count / TURNS));
             final String delays = recording.delays(new Latencies(arguments.integer("delays"))).toString();
             recording.publication.close();
             recording.replay(recordingId);
-            final double replayNs = recording.replay(recordingId);
+            final double replayNs = median(() -> recording.replay(recordingId));
             final String bursts = recording.bursts(
                 aeron.addExclusivePublication(BURST_CHANNEL, PLAIN_BURST_STREAM_ID),
                 archive.addRecordedExclusivePublication(BURST_CHANNEL, RECORDED_BURST_STREAM_ID));
             System.out.println(
                 "{\"recordNs\":" + recordNs + ",\"replayNs\":" + replayNs + "," + bursts + "," + delays.substring(1));
         }
+    }
+
+    private static double median(final DoubleSupplier turn)
+    {
+        return DoubleStream.generate(turn).limit(TURNS).sorted().toArray()[TURNS / 2];
     }
 
     private double record(final int messages)
