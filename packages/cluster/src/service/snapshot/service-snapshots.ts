@@ -9,12 +9,17 @@ import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snaps
 import { takeSnapshot } from './take-snapshot.ts';
 
 const FAILED = -1;
+/** In the background, a snapshot rests this many times as long as it works. Answers need the processor too. */
+const REST_FACTOR = 2;
 
 export class ServiceSnapshots {
   readonly #parts: ServiceParts;
   #task: Task<void> | undefined;
   #step = '';
   #writtenCount = 0;
+  #restUntilNs = Number.NEGATIVE_INFINITY;
+  /** Whether the log goes on meanwhile. */
+  #isInBackground = false;
   /** The recording with which the current snapshot was acknowledged; undefined until then. */
   #acknowledgedId: number | undefined;
 
@@ -33,6 +38,7 @@ export class ServiceSnapshots {
 
   /** Ends when the service may handle the next entry. */
   *take(): Task<void> {
+    this.#isInBackground = false;
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
     this.#acknowledgedId = undefined;
     this.#task = this.#write();
@@ -44,8 +50,15 @@ export class ServiceSnapshots {
     if (this.#task === undefined) {
       return 0;
     }
+    const { clock } = this.#parts;
+    const startNs = clock.nanoTime();
+    if (this.#isInBackground && startNs < this.#restUntilNs) {
+      return 0;
+    }
     this.#writtenCount = 0;
     const { done, value } = this.#task.next();
+    const endNs = clock.nanoTime();
+    this.#restUntilNs = endNs + REST_FACTOR * (endNs - startNs);
     this.#step = done ? '' : value;
     if (done) {
       this.#task = undefined;
@@ -120,6 +133,7 @@ export class ServiceSnapshots {
     if (link.isGreeted) {
       link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
       this.#acknowledge(recordingId);
+      this.#isInBackground = true;
     }
     return sequenceOf(snapshot.inBackground);
   }

@@ -17,7 +17,7 @@ import {
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError, AtomicBuffer, settledPromise, type Task, until } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import { type Recording, recordPublication } from '../../recordings/recording.ts';
 import type { LogState } from '../log-state.ts';
 import type { ClientSession } from '../sessions/client-sessions.ts';
@@ -29,6 +29,8 @@ export const SERVICE_SNAPSHOT_TYPE_ID = 2;
 const MESSAGES_PER_STEP = 64;
 /** Bytes of them. During a snapshot in the background, entries of the log wait for that long. */
 const LENGTH_PER_STEP = 256 * 1024;
+/** Ends the step earlier if the service is slow to produce them, as it is until V8 has compiled that code. */
+const STEP_NS = 500_000;
 
 /** What goes into the snapshot, and where it goes. */
 export interface SnapshotSource {
@@ -51,7 +53,7 @@ export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): 
   try {
     const publication = yield* until('ADD_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
     const recording = yield* recordPublication(archive, publication);
-    const writer = new SnapshotWriter(publication, recording, source.onWritten);
+    const writer = new SnapshotWriter(publication, recording, source.onWritten, config.platform.clock);
     yield* writer.mark('BEGIN', source);
     for (const session of source.sessions) {
       yield* writer.session(session);
@@ -69,10 +71,13 @@ class SnapshotWriter {
   readonly #publication: ExclusivePublication;
   readonly #recording: Recording;
   readonly #onWritten: () => void;
+  readonly #clock: Clock;
+  #stepEndNs = 0;
   #count = 0;
   #stepPosition = 0;
 
-  constructor(publication: ExclusivePublication, recording: Recording, onWritten: () => void) {
+  constructor(publication: ExclusivePublication, recording: Recording, onWritten: () => void, clock: Clock) {
+    this.#clock = clock;
     this.#onWritten = onWritten;
     this.#publication = publication;
     this.#recording = recording;
@@ -139,9 +144,12 @@ class SnapshotWriter {
   }
 
   *#write(message: MessageBytes | MessageParts): Task<void> {
-    if (++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP) {
+    const isFull =
+      ++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP;
+    if (isFull || this.#clock.nanoTime() >= this.#stepEndNs) {
       this.#stepPosition = this.#publication.position;
       yield 'WRITE'; // lets the member send its signs of life
+      this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
     }
     yield* until('WRITE', () => {
       const result = this.#publication.offer(message);

@@ -33,7 +33,7 @@ export class Callers {
 
   constructor(loaded: LoadedSections) {
     for (const [callerId, [secret, oldestPendingId]] of loaded.get<number, [number, number]>('callers')) {
-      const answers = loaded.get<number, StoredOutcome>(`answers:${callerId}`);
+      const answers = new Map(loaded.get<number, StoredOutcome>(`answers:${callerId}`));
       this.#callers.set(callerId, { secret, oldestPendingId, answers });
       this.#length += lengthOf(answers);
     }

@@ -3,6 +3,7 @@
 import { failure } from '../wire/call-error.ts';
 import { type EncodedEvent, endingWith, MAX_VALUE_LENGTH, type Outcome, type ReadEvents } from '../wire/envelope.ts';
 import { ENTRY_LENGTH } from './callers.ts';
+import type { PagedMap } from './paged-map.ts';
 import type { LoadedSections, Section } from './sections.ts';
 
 const MAX_CURSORS = 10_000;
@@ -14,16 +15,16 @@ export class EventLog {
   firstPosition: number;
   /** By session id: a request for the event that comes next. All members keep it, so all give the same answers. */
   readonly waiting: Map<number, ReadEvents>;
-  readonly #events: Map<number, StoredEvent>;
-  readonly #cursors: Map<string, number>;
+  readonly #events: PagedMap<number, StoredEvent>;
+  readonly #cursors: PagedMap<string, number>;
   #length = 0;
 
   constructor(loaded: LoadedSections) {
     this.firstPosition = loaded.get<string, number>('eventRange').get('first') ?? 0;
-    this.waiting = loaded.get('eventReaders');
+    this.waiting = new Map(loaded.get<number, ReadEvents>('eventReaders'));
     this.#events = loaded.get('events');
     this.#cursors = loaded.get('cursors');
-    for (const [length] of this.#events.values()) {
+    for (const [, [length]] of this.#events) {
       this.#length += ENTRY_LENGTH + length;
     }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The first result for each idempotency key. A key is never dropped early: when memory is used up, new ones are refused. */
 import { ENTRY_LENGTH, type StoredOutcome } from './callers.ts';
+import type { PagedMap } from './paged-map.ts';
 import type { LoadedSections, Section } from './sections.ts';
 
 /** Bounds the pause after a quiet time, in which all keys have expired. */
@@ -18,7 +19,7 @@ export class IdempotencyKeys {
   /** Bytes in use. */
   length = 0;
   /** From old to new. */
-  readonly #records: Map<string, KeyRecord>;
+  readonly #records: PagedMap<string, KeyRecord>;
   #nextSweepMs: number;
 
   constructor(loaded: LoadedSections) {

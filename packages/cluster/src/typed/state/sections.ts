@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All replicated state is a set of named maps with immutable values. So a snapshot needs only a copy of the references,
- * and can be encoded while the service goes on.
+ * All replicated state is a set of named maps with immutable values. So a snapshot only has to keep their
+ * pages, and can be encoded while the service goes on.
  */
 import { AeronError } from '@aeron/core';
 import { decodeAll, encode } from '../wire/encoding.ts';
+import { PagedMap } from './paged-map.ts';
 
 const FORMAT = 'aeron-typed-1';
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
@@ -14,31 +15,32 @@ const MAX_PIECE_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
-export type Section = readonly [name: string, rows: ReadonlyMap<unknown, unknown>];
+/** A snapshot copies a plain map, so that must be small. */
+export type Section = readonly [name: string, rows: PagedMap<unknown, unknown> | ReadonlyMap<unknown, unknown>];
 
 /** The maps of a snapshot. Without one, all are empty. */
 export class LoadedSections {
-  readonly byName = new Map<string, Map<unknown, unknown>>();
+  readonly byName = new Map<string, PagedMap<unknown, unknown>>();
 
-  get<Key, Value>(name: string): Map<Key, Value> {
-    return (this.byName.get(name) ?? new Map()) as Map<Key, Value>;
+  get<Key, Value>(name: string): PagedMap<Key, Value> {
+    return (this.byName.get(name) ?? new PagedMap()) as PagedMap<Key, Value>;
   }
 }
 
 /**
- * Copies the references now, and encodes them as the result is read. The values are: the format, for each section its
+ * Keeps the rows as they are now, and encodes them as the result is read. The values are: the format, for each section its
  * name and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
  */
 export function writeSections(sections: Iterable<Section>): Iterable<Uint8Array> {
   const copies = Array.from(sections)
     .filter(([, rows]) => rows.size > 0)
-    .map(([name, rows]) => ({ name, keys: [...rows.keys()], values: [...rows.values()] }));
+    .map(([name, rows]) => ({ name, pages: rows instanceof PagedMap ? rows.share() : [new Map(rows)] }));
   function* records(): Generator<unknown> {
     yield FORMAT;
-    for (const { name, keys, values } of copies) {
+    for (const { name, pages } of copies) {
       yield name;
-      for (let i = 0; i < keys.length; i++) {
-        yield [keys[i], values[i]];
+      for (const page of pages) {
+        yield* page;
       }
     }
     yield null;
@@ -72,18 +74,18 @@ export async function readSections(pieces: AsyncIterable<{ readonly data: Uint8A
   const loaded = new LoadedSections();
   const start = Buffer.concat([encode(FORMAT)]);
   const parts: Uint8Array[] = [];
-  let rows: Map<unknown, unknown> | undefined;
+  let rows: PagedMap<unknown, unknown> | undefined;
   let isComplete = false;
   for await (const { data } of pieces) {
     if (rows === undefined && !start.equals(data.subarray(1, 1 + start.length))) {
       throw new AeronError('CLUSTER', `the snapshot is not that of a typed service: expectedFormat=${FORMAT}`);
     }
-    rows ??= new Map();
+    rows ??= new PagedMap();
     parts.push(Buffer.from(data.subarray(1)));
     for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {
       isComplete = record === null;
       if (typeof record === 'string') {
-        rows = new Map();
+        rows = new PagedMap();
         loaded.byName.set(record, rows);
       } else if (Array.isArray(record)) {
         rows.set(record[0], record[1]);

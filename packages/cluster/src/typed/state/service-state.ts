@@ -4,6 +4,7 @@ import type { Announce, Hello } from '../wire/envelope.ts';
 import { Callers } from './callers.ts';
 import { EventLog } from './event-log.ts';
 import { IdempotencyKeys } from './idempotency-keys.ts';
+import type { PagedMap } from './paged-map.ts';
 import { LoadedSections, writeSections } from './sections.ts';
 import { TableStore } from './tables.ts';
 
@@ -29,11 +30,11 @@ export class ServiceState {
   readonly keys: IdempotencyKeys;
   readonly events: EventLog;
   /** By id. An id is never used again, so a late event of a cancelled timer finds nothing. */
-  readonly timers: Map<number, StoredTimer>;
+  readonly timers: PagedMap<number, StoredTimer>;
   /** By member id. An announcement ends with its session, so a member that was rolled back does not count. */
   readonly announcements: Map<number, readonly [sessionId: number, announcement: Announce]>;
   /** By session id: a HELLO that waits for the first version. */
-  readonly earlyHellos: Map<number, Hello>;
+  readonly earlyHellos: PagedMap<number, Hello>;
 
   constructor(loaded = new LoadedSections()) {
     const initial: Scalars = { version: 0, code: '', memberSecret: '', resultHash: 0, lastCallerId: 0, lastTimerId: 0 };
@@ -43,7 +44,7 @@ export class ServiceState {
     this.keys = new IdempotencyKeys(loaded);
     this.events = new EventLog(loaded);
     this.timers = loaded.get('timers');
-    this.announcements = loaded.get('announcements');
+    this.announcements = new Map(loaded.get<number, never>('announcements'));
     this.earlyHellos = loaded.get('earlyHellos');
   }
 

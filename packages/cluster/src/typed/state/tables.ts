@@ -3,6 +3,7 @@
 import { AeronError } from '@aeron/core';
 import type { Table, TableKey } from '../definition/shape.ts';
 import { mix, mixText, Sealer } from '../wire/sealer.ts';
+import { PagedMap } from './paged-map.ts';
 import type { LoadedSections, Section } from './sections.ts';
 
 const PREFIX = 'table:';
@@ -32,7 +33,7 @@ export class TableStore {
     for (const [name, rows] of loaded.byName) {
       if (name.startsWith(PREFIX)) {
         const tableName = name.slice(PREFIX.length);
-        this.#tables.set(tableName, new ManagedTable(this, tableName, rows as Map<TableKey, unknown>));
+        this.#tables.set(tableName, new ManagedTable(this, tableName, rows as PagedMap<TableKey, unknown>));
       }
     }
   }
@@ -40,7 +41,7 @@ export class TableStore {
   /** The tables with these names, as handlers get them. Tables that no version names keep their rows. */
   view(names: readonly string[]): Readonly<Record<string, Table<unknown, TableKey>>> {
     for (const name of names.filter((each) => !this.#tables.has(each))) {
-      this.#tables.set(name, new ManagedTable(this, name, new Map()));
+      this.#tables.set(name, new ManagedTable(this, name, new PagedMap()));
     }
     return Object.freeze(Object.fromEntries(names.map((name) => [name, this.#tables.get(name) as ManagedTable])));
   }
@@ -80,7 +81,7 @@ export class TableStore {
 }
 
 class ManagedTable implements Table<unknown, TableKey> {
-  readonly rows: Map<TableKey, unknown>;
+  readonly rows: PagedMap<TableKey, unknown>;
   readonly #store: TableStore;
   readonly #nameHash: number;
   readonly #rowLabel: string;
@@ -88,7 +89,7 @@ class ManagedTable implements Table<unknown, TableKey> {
   #withBytes: WeakSet<object> | undefined;
   #deletedCount = 0;
 
-  constructor(store: TableStore, name: string, rows: Map<TableKey, unknown>) {
+  constructor(store: TableStore, name: string, rows: PagedMap<TableKey, unknown>) {
     this.rows = rows;
     this.#store = store;
     this.#nameHash = mixText(0, name);
@@ -137,10 +138,8 @@ class ManagedTable implements Table<unknown, TableKey> {
   }
 
   *values(): IterableIterator<never> {
-    for (const row of this.rows.values()) {
-      if (row !== DELETED) {
-        yield this.#handOut(row);
-      }
+    for (const [, row] of this.entries()) {
+      yield row;
     }
   }
 
