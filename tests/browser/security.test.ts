@@ -29,10 +29,10 @@ async function start(name: string | undefined) {
 
 beforeAll(async () => {
   const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: folder });
-  run('new', 'server', '--peers', 'server.txt');
+  run('new', 'server.key', '--peers', 'server.txt');
   // The stranger trusts the server, but is not in the server's file.
   copyFileSync(join(folder, 'server.txt'), join(folder, 'stranger.txt'));
-  run('new', 'stranger', '--peers', 'stranger.txt');
+  run('new', 'stranger.key', '--peers', 'stranger.txt');
   viewer = await Viewer.launch();
 });
 afterEach(async () => {
@@ -46,13 +46,18 @@ afterAll(async () => {
 });
 
 it.each([
-  ['a wrong key', 'server', 'stranger', /has logged: the key of a peer is not in the peers file: .*aeron-key list/],
-  ['a sender without security', 'server', undefined, /has logged: a peer sends without security. Give it keys/],
+  [
+    'a wrong key',
+    'server',
+    'stranger',
+    /has logged: WARN - the key of a peer is not in the peers file: .*aeron-key list/,
+  ],
+  ['a sender without security', 'server', undefined, /has logged: WARN - a peer sends without security. Give it keys/],
   [
     'a receiver without security',
     undefined,
     'stranger',
-    /has logged: a peer sends with security, .* Set aeron.security.key/,
+    /has logged: WARN - a peer sends with security, .* Set aeron.security.key/,
   ],
 ])('explains %s', async (name, receiverKey, senderKey, explanation) => {
   const [receiver, sender] = [await start(receiverKey), await start(senderKey)];
