@@ -30,7 +30,7 @@ export function createApi(ledger: Ledger): Hono {
     .get('/events', (c) =>
       streamSSE(c, async (stream) => {
         const lastId = c.req.header('last-event-id');
-        const from = lastId === undefined ? 'now' : Number(lastId) + 1;
+        const from = lastId === undefined ? await firstOfLast(ledger, Number(c.req.query('last'))) : Number(lastId) + 1;
         const gone = new AbortController();
         stream.onAbort(() => gone.abort());
         try {
@@ -51,6 +51,12 @@ export function createApi(ledger: Ledger): Hono {
       const { code, outcome, data, message } = error;
       return json({ code, outcome, data, message }, STATUS_BY_CODE[code] ?? 503);
     });
+}
+
+/** The position from which there are at most `count` events. */
+async function firstOfLast(ledger: Ledger, count: number): Promise<number> {
+  const { firstEventPosition, nextEventPosition } = await ledger.status();
+  return Math.max(firstEventPosition, nextEventPosition - (count > 0 ? Math.floor(count) : 0));
 }
 
 function json(value: unknown, status = 200): Response {
