@@ -11,7 +11,9 @@ import { repairServiceMessages } from '../services/repair-service-messages.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import { writeModuleSnapshot } from './module-snapshot.ts';
 import { readBack } from './read-back.ts';
-import { recordSnapshot } from './record-snapshot.ts';
+import { recordSnapshot, type WriteMessage } from './record-snapshot.ts';
+
+type Contents = (write: WriteMessage) => Task<void>;
 
 /**
  * Writes the snapshot of the module, and makes it and those of the services known. They only count together, and only if all can be read.
@@ -34,16 +36,16 @@ export function* takeSnapshotSet(
   repairServiceMessages(context, state);
   const target = { channel: config.snapshotChannel, streamId: config.snapshotStreamId };
   const facts = { leadershipTermId, logPosition, appVersion: config.appVersion, timeUnit: config.timeUnit };
-  const moduleRecordingId = yield* recordSnapshot(
-    archive,
-    target,
-    (write) => writeModuleSnapshot(state, facts, write),
-    extension?.takeSnapshot(),
-  );
   const { termBaseLogPosition } = term;
   const common = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
-  if (snapshotRecordingIds.some((id) => serviceAcks.backgroundSnapshots.has(id))) {
+  const isInBackground = snapshotRecordingIds.some((id) => serviceAcks.backgroundSnapshots.has(id));
+  let contents: Contents = (write) => writeModuleSnapshot(state, facts, write);
+  if (isInBackground) {
+    contents = yield* copyOf(contents); // the start of a recording takes longer than this
     onBackground();
+  }
+  const moduleRecordingId = yield* recordSnapshot(archive, target, contents, extension?.takeSnapshot());
+  if (isInBackground) {
     yield* awaitWritten(serviceAcks, snapshotRecordingIds);
   }
   for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
@@ -65,6 +67,20 @@ export function* takeSnapshotSet(
   recordingLog.appendSnapshot({ ...common, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
   recordingLog.sync();
   counters.snapshotCount.increment();
+}
+
+/** The messages as they are now. */
+function* copyOf(contents: Contents): Task<Contents> {
+  const messages: Parameters<WriteMessage>[] = [];
+  // biome-ignore lint/correctness/useYield: a copy never waits
+  yield* contents(function* (name, fields, payload) {
+    messages.push([name, { ...fields }, payload] as Parameters<WriteMessage>);
+  });
+  return function* (write) {
+    for (const message of messages) {
+      yield* write(...message);
+    }
+  };
 }
 
 function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: readonly number[]): Task<void> {
