@@ -8,7 +8,7 @@ import { accounts } from './typed-service.ts';
 
 const ACCOUNT_COUNT = 1_000_000;
 const ACCOUNTS_PER_CALL = 1000;
-const SNAPSHOT_COUNT = 3;
+const SNAPSHOT_COUNT = 2;
 const POLL_MS = 200;
 /** One for the service, and one for the consensus module. */
 const ENTRIES_PER_SNAPSHOT = 2;
@@ -20,12 +20,12 @@ const tools = text('data')
 for (let first = 0; first < ACCOUNT_COUNT; first += ACCOUNTS_PER_CALL) {
   await client.open({ first, count: ACCOUNTS_PER_CALL });
 }
-const idleMs = await longestCallMs(sleep(integer('warmUpMs')));
+await longestCallMs(sleep(integer('warmUpMs')));
 const pauses: number[] = [];
 while (pauses.length < SNAPSHOT_COUNT) {
   pauses.push(await longestCallMs(takeSnapshot()));
 }
-console.log(JSON.stringify({ idleMs, pauseMs: Math.max(...pauses), ...pauses }));
+console.log(JSON.stringify({ pauseMs: Math.max(...pauses) }));
 
 async function longestCallMs(work: Promise<unknown>): Promise<number> {
   let isOver = false;

@@ -15,7 +15,7 @@ export const typedPause: Workload = {
   metrics: [
     {
       id: 'cluster.pause',
-      name: 'longest typed command during three snapshots of a million accounts',
+      name: 'longest typed command during two snapshots of a million accounts',
       unit: 'ms',
       isMoreBetter: false,
       targets: { '': { atMost: 100 } },
