@@ -139,6 +139,7 @@ describe('a command', () => {
       await other.transfer(pay(2));
       muteCluster(cluster);
       const unanswered = other.transfer(pay(3));
+      await cluster.advance(100); // it is applied before the next registration
       await cluster.advance(10); // two clients have no order, and this command must run before its caller is forgotten
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
       const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
