@@ -2,8 +2,7 @@
 /** The options of `Archive.launch`: the settings, and the options that are code. */
 
 import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
-import type { ServerWiring } from '@aeron/core';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
 import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from './config/archive-config.ts';
 import type { ArchiveHooks } from './threads/archive-setup.ts';

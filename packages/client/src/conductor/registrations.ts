@@ -7,8 +7,11 @@ import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
-import type { AvailableImageHandler, UnavailableImageHandler } from '../subscription/subscription.ts';
-import { Subscription } from '../subscription/subscription.ts';
+import {
+  type AvailableImageHandler,
+  Subscription,
+  type UnavailableImageHandler,
+} from '../subscription/subscription.ts';
 import type { ConductorParts } from './conductor-parts.ts';
 import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';

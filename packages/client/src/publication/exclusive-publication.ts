@@ -34,8 +34,7 @@ import type { BufferClaim } from './buffer-claim.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import type { ReservedValueSupplier } from './message-types.ts';
 import { CLOSED, MAX_POSITION_EXCEEDED } from './offer-result.ts';
-import type { PublicationParameters } from './publication.ts';
-import { Publication } from './publication.ts';
+import { Publication, type PublicationParameters } from './publication.ts';
 
 /**
  * A publication with its own session and a single writer. Offers cost less than with a {@link ConcurrentPublication}.

@@ -3,8 +3,7 @@
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import type { IdleStrategy } from '@aeron/core/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { type IdleStrategy, NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import { onAbort } from '../conductor/on-abort.ts';

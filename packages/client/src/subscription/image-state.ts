@@ -3,17 +3,16 @@
  * The state of an image: its publisher, how far it was read, whether it has ended. Reading is in image.ts. After closing, the
  * properties return the last values, because the log may be unmapped.
  */
-import type { LogBuffers } from '@aeron/codecs/internal';
 import {
   activeTransportCount,
   consumedStepLength,
   endOfStreamPosition,
   isPublicationRevoked,
+  type LogBuffers,
   logTopic,
   positionBitsToShift,
 } from '@aeron/codecs/internal';
-import type { ErrorHandler } from '@aeron/core';
-import { AeronError, AtomicBuffer } from '@aeron/core';
+import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
 import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
 import { lagAt } from './image-lag.ts';

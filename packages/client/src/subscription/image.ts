@@ -26,8 +26,7 @@ import { ControlledAction } from './controlled-action.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import { Header } from './header.ts';
 import { corruptFrame, corruptPosition } from './image-errors.ts';
-import type { ImageParameters } from './image-state.ts';
-import { ImageState } from './image-state.ts';
+import { type ImageParameters, ImageState } from './image-state.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The second word of a frame holds version, flags and, in its upper half, the type. */

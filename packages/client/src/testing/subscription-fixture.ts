@@ -8,8 +8,7 @@ import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
-import type { SubscriptionPort } from '../subscription/subscription.ts';
-import { Subscription } from '../subscription/subscription.ts';
+import { Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 

@@ -19,8 +19,8 @@ import {
 } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import type { Files } from '@aeron/core/internal';
 import {
+  type Files,
   type MarkFile,
   type MarkFileLayout,
   type MarkFileOptions,

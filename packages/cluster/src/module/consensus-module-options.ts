@@ -8,8 +8,7 @@ import {
   DENY_ALL,
 } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import type { ServerWiring } from '@aeron/core';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusteredServiceContainer.launch`: the settings, and the options that are code. */
 import type { ClientWiring } from '@aeron/client';
-import type { ServerWiring } from '@aeron/core';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import { consoleText } from '../console-text.ts';

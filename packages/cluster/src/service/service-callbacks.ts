@@ -4,8 +4,7 @@
  * members do the same.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
-import type { CallbackName } from './callback-names.ts';
-import { HANDLES_ENTRY } from './callback-names.ts';
+import { type CallbackName, HANDLES_ENTRY } from './callback-names.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceFailures } from './service-failures.ts';
 

@@ -12,8 +12,7 @@ import { AeronError } from '../errors/aeron-error.ts';
 import { errorFromData, errorToData } from '../errors/error-data.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
-import type { ThreadEvent, ThreadRequest } from './thread-messages.ts';
-import { AGENT_CLOSE_TIMEOUT_MS, CLOSE } from './thread-messages.ts';
+import { AGENT_CLOSE_TIMEOUT_MS, CLOSE, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
 
 /** Replaces the platform's threads in the server's thread. */
 export class RelayedThreads implements Threads {

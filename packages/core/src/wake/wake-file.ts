@@ -9,8 +9,16 @@ import { loadInt32Acquire } from '../buffer/memory-order.ts';
 import type { CountersReader } from '../counters/counters-reader.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
 import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';
-import type { Berth, TopicFile } from './topic.ts';
-import { KEY_COUNT, lowestBit, NO_TOPIC, SLEEPER_COUNT, TOPIC_LENGTH, Topic } from './topic.ts';
+import {
+  type Berth,
+  KEY_COUNT,
+  lowestBit,
+  NO_TOPIC,
+  SLEEPER_COUNT,
+  TOPIC_LENGTH,
+  Topic,
+  type TopicFile,
+} from './topic.ts';
 
 export const WAKE_DIRECTORY = 'wake';
 

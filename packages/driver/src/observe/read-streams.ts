@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Assembles publications and images from their counters. */
-import type { StreamLoss } from '@aeron/codecs/internal';
 import {
   DRIVER_COUNTERS,
   STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET,
   STREAM_COUNTER_KEY_SESSION_ID_OFFSET,
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
+  type StreamLoss,
 } from '@aeron/codecs/internal';
 import type { ImageState, PublicationState, SubscriberState } from '../findings/driver-state.ts';
 import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts';

@@ -20,16 +20,14 @@ import {
 import type { CycleTime, DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
-import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
 import { ControlFrames } from './control-frames.ts';
 import { DataPacketDispatcher, type DispatcherPorts } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
 import { type ReceiveTransport, sendError } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverServices } from './receiver-services.ts';
-import type { OpenEndpointCommand } from './transport-table.ts';
-import { TransportTable } from './transport-table.ts';
+import { type OpenEndpointCommand, TransportTable } from './transport-table.ts';
 
 /** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
 const MAX_LENGTH_PER_POLL = 128 * 1024;

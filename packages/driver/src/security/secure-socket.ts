@@ -9,8 +9,7 @@ import type { DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core
 import { Initiator } from './initiator.ts';
 import type { Peer } from './keyring.ts';
 import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
-import type { Session } from './link.ts';
-import { type Link, NEVER, socketAddress } from './link.ts';
+import { type Link, NEVER, type Session, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { Responder } from './responder.ts';
 import type { SecurityContext } from './security-context.ts';

@@ -12,12 +12,10 @@
  */
 
 import { AeronError, AtomicBuffer, type Clock, type DatagramHandler, type SocketAddress } from '@aeron/core/internal';
-import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
-import { ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
+import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { LossGenerator } from '../loss/loss-generator.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
-import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from './multi-destination.ts';
 import type { SendTimestamp } from './send-timestamp.ts';

@@ -8,8 +8,12 @@
 
 import { ChannelUri, LogBuffers, logTopic } from '@aeron/codecs/internal';
 import { AeronError, AtomicCounter } from '@aeron/core/internal';
-import type { SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
-import { ENDPOINT_ITSELF, NO_COUNTER } from '../agents/agent-commands.ts';
+import {
+  ENDPOINT_ITSELF,
+  NO_COUNTER,
+  type SenderCommand,
+  type SenderPublicationSpec,
+} from '../agents/agent-commands.ts';
 import type { SenderResources } from '../agents/network-resources.ts';
 import { createFlowControl } from '../flow-control/create-flow-control.ts';
 import type { FlowControl, FlowControlListener } from '../flow-control/flow-control.ts';

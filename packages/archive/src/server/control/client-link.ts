@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The resources that a control session holds at the media driver: the publication to the client, and a counter with facts about the client. */
 
-import type { Image } from '@aeron/client';
-import { type Counter, type ExclusivePublication, setCounterReferenceId } from '@aeron/client';
+import { type Counter, type ExclusivePublication, type Image, setCounterReferenceId } from '@aeron/client';
 import { addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
 import { controlSessionCounter } from '../../status/archive-counter-details.ts';
 import type { ArchiveServices } from '../archive-services.ts';

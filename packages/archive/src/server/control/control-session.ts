@@ -20,8 +20,7 @@ import { AeronError, assert, NS_PER_MS, StateMachine, type Transitions } from '@
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
-import type { ControlSessionFacts } from './client-link.ts';
-import { ClientLink } from './client-link.ts';
+import { ClientLink, type ControlSessionFacts } from './client-link.ts';
 import type { ControlResponses } from './control-responses.ts';
 import { RequestOrder } from './request-order.ts';
 

@@ -4,8 +4,7 @@ import { ArchiveError } from '../../errors/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { PendingDeletion } from './pending-changes.ts';
-import type { DeletionClient } from './segment-deletion.ts';
-import { SegmentDeletion } from './segment-deletion.ts';
+import { type DeletionClient, SegmentDeletion } from './segment-deletion.ts';
 
 export interface DeletionPlan {
   readonly recordingId: number;

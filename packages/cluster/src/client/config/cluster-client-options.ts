@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What connects to a cluster take: the settings of cluster-client-settings.ts, and objects. */
 
-import type { ConnectWiring } from '@aeron/client';
-import { type Aeron, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
+import { type Aeron, type ConnectWiring, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
   type AgentInvoker,
   type ErrorHandler,

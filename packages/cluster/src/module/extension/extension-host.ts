@@ -6,8 +6,8 @@
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
-import type { Aeron } from '@aeron/client';
 import {
+  type Aeron,
   ControlledAction,
   type FragmentHandler,
   type Header,
@@ -18,11 +18,12 @@ import {
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { ErrorHandler, Platform } from '@aeron/core/internal';
 import {
   AgentTerminationError,
   type AtomicBuffer,
   assert,
+  type ErrorHandler,
+  type Platform,
   settledPromise,
   type Task,
   toError,

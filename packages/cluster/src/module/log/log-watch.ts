@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The positions of the log: how far it is recorded and read, whether that still works, and how far the services may apply it. */
 
-import type { Topic } from '@aeron/core/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogContext } from './log-context.ts';

@@ -5,8 +5,7 @@
  * @source aeron-cluster/SessionManager
  */
 
-import type { AdminResponseFields } from '@aeron/codecs/cluster';
-import { CloseReason, EventCode } from '@aeron/codecs/cluster';
+import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { welcomeDetail } from '../../state/replaced-session.ts';

@@ -4,8 +4,7 @@
  *
  * @source aeron-cluster/BoundedLogAdapter
  */
-import type { Header, Image } from '@aeron/client';
-import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client';
+import { ControlledAction, type Header, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
 import {
   CLUSTER_SCHEMA,
   CloseReason,
@@ -19,8 +18,14 @@ import {
 } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
 import { exactValue, SbeRouter } from '@aeron/codecs/sbe';
-import type { Clock } from '@aeron/core/internal';
-import { AeronError, AgentTerminationError, type AtomicBuffer, type ErrorHandler, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  AgentTerminationError,
+  type AtomicBuffer,
+  type Clock,
+  type ErrorHandler,
+  toError,
+} from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../../config/app-version.ts';
 import { enumNames } from '../../enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';

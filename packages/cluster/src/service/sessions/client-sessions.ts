@@ -6,8 +6,7 @@ import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import type { ClaimWriter } from '../claims.ts';
 import type { ModuleLink } from '../module-link.ts';
-import type { ClientSessionFacts } from './session-egress.ts';
-import { type EgressServices, SessionEgress } from './session-egress.ts';
+import { type ClientSessionFacts, type EgressServices, SessionEgress } from './session-egress.ts';
 
 /** A client of the cluster, as a service sees it. @source aeron-cluster/ClientSession */
 export class ClientSession {

@@ -4,8 +4,7 @@ import { ConfigurationError } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { FaultOptions } from './random-faults.ts';
-import type { SimulationOptions } from './simulated-cluster.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { SimulatedCluster, type SimulationOptions } from './simulated-cluster.ts';
 import { Timeline } from './timeline.ts';
 
 const MAX_NODES = 9;

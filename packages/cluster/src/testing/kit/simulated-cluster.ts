@@ -12,8 +12,7 @@ import { Duty } from './duty.ts';
 import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { ServiceHistory } from './service-history.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
-import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';
-import { SIMULATION_PROPERTIES } from './simulation-options.ts';
+import { type ModuleFactory, type ServiceFactory, SIMULATION_PROPERTIES } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
 
 /** The options of `simulate`. */

@@ -18,8 +18,7 @@ import { imageLogParameters } from '../streams/log-parameters.ts';
 import { ImageFlow } from './image-flow.ts';
 import { ImageLossRecord } from './image-loss-record.ts';
 import { createCongestionControl, feedbackDelay, requestsAllGaps } from './image-strategies.ts';
-import type { NewImageSpec } from './publication-image.ts';
-import { PublicationImage } from './publication-image.ts';
+import { type NewImageSpec, PublicationImage } from './publication-image.ts';
 
 /** Owner of counters without client. */
 const NO_CLIENT = -1;

@@ -4,8 +4,7 @@
  * Conductor only.
  */
 
-import type { ConductorCommand } from '../../agents/agent-commands.ts';
-import { ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
+import { type ConductorCommand, ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';

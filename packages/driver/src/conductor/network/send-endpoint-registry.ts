@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only. */
 
-import type { ConductorCommand } from '../../agents/agent-commands.ts';
-import { NO_COUNTER } from '../../agents/agent-commands.ts';
+import { type ConductorCommand, NO_COUNTER } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';

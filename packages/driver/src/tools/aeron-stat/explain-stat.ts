@@ -2,8 +2,7 @@
 /** `aeron-stat --explain`: watches a driver for a moment, and prints the findings that aeron-view shows. */
 
 import { explain } from '../../findings/explain.ts';
-import type { Finding } from '../../findings/finding.ts';
-import { LASTING_MS } from '../../findings/finding.ts';
+import { type Finding, LASTING_MS } from '../../findings/finding.ts';
 import { flowsOf } from '../../findings/flows.ts';
 import { countText } from '../../findings/wording.ts';
 import { MachineObserver } from '../../observe/machine-observer.ts';
