@@ -11,6 +11,8 @@ import { takeSnapshot } from './take-snapshot.ts';
 const FAILED = -1;
 /** In the background, a snapshot rests this many times as long as it works. Answers need the processor too. */
 const REST_FACTOR = 2;
+/** A step also takes long if the thread has lost the processor. That must not slow the snapshot twice. */
+const LONGEST_REST_NS = 1_000_000;
 
 export class ServiceSnapshots {
   readonly #parts: ServiceParts;
@@ -58,7 +60,7 @@ export class ServiceSnapshots {
     this.#writtenCount = 0;
     const { done, value } = this.#task.next();
     const endNs = clock.nanoTime();
-    this.#restUntilNs = endNs + REST_FACTOR * (endNs - startNs);
+    this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
     this.#step = done ? '' : value;
     if (done) {
       this.#task = undefined;
