@@ -16,7 +16,7 @@ const ENTRIES_PER_SNAPSHOT = 2;
 await using client = await connect(accounts, { peers: text('peers').split(',') });
 const tools = text('data')
   .split(',')
-  .map((data) => new ClusterTool(`${data}/cluster`, { print: () => undefined }));
+  .map((data) => new ClusterTool(`${data}/cluster`, { print: console.error, timeoutNs: '100s' }));
 for (let first = 0; first < ACCOUNT_COUNT; first += ACCOUNTS_PER_CALL) {
   await client.open({ first, count: ACCOUNTS_PER_CALL });
 }
