@@ -11,6 +11,7 @@ import { SECTOR_LENGTH } from './tail-copy.ts';
  * never used. Call it before the recording is verified.
  *
  * @param descriptor as the restored catalog has it.
+ * @param found from `restoreCatalog`, which leaves out frames that may have been truncated since.
  * @throws Error of the file system.
  */
 export function completeTail(
@@ -28,9 +29,7 @@ export function completeTail(
   ) {
     return;
   }
-  const isSameExtension =
-    descriptor.stopPosition === NULL_POSITION && descriptor.correlationId === record.descriptor.correlationId;
-  if (isSameExtension && tail.frames !== undefined) {
+  if (tail.frames !== undefined) {
     completeSegment(store, descriptor, tail.from, tail.frames);
   }
   store.rewrite(descriptor, tail.from, tail.to); // a killed archive may not have synced them

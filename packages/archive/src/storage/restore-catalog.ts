@@ -27,13 +27,32 @@ export function restoreCatalog(
   const found = new Map<number, SealContent>();
   for (const recordingId of new Set([...listSealFiles(files, directory), ...marked])) {
     const content = readSealFile(files, directory, recordingId);
-    found.set(recordingId, content);
+    found.set(recordingId, withoutStaleFrames(catalog, recordingId, content));
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
       notice(`${outcome}: recordingId=${recordingId}`);
     }
   }
   return found;
+}
+
+/** The seal file may be older than a truncation. Only an intact catalog entry of the same extension rules that out. */
+function withoutStaleFrames(catalog: Catalog, recordingId: number, content: SealContent): SealContent {
+  const { tail, record } = content;
+  const entry = catalog.describe(recordingId);
+  const isCurrent =
+    entry !== undefined && Boolean(catalog.recoveryMark(recordingId)?.boot) && isSameExtension(entry, record);
+  return isCurrent || tail === undefined ? content : { ...content, tail: { ...tail, frames: undefined } };
+}
+
+/** Correlation ids begin anew with each media driver. The ids of control sessions begin at random. */
+function isSameExtension(entry: RecordingDescriptor, record: SealRecord | undefined): boolean {
+  return (
+    entry.stopPosition === NULL_POSITION &&
+    record?.descriptor.stopPosition === NULL_POSITION &&
+    record.descriptor.controlSessionId === entry.controlSessionId &&
+    record.descriptor.correlationId === entry.correlationId
+  );
 }
 
 /** The record, with the durable position that the recorder has noted since. */
@@ -82,17 +101,18 @@ function recordFromCatalog(
   { generation, durablePosition }: RecoveryMark,
   old: SealRecord | undefined,
 ): SealRecord {
-  const spans = (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
-  const isSameExtension =
-    old?.descriptor.stopPosition === NULL_POSITION &&
-    descriptor.stopPosition === NULL_POSITION &&
-    old.descriptor.correlationId === descriptor.correlationId;
+  const same = isSameExtension(descriptor, old) ? old : undefined;
+  // With its epochs unchanged, the confirmation still counts if this start is interrupted.
+  const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
+  const spans = hasAllEpochs
+    ? same.spans
+    : (old?.spans ?? [spanOf(0, 1)]).map((span) => ({ ...span, maxEpoch: generation }));
   const isCut = descriptor.stopPosition !== old?.descriptor.stopPosition;
   return {
     generation,
     descriptor,
     spans,
-    durablePosition: Math.max(durablePosition, isSameExtension ? old.durablePosition : 0),
+    durablePosition: Math.max(durablePosition, same?.durablePosition ?? 0),
     damage: isCut ? undefined : old?.damage,
   };
 }

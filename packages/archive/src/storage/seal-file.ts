@@ -14,9 +14,11 @@ import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/epoch-spans.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { type CopyLabel, readCopy, SECTOR_LENGTH, SLOTS_END } from './tail-copy.ts';
+import { type CopyLabel, hasHeldCopy, readCopy, SECTOR_LENGTH, SLOTS_END } from './tail-copy.ts';
 
 export const SEAL_RECORDS_OFFSET = SLOTS_END;
+/** Enough to recognise a record, and no longer than the label of a sector. Bytes. */
+const FIRST_RECORD_PREFIX_LENGTH = 16;
 
 /** Each commit checks a confirmation, and a new AtomicBuffer costs more than its checksum. */
 const shortText = Buffer.alloc(128);
@@ -40,7 +42,7 @@ interface StoredConfirmation extends Confirmation {
 export interface CopiedTail {
   readonly from: number;
   readonly to: number;
-  /** Undefined if the copy is damaged. */
+  /** Undefined if the copy is damaged, or must not be used. */
   readonly frames: Uint8Array | undefined;
 }
 
@@ -104,16 +106,25 @@ export function putConfirmation(head: Uint8Array, confirmation: StoredConfirmati
 export function readSealFile(files: Files, directory: string, recordingId: number): SealContent {
   const path = sealFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
-  const record = lastIntactLine<SealRecord>(content.subarray(SEAL_RECORDS_OFFSET));
+  const record = lastIntactLine<SealRecord>(content.subarray(recordsOffsetOf(content)));
   const head = content.subarray(0, SECTOR_LENGTH);
   const stored = lastIntactLine<StoredConfirmation>(head);
   const tail = stored && tailOf(content, stored);
   return {
     confirmation: stored && { position: tail?.to ?? stored.position, epoch: stored.epoch, boot: stored.boot },
     tail,
-    isConfirmationLost: stored === undefined && head.some((byte) => byte !== 0),
+    isConfirmationLost: stored === undefined && (head.some((byte) => byte !== 0) || hasHeldCopy(content)),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
+}
+
+/**
+ * Before ADR 133 the records followed the first sector. They count until the next extension has synced its record and
+ * formats the slots. Payload in a slot can't pose as them, because the label of its sector comes first.
+ */
+function recordsOffsetOf(content: Buffer): number {
+  const start = content.toString('latin1', SECTOR_LENGTH, SECTOR_LENGTH + FIRST_RECORD_PREFIX_LENGTH);
+  return /^\n\d{1,10} \{"\w/.test(start) ? SECTOR_LENGTH : SEAL_RECORDS_OFFSET;
 }
 
 /** A damaged copy may have been whole, so its frames may have been confirmed. */

@@ -57,8 +57,7 @@ export function readCopy(content: Uint8Array, { slot, epoch, from, to }: CopyLab
   if (!(to > from && to - from <= MAX_COPY_LENGTH && (slot === 0 || slot === 1))) {
     return 'damaged';
   }
-  const head = AtomicBuffer.allocate(SLOTS_END);
-  head.bytes.set(content.subarray(0, SLOTS_END));
+  const head = headOf(content);
   const frames = new Uint8Array(MAX_COPY_LENGTH);
   let isTorn = false;
   let offset = slotOffset(slot);
@@ -71,6 +70,20 @@ export function readCopy(content: Uint8Array, { slot, epoch, from, to }: CopyLab
     frames.set(head.bytes.subarray(offset + PAYLOAD_OFFSET, offset + SECTOR_LENGTH), done);
   }
   return isTorn ? 'torn' : frames.subarray(0, to - from);
+}
+
+/** Whether a slot was ever used. A confirmation was on the disk before that. */
+export function hasHeldCopy(content: Uint8Array): boolean {
+  const head = headOf(content);
+  return [slotOffset(0), slotOffset(1)].some(
+    (offset) => head.getInt32(offset) === checkOf(head, offset) && head.getFloat64(offset + END_OFFSET) > 0,
+  );
+}
+
+function headOf(content: Uint8Array): AtomicBuffer {
+  const head = AtomicBuffer.allocate(SLOTS_END);
+  head.bytes.set(content.subarray(0, SLOTS_END));
+  return head;
 }
 
 function slotOffset(slot: number): number {
