@@ -45,12 +45,13 @@ function withoutStaleFrames(catalog: Catalog, recordingId: number, content: Seal
   return isCurrent || tail === undefined ? content : { ...content, tail: { ...tail, frames: undefined } };
 }
 
-/** Correlation ids begin anew with each media driver. The ids of control sessions begin at random. */
+/** Correlation ids begin anew with each media driver, and one request can extend a recording with several images. */
 function isSameExtension(entry: RecordingDescriptor, record: SealRecord | undefined): boolean {
   return (
     entry.stopPosition === NULL_POSITION &&
     record?.descriptor.stopPosition === NULL_POSITION &&
     record.descriptor.controlSessionId === entry.controlSessionId &&
+    record.descriptor.sessionId === entry.sessionId &&
     record.descriptor.correlationId === entry.correlationId
   );
 }
