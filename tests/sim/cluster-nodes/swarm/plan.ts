@@ -31,6 +31,8 @@ export interface Plan {
   readonly uptimeMs: number;
   /** Time before a round, if the cluster is healthy. In the first second after an election a member syncs and checks its files. */
   readonly restMs: number;
+  /** Snapshots before the first fault, each after some load. Retention gets time to act on them. */
+  readonly earlySnapshotCount: number;
   readonly roundCount: number;
   readonly faults: readonly FaultKind[];
   readonly properties: Readonly<Record<string, string | undefined>>;
@@ -92,6 +94,7 @@ export function choosePlan(seed: number): Plan {
       ...(random.chance(0.03) ? SHIPPED_LENGTHS : random.chance(isPurging ? 0.8 : 0.3) && SHORTEST_LENGTHS),
       ...settings,
     },
+    earlySnapshotCount: random.pick(isPurging ? [0, 1, 1, 2] : [0, 0, 0, 1]),
   };
 }
 

@@ -58,6 +58,10 @@ export class Script {
     const { random, nodes } = this.#cluster;
     let isHealthy = true;
     for (let round = 1; round <= this.#plan.roundCount; round++) {
+      await this.#cluster.advance(isHealthy ? this.#plan.restMs : 0);
+      if (round === 1) {
+        await this.#takeEarlySnapshots();
+      }
       await this.#runRound(isHealthy);
       isHealthy = round === this.#plan.roundCount || random.chance(0.5);
       this.#endFaults(isHealthy ? 1 : 0.6);
@@ -79,10 +83,22 @@ export class Script {
     this.#supervisor.stop();
   }
 
+  async #takeEarlySnapshots(): Promise<void> {
+    const cluster = this.#cluster;
+    const { earlySnapshotCount, properties, stepMs } = this.#plan;
+    const trigger = RETENTION in properties ? 'deleted file' : 'stored snapshot';
+    for (let i = 0; i < earlySnapshotCount; i++) {
+      await cluster.advance(this.load.burst());
+      if (cluster.requestSnapshot()) {
+        this.#count('snapshot');
+        await awaitTrigger(cluster, trigger, cluster.random.pick(cluster.nodes), stepMs);
+      }
+    }
+  }
+
   async #runRound(isHealthy: boolean): Promise<void> {
     const cluster = this.#cluster;
     const { random, nodes } = cluster;
-    await cluster.advance(isHealthy ? this.#plan.restMs : 0);
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
     const faultCount = random.nextBetween(1, 3);

@@ -41,7 +41,7 @@ export async function awaitTrigger(
   if (!hasChanged()) {
     return false;
   }
-  cluster.note(`${node.host.name} triggers a fault: ${trigger}`);
+  cluster.note(`${node.host.name} has changed: ${trigger}`);
   await cluster.advance(skewed(cluster.random, 40) * stepMs);
   return true;
 }
