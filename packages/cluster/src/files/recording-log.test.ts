@@ -46,6 +46,32 @@ describe('the recording log', () => {
     expect(readAll(file).map(({ entry }) => entry.leadershipTermId)).toEqual([0]);
   });
 
+  it.each([1, 47])('writes over the %i bytes that a full disk has left of an entry', (length) => {
+    const { files, log } = openLog();
+    log.storeTerm(term(0, 0));
+    const file = files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read-write');
+    file.write(file.length(), new Uint8Array(length), 0, length);
+
+    openLog(files).log.storeTerm(term(1, 640));
+
+    expect(terms(openLog(files).log)).toEqual([
+      [0, 0, 640],
+      [1, 640, -1],
+    ]);
+  });
+
+  it('keeps the end of a long last entry that has no padding', () => {
+    const { files, log } = openLog();
+    const standby = { ...snapshot(64, 0), archiveEndpoint: 'standby.example:8010' };
+    log.appendStandbySnapshot(standby);
+    files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read-write').truncate(52 + standby.archiveEndpoint.length);
+
+    openLog(files).log.storeTerm(term(0, 0));
+
+    expect(openLog(files).log.entries).toContainEqual(expect.objectContaining(standby));
+    expect(terms(openLog(files).log)).toEqual([[0, 0, -1]]);
+  });
+
   it('ends a term where the next one begins, and fills in terms without a leader', () => {
     const { files, log } = openLog();
     log.storeTerm(term(0, 0));

@@ -209,7 +209,11 @@ export class RecordingLog {
   }
 
   #append(entry: RecordingLogEntry): void {
-    const offset = alignEntry(this.#file.length());
+    // A full disk can leave the start of an entry. With padding after it, that would be read as a term.
+    const offset = this.#stored.reduce(
+      (end, stored) => Math.max(end, stored.offset + entryLength(stored.entry)),
+      Math.max(0, alignEntry(this.#file.length() - (RECORDING_LOG_ENTRY_BLOCK_LENGTH - 1))),
+    );
     this.#write(offset, encodeEntry(entry));
     this.#stored.push({ offset, entry });
     this.#stored.sort(compareStored);
