@@ -81,7 +81,7 @@ async function measureIdle(driver: RunningDriver, { settleMs, idleMs, windowMs }
   const [plain, holding] = [await startServer(driver, 0), await startServer(driver, SUBSCRIPTIONS)];
   try {
     await Promise.all([onceStarted(plain.call), onceStarted(holding.call)]);
-    // At some time in the first minute, V8 compacts the heap twice. The window is so long that this does not decide.
+    // V8 compacts the heap twice in the first minute. In a short window, that CPU time would hide the cost of idling.
     const durationMs = 4 * settleMs + idleMs;
     const [program, ofDriver] = await Promise.all([
       loadOf(holding.program, durationMs),

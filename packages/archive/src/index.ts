@@ -5,7 +5,7 @@
  * @packageDocumentation
  */
 
-// It belongs to `./low-level`. Existing programs import it from here.
+// `AeronArchive` belongs to `./low-level`. It is here too, because existing programs import it from this entry.
 export { AeronArchive } from './client/aeron-archive.ts';
 export type { RecordingFilter } from './client/archive-access.ts';
 export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';

@@ -161,7 +161,8 @@ export class ServiceLife {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
-          throw new AeronError('TIMEOUT', 'timed out waiting for the log image');
+          const facts = `logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
+          throw new AeronError('TIMEOUT', `the service has got no image of the log: ${facts}`);
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isOld() ? 'OLD' : undefined);

@@ -65,7 +65,7 @@ export async function awaitDurable(
     }
   };
   const query = async (leftMs: number): Promise<number | undefined> => {
-    // The reference would never answer the second request. The first one finds that out.
+    // This call fails on an archive of the reference. That comes first, because it would never answer an AwaitDurableRequest.
     const known = await client.getDurablePosition(recordingId, options);
     const durablePosition = known >= position ? known : await awaitAnswer(leftMs);
     if (durablePosition >= position) {

@@ -2,7 +2,7 @@
 /** Writes a snapshot as a recording of its own. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { type ExclusivePublication, isRetryable } from '@aeron/client';
+import { type ExclusivePublication, errorString, isRetryable } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
@@ -69,7 +69,7 @@ function* offered(recording: Recording, offer: () => number): Task<void> {
     recording.check();
     const result = offer();
     if (result < 0 && !isRetryable(result)) {
-      throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${result}`);
+      throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${errorString(result)}`);
     }
     return result > 0 || undefined;
   });

@@ -58,7 +58,8 @@ export function* takeSnapshotSet(
     for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
       yield* purgeRecording(archive, recordingId);
     }
-    throw new AeronError('SNAPSHOT_FAILED', 'no majority of the members has confirmed its contents');
+    const problem = 'no majority of the members has confirmed the contents of the snapshot';
+    throw new AeronError('SNAPSHOT_FAILED', `${problem}: logPosition=${logPosition}`);
   }
   for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...common, serviceId, recordingId });
