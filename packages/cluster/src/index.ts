@@ -67,7 +67,7 @@ export type { ClusterTimeUnitName } from './service/log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
-export { ClientSession } from './service/sessions/client-sessions.ts';
+export { ClientSession } from './service/sessions/client-session.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';
 export { ClusterTool, type ClusterToolOptions, type ClusterToolWiring } from './tools/cluster-tool.ts';
 export type { ClusterMemberStatus, ClusterMembership } from './tools/members.ts';

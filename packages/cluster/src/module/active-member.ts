@@ -30,10 +30,9 @@ import { LeaderWork } from './leader-work.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
 import type { LogContext } from './log/log-context.ts';
 import { LogDestinations } from './log/log-destinations.ts';
-import { logEntryHandlers } from './log/log-entries.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
-import { ModuleLogReader } from './log/module-log-reader.ts';
+import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { MemberProgresses } from './members/member-progress.ts';
@@ -43,7 +42,7 @@ import { Maintenance } from './operating/maintenance.ts';
 import { DivergenceGuard } from './services/divergence-guard.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
-import { ClientSide } from './sessions/ingress.ts';
+import { ClientSide } from './sessions/client-side.ts';
 import { Queries } from './sessions/queries.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { StartedMember } from './start/start-member.ts';
@@ -217,10 +216,10 @@ export class ActiveMember {
     const { archive, reader, serviceLink } = this.#context;
     let workCount = archive.poll() + this.#inbox.poll() + serviceLink.poll() + this.#pollTasks();
     if (this.view.isAppending) {
-      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#clients.poll(nowNs);
+      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#pollClients(nowNs);
     } else {
       workCount += reader.poll(this.view.pollLimit);
-      workCount += this.view.role === 'LEADER' ? 0 : this.#clients.poll(nowNs);
+      workCount += this.view.role === 'LEADER' ? 0 : this.#pollClients(nowNs);
     }
     const progress = this.#watch.poll();
     if (progress !== undefined) {
@@ -326,6 +325,10 @@ export class ActiveMember {
     this.#links.close();
     archive.close();
     this.#context.extension?.close();
+  }
+
+  #pollClients(nowNs: number): number {
+    return this.#clients.ingress.poll(nowNs) + this.#clients.connecting.poll(nowNs);
   }
 
   #pollTasks(): number {

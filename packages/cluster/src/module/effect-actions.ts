@@ -17,7 +17,7 @@ import type { NodeControl } from './node-control.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { DivergenceGuard } from './services/divergence-guard.ts';
 import { repairServiceMessages } from './services/repair-service-messages.ts';
-import type { ClientSide } from './sessions/ingress.ts';
+import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
 

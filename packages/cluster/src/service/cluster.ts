@@ -13,7 +13,8 @@ import type { ClusterRole, ClusterTimeUnitName, LogState } from './log-state.ts'
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
-import type { ClientSession, ClientSessions } from './sessions/client-sessions.ts';
+import type { ClientSession } from './sessions/client-session.ts';
+import type { ClientSessions } from './sessions/client-sessions.ts';
 
 /** How the container of a service was launched. It differs between the members, so the replicated state must not depend on it. */
 export interface ServiceContext {

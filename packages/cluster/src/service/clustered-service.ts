@@ -5,7 +5,7 @@ import type { CloseReason } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { Cluster } from './cluster.ts';
 import type { ClusterRole, ClusterTimeUnitName } from './log-state.ts';
-import type { ClientSession } from './sessions/client-sessions.ts';
+import type { ClientSession } from './sessions/client-session.ts';
 
 /** Why a session has ended. */
 export type SessionCloseReason = keyof typeof CloseReason;

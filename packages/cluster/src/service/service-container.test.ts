@@ -8,7 +8,7 @@ import { ScriptedModule } from '../testing/scripted-module.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
 import { ClusteredServiceContainer } from './service-container.ts';
-import type { ClientSession } from './sessions/client-sessions.ts';
+import type { ClientSession } from './sessions/client-session.ts';
 
 /** Keeps what it was told, and does what the messages say. */
 class ListService implements ClusteredService {

@@ -3,7 +3,7 @@
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
-import type { ClientSide } from '../sessions/ingress.ts';
+import type { ClientSide } from '../sessions/client-side.ts';
 import type { SessionContext } from '../sessions/session-context.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
 

@@ -2,24 +2,47 @@
 /**
  * Receives what clients send. The leader appends messages to the log; others only say who leads.
  *
- * @source aeron-cluster/IngressAdapter
+ * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
-import { ControlledFragmentAssembler, type Image, type Subscription } from '@aeron/client';
+import {
+  ALLOW_ALL,
+  ALLOW_ALL_AUTHENTICATOR,
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type Header,
+  type Image,
+  type Subscription,
+} from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import {
+  type AdminRequestFlyweight,
+  AdminRequestType,
+  AdminResponseCode,
+  CLUSTER_SCHEMA,
+  SessionMessageHeaderFlyweight,
+} from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import type { AtomicBuffer } from '@aeron/core';
+import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import { isSessionSecret } from '../../state/session-secret.ts';
+import { isForeignMessage } from '../extension/foreign-message.ts';
 import type { ModuleServices } from '../module-services.ts';
-import { ClientRequests } from './client-requests.ts';
-import { ConnectingClients } from './connecting-clients.ts';
-import { OpenClients } from './open-clients.ts';
+import type { ConnectingClients } from './connecting-clients.ts';
+import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import type { SessionContext } from './session-context.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
+const TEMPLATE_ID_OFFSET = 2;
+const NO_PRINCIPAL = new Uint8Array(0);
+const { templateId: SESSION_MESSAGE } = CLUSTER_SCHEMA.messages.SessionMessageHeader;
+const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
 
 interface IngressStream {
   readonly add: () => PendingResource<Subscription>;
@@ -29,7 +52,8 @@ interface IngressStream {
   subscription: Subscription | undefined;
 }
 
-class Ingress {
+/** The subscriptions for clients. They are opened anew for each leadership term. */
+export class Ingress {
   readonly #services: ModuleServices;
   readonly #requests: ClientRequests;
   #streams: IngressStream[] = [];
@@ -127,68 +151,196 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
   return channels;
 }
 
-/** Everything between the member and the clients: ingress, authentication, open sessions. */
-export class ClientSide {
-  readonly #connecting: ConnectingClients;
+interface RequestTargets {
+  readonly connecting: ConnectingClients;
+  readonly open: OpenClients;
+  readonly queries: Queries;
+}
+
+/** Handles each message from a client. */
+export class ClientRequests {
+  readonly #context: SessionContext;
   readonly #open: OpenClients;
-  readonly #ingress: Ingress;
+  readonly #queries: Queries;
+  readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
+  readonly #header = new SessionMessageHeaderFlyweight();
+  readonly #trySnapshot: () => boolean;
 
-  /** @param trySnapshot see `ClientRequests`. */
-  constructor(context: SessionContext, queries: Queries, trySnapshot: () => boolean) {
-    this.#open = new OpenClients(context);
-    this.#connecting = new ConnectingClients(context, (client) => this.#open.add(client));
-    this.#ingress = new Ingress(
-      context,
-      new ClientRequests(context, { connecting: this.#connecting, open: this.#open, queries }, trySnapshot),
-    );
+  /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
+  constructor(context: SessionContext, { connecting, open, queries }: RequestTargets, trySnapshot: () => boolean) {
+    const nowMs = (): number => context.platform.clock.nanoTime() / NS_PER_MS;
+    this.#context = context;
+    this.#open = open;
+    this.#queries = queries;
+    this.#trySnapshot = trySnapshot;
+    this.#router = new SbeRouter(CLUSTER_SCHEMA, {
+      SessionConnectRequest: (message, header) => {
+        const { encodedCredentials, ...request } = message.toObject();
+        const { correlationId: imageId, sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
+        connecting.onConnectRequest(
+          { ...request, imageId, ingressSessionId, sourceIdentity },
+          encodedCredentials,
+          nowMs(),
+        );
+      },
+      SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
+        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+          context.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
+        }
+      },
+      SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
+        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+          context.state.sessions.onActivity(clusterSessionId, nowMs());
+          open.onHeard(clusterSessionId, imageIdOf(header));
+        }
+      },
+      ChallengeResponse: (message, header) => {
+        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
+        // An open session shows its secret to a new leader in this message.
+        if (context.state.sessions.get(message.clusterSessionId)?.correlationId === message.correlationId) {
+          open.onHeard(message.clusterSessionId, imageIdOf(header));
+        }
+      },
+      AdminRequest: (message, header) => this.#onAdminRequest(message, header),
+    });
   }
 
-  /** Whether no client is connecting, or waits for a session event. */
-  get isIdle(): boolean {
-    return this.#connecting.isIdle && this.#open.isIdle;
-  }
-
-  /** There is a leader: this member, or another one to which clients are sent. */
-  open({
-    isLeader,
-    isStartup,
-    nowNs,
-  }: {
-    readonly isLeader: boolean;
-    readonly isStartup: boolean;
-    readonly nowNs: number;
-  }): void {
-    this.#open.onElectionCompleted();
-    if (isLeader) {
-      this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
+  onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const isSessionMessage =
+      length >= SESSION_HEADER_LENGTH && buffer.getUint16(offset + TEMPLATE_ID_OFFSET) === SESSION_MESSAGE;
+    if (isSessionMessage && CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
+      return this.#onSessionMessage(buffer, offset, length, header);
     }
-    this.#ingress.open(isLeader);
+    const { extension, view } = this.#context;
+    if (extension !== undefined && isForeignMessage(buffer, offset, length)) {
+      return view.role === 'LEADER'
+        ? extension.onIngressMessage(buffer, offset, length, header)
+        : ControlledAction.CONTINUE;
+    }
+    try {
+      this.#router.route(buffer, offset, length, header);
+    } catch (error) {
+      this.#context.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
+    }
+    return ControlledAction.CONTINUE;
   }
 
-  /** Receives messages and connects clients. @returns how much was done. */
-  poll(nowNs: number): number {
-    return this.#ingress.poll(nowNs) + this.#connecting.poll(nowNs);
+  onIngressLost(imageId: number): void {
+    this.#open.onIngressLost(imageId);
   }
 
-  /** Only on a leader that may append to the log; every few milliseconds. */
-  pollSessions(nowNs: number): number {
-    return this.#open.poll(nowNs);
+  /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
+  #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const { clusterClock, platform, publisher, state, view } = this.#context;
+    const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
+    if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+      return ControlledAction.CONTINUE;
+    }
+    if (!view.isAppending) {
+      return ControlledAction.ABORT;
+    }
+    if (length > (publisher.publication?.maxMessageLength ?? length)) {
+      this.#refuseTooLong(clusterSessionId, length);
+      return ControlledAction.CONTINUE;
+    }
+    const ids = { leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
+    const payloadOffset = offset + SESSION_HEADER_LENGTH;
+    const payloadLength = length - SESSION_HEADER_LENGTH;
+    const isTaken =
+      timestamp === QUERY_MARK && this.#queries.accepts(payloadLength)
+        ? this.#queries.add(clusterSessionId, buffer, payloadOffset, payloadLength)
+        : publisher.appendMessage(ids, buffer, payloadOffset, payloadLength) !== undefined;
+    if (!isTaken) {
+      return ControlledAction.ABORT;
+    }
+    state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
+    this.#open.onHeard(clusterSessionId, imageIdOf(header));
+    return ControlledAction.CONTINUE;
   }
 
-  /** See `OpenClients.sendNews`. */
-  sendNews(): void {
-    this.#open.sendNews();
+  /** The session ends, because its next messages would follow a gap. */
+  #refuseTooLong(clusterSessionId: number, length: number): void {
+    const { onError, publisher, state } = this.#context;
+    state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
+    const facts = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
+    const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${facts}`;
+    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 
-  /** @returns whether the message was sent to the client. */
-  sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
-    return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
+  #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
+    const { platform, state, view } = this.#context;
+    if (view.role !== 'LEADER') {
+      return false;
+    }
+    const isOpen = state.sessions.isOpen(clusterSessionId);
+    if (!isOpen) {
+      this.#open.onHeardOfFormer(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
+    }
+    return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
 
-  close(): void {
-    this.#connecting.clear();
-    this.#open.clear();
-    // Last: closing it reports its images as lost, which would end their sessions when this member leads again.
-    this.#ingress.close();
+  /**
+   * Session ids are easy to guess. So with an authenticator, a session is bound to one publication for each term. After an
+   * election that is the one which shows the session's secret. A client of the reference has none, so there it is the first.
+   */
+  #isFromOwner(clusterSessionId: number, header: Header): boolean {
+    const { authenticator, onError, state } = this.#context;
+    if (authenticator === ALLOW_ALL_AUTHENTICATOR) {
+      return true;
+    }
+    const ownerId = this.#open.get(clusterSessionId)?.imageId;
+    if (
+      ownerId === imageIdOf(header) ||
+      (ownerId === undefined && !isSessionSecret(state.sessions.get(clusterSessionId)?.correlationId))
+    ) {
+      return true;
+    }
+    const text = `ingress ignored, because its session belongs to another publication: clusterSessionId=${clusterSessionId}`;
+    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    return false;
   }
+
+  #onAdminRequest(message: AdminRequestFlyweight, header: Header): void {
+    const { leadershipTermId, clusterSessionId, correlationId, requestType } = message;
+    const client = this.#open.get(clusterSessionId);
+    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+      return;
+    }
+    const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal);
+    this.#open.sendAdminResponse({
+      clusterSessionId,
+      correlationId,
+      requestType,
+      responseCode: AdminResponseCode[responseCode],
+      message: text,
+      payload: new Uint8Array(0),
+    });
+  }
+
+  #answerAdminRequest(
+    requestType: number,
+    principal: Uint8Array | undefined,
+  ): [keyof typeof AdminResponseCode, string] {
+    const { authenticator, authorisationService } = this.#context;
+    if (requestType !== AdminRequestType.SNAPSHOT) {
+      return ['ERROR', `Unknown request type: ${requestType}`];
+    }
+    // An empty principal would slip past a rule that forbids something to one principal.
+    if (principal === undefined && authenticator !== ALLOW_ALL_AUTHENTICATOR && authorisationService !== ALLOW_ALL) {
+      return [
+        'UNAUTHORISED_ACCESS',
+        'The leader knows this session only from a snapshot, which has no principal: connect again',
+      ];
+    }
+    if (!authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal ?? NO_PRINCIPAL)) {
+      return ['UNAUTHORISED_ACCESS', 'Execution of the SNAPSHOT request was not authorised'];
+    }
+    return this.#trySnapshot()
+      ? ['OK', '']
+      : ['ERROR', 'Failed to switch ClusterControl to the ToggleState.SNAPSHOT state'];
+  }
+}
+
+function imageIdOf(header: Header): number {
+  return (header.context as Image).correlationId;
 }

@@ -24,7 +24,7 @@ import { enumNames } from '../../enum-names.ts';
 import { stoppedPosition } from '../../recordings/archive-calls.ts';
 import type { SnapshotMessages } from '../clustered-service.ts';
 import type { ClusterTimeUnitName } from '../log-state.ts';
-import type { ClientSessionFacts } from '../sessions/session-egress.ts';
+import type { ClientSessionFacts } from '../sessions/client-session.ts';
 import { SERVICE_SNAPSHOT_TYPE_ID } from './take-snapshot.ts';
 
 const FRAGMENT_LIMIT = 10;

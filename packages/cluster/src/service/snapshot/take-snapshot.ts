@@ -20,7 +20,7 @@ import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFl
 import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import { type Recording, recordPublication } from '../../recordings/recording.ts';
 import type { LogState } from '../log-state.ts';
-import type { ClientSession } from '../sessions/client-sessions.ts';
+import type { ClientSession } from '../sessions/client-session.ts';
 import type { SnapshotSequence } from './snapshot-contents.ts';
 
 /** Type of a snapshot with the state of a service. */

@@ -2,7 +2,7 @@
 /** Sends envelopes as another language would, without the checks of our client. */
 import * as v from 'valibot';
 import type { Cluster } from '../../service/cluster.ts';
-import type { ClientSession } from '../../service/sessions/client-sessions.ts';
+import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { table } from '../definition/shape.ts';
 import { type Definition, defineService } from '../service-definition.ts';
 import { ServiceState } from '../state/service-state.ts';

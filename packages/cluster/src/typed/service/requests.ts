@@ -2,7 +2,7 @@
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
-import type { ClientSession } from '../../service/sessions/client-sessions.ts';
+import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
 import type { StoredOutcome } from '../state/callers.ts';
 import type { ServiceState } from '../state/service-state.ts';

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Builds the parts that serve clients, and opens and closes them together: ingress, authentication, open sessions. */
+
+import { NS_PER_MS } from '@aeron/core/internal';
+import { ConnectingClients } from './connecting-clients.ts';
+import { ClientRequests, Ingress } from './ingress.ts';
+import { OpenClients } from './open-clients.ts';
+import type { Queries } from './queries.ts';
+import type { SessionContext } from './session-context.ts';
+
+export class ClientSide {
+  readonly ingress: Ingress;
+  readonly connecting: ConnectingClients;
+  readonly #open: OpenClients;
+
+  /** @param trySnapshot see `ClientRequests`. */
+  constructor(context: SessionContext, queries: Queries, trySnapshot: () => boolean) {
+    this.#open = new OpenClients(context);
+    this.connecting = new ConnectingClients(context, (client) => this.#open.add(client));
+    this.ingress = new Ingress(
+      context,
+      new ClientRequests(context, { connecting: this.connecting, open: this.#open, queries }, trySnapshot),
+    );
+  }
+
+  /** Whether no client is connecting, or waits for a session event. */
+  get isIdle(): boolean {
+    return this.connecting.isIdle && this.#open.isIdle;
+  }
+
+  /** There is a leader: this member, or another one to which clients are sent. */
+  open({
+    isLeader,
+    isStartup,
+    nowNs,
+  }: {
+    readonly isLeader: boolean;
+    readonly isStartup: boolean;
+    readonly nowNs: number;
+  }): void {
+    this.#open.onElectionCompleted();
+    if (isLeader) {
+      this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
+    }
+    this.ingress.open(isLeader);
+  }
+
+  /** Only on a leader that may append to the log; every few milliseconds. */
+  pollSessions(nowNs: number): number {
+    return this.#open.poll(nowNs);
+  }
+
+  /** See `OpenClients.sendNews`. */
+  sendNews(): void {
+    this.#open.sendNews();
+  }
+
+  /** @returns whether the message was sent to the client. */
+  sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
+    return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
+  }
+
+  close(): void {
+    this.connecting.clear();
+    this.#open.clear();
+    // Last: closing it reports its images as lost, which would end their sessions when this member leads again.
+    this.ingress.close();
+  }
+}
