@@ -17,9 +17,9 @@ const INTRODUCTION = `# Settings
 
 ${GENERATED}
 
-A setting may be given as an option in code, as an environment variable, or as a property in a properties file or with
-\`-D\`; the first of these that has it decides. Names are those of the reference, so its configurations work unchanged. \`@null\` or an
-empty value unsets a setting: then the default holds, whatever a lower source says.
+In code, an option overrides the environment, and the environment overrides \`properties\`. For a program such as \`aeronmd\`, a properties file
+overrides \`-D\`, and \`-D\` overrides the environment. Names are those of the reference. \`@null\` or an empty value unsets a setting: then the
+default holds, whatever a lower source says.
 
 Durations are written as \`500ms\` (\`ns\`, \`us\`, \`ms\`, \`s\`; ns where there is no unit), sizes as \`64k\` (\`k\`, \`m\`, \`g\` of 1024). In code a
 plain number is ns where the name ends in \`Ns\`, ms where it ends in \`Ms\`, and bytes for lengths. Booleans are \`true\` or \`false\`,
