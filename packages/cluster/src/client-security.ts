@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A driver with keys admits only members to a channel, unless the channel says otherwise. Ingress and egress are the only channels of a
- * cluster that do so. On a driver without keys nothing changes. See ADR 120.
+ * A driver with keys admits only members to a channel, unless the channel says otherwise. In a cluster, only ingress
+ * and egress also admit clients. A driver without keys is not affected. See ADR 120.
  */
 import type { Aeron } from '@aeron/client';
 import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';
 
-/** A driver has keys from its start, or never. */
+/** A driver gets its keys only at its start, so the result can be cached. */
 const secureClients = new WeakMap<Aeron, boolean>();
 
 export function isSecure(aeron: Aeron): boolean {

@@ -5,7 +5,10 @@ import { isRestartRequest } from './restart-request.ts';
 /** Chains of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
 
-/** The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a service. */
+/**
+ * The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a
+ * service.
+ */
 export function consoleText(error: Error): string {
   let origin = error;
   for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {

@@ -9,7 +9,11 @@ export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?
   return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
 }
 
-/** The bytes of a message in one piece, without a copy if possible. @throws AeronError INVALID_ARGUMENT if it is none. */
+/**
+ * The bytes of a message in one piece, without a copy if possible.
+ *
+ * @throws AeronError INVALID_ARGUMENT if it is none.
+ */
 export function viewOf(message: MessageBytes | MessageParts): Uint8Array {
   return Array.isArray(message)
     ? Buffer.concat((message as MessageParts).map(copyOfPart))

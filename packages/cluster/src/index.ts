@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the style of the
- * reference is in `./low-level`.
+ * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the
+ * style of the reference is in `./low-level`.
  *
  * @packageDocumentation
  */

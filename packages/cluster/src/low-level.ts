@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layer below `ClusterClient`, with the classes of the reference. It does nothing unless it is polled. It is for code that is ported from
- * Java, and for programs with their own duty cycle. Applications begin with `ClusterClient` in the main entry.
+ * The layer below `ClusterClient`, with the classes of the reference. It does nothing unless it is polled. It is for
+ * code that is ported from Java, and for programs with their own duty cycle. Applications begin with `ClusterClient` in
+ * the main entry.
  *
  * @packageDocumentation
  */

@@ -18,7 +18,7 @@ const FIXED_LENGTH = 256;
 /** Room for one element of a group, in bytes. */
 const ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
-/** A publication refuses once when it moves on to its next term. */
+/** An offer fails once when the publication rotates to its next term. */
 const ATTEMPTS = 3;
 
 export class MessageWriter {

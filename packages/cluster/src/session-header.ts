@@ -5,16 +5,16 @@ import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from './copy-of.ts';
 
-/** Bytes that precede each application message. After `tryClaim`, write the message behind them. */
+/** Bytes that precede each application message. After `tryClaim`, write the message after them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
 
 /**
- * The time stamp by which a client marks a session message as a query. Every leader replaces the time stamp of ingress, so
- * one that does not know the mark appends an ordinary message.
+ * The timestamp by which a client marks a session message as a query. Every leader replaces the timestamp of ingress,
+ * so one that does not know the mark appends an ordinary message.
  */
 export const QUERY_MARK = -0x51_55_45_52_59;
 
-/** A header in memory of its own. */
+/** Allocates a header with its own buffer. */
 export function newSessionHeader(): SessionMessageHeaderFlyweight {
   return new SessionMessageHeaderFlyweight()
     .wrapAndApplyHeader(AtomicBuffer.allocate(SESSION_HEADER_LENGTH), 0)
@@ -22,7 +22,7 @@ export function newSessionHeader(): SessionMessageHeaderFlyweight {
 }
 
 /**
- * Offers a message behind a header.
+ * Offers a header and a message as one message.
  *
  * @param message a range of bytes, a text, or parts. `offset` and `length` choose a part of a range.
  * @returns as `Publication.offer`.

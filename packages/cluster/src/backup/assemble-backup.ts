@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those before it. */
+/**
+ * Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those
+ * before it.
+ */
 
 import { pollUntil, protectRecordings } from '@aeron/archive/internal';
 import { AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';

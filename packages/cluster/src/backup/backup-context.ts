@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the parts of a backup share, and what they tell the application. */
+/** The state that the parts of a backup share, and the events for the application. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron, Counter, Subscription } from '@aeron/client';
 import type { RecordingLog } from '../files/recording-log.ts';
@@ -18,10 +18,14 @@ export const CLUSTER_BACKUP_STATES = {
   CLOSED: 7,
 } as const;
 
-/** What a backup is doing. */
+/** The current step of a backup. */
 export type ClusterBackupState = keyof typeof CLUSTER_BACKUP_STATES;
 
-/** What a {@link ClusterBackup} emits, with the arguments of its listeners. @source aeron-cluster/ClusterBackupEventsListener */
+/**
+ * The events of a {@link ClusterBackup}, with the arguments of their listeners.
+ *
+ * @source aeron-cluster/ClusterBackupEventsListener
+ */
 export interface ClusterBackupEvents {
   /** BACKUP_QUERY begins each query. */
   state: [state: ClusterBackupState];
@@ -33,7 +37,10 @@ export interface ClusterBackupEvents {
   liveLogProgress: [logPosition: number];
   /** The backup has all that its source had at the last query. */
   caughtUp: [logPosition: number];
-  /** The backup has lost its source, or has found none. It tries again after the cool-down. Each election causes this too. */
+  /**
+   * The backup has lost its source, or has found none. It tries again after the cool-down. Each election causes this
+   * too.
+   */
   possibleFailure: [error: Error];
 }
 

@@ -18,11 +18,11 @@ const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
 
 /** The options of a backup that are code, not data. */
 export interface ClusterBackupWiring extends Omit<ServerWiring, 'environment' | 'signal'> {
-  /** For the client of the local archive, which stores the backup. By default it uses IPC. */
+  /** Options for the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
   /**
-   * For the client of the archive of a member. Its request channel gets the endpoint of that member. Its response channel is by default a free port at
-   * the host of `catchupEndpoint`.
+   * Options for the client of a member's archive. Its request channel gets the endpoint of that member. Its response
+   * channel is by default a free port at the host of `catchupEndpoint`.
    */
   readonly clusterArchive?: Omit<ArchiveClientOptions, 'aeron'>;
   /** Proves to the consensus modules who the backup is. */

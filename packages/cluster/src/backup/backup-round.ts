@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies from one member until something fails. Recording ids mean something only in one archive, so a round never changes its source.
+ * Copies from one member until something fails. Recording ids mean something only in one archive, so a round never
+ * changes its source.
  *
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
@@ -18,7 +19,7 @@ import { findSource } from './find-source.ts';
 import { LiveLog } from './live-log.ts';
 import { type RecordedLog, resumePosition } from './resume-position.ts';
 
-/** How often to ask whether a silent source has more. */
+/** The interval at which a silent source is asked for more data. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
 
@@ -127,7 +128,8 @@ export class BackupRound {
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
     const copies = yield* copySnapshots(this.#archive, from, snapshots);
-    // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes the set.
+    // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes
+    // the set.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
     }
@@ -150,7 +152,7 @@ export class BackupRound {
     }
   }
 
-  /** Until the next query is due. */
+  /** Follows the log until the next query is due. */
   *#follow(source: RecordedLog): Task<void> {
     const {
       counters,

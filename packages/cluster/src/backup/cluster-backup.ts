@@ -6,8 +6,8 @@ import type { ClusterBackupEvents, ClusterBackupState } from './backup-context.t
 import { type ClusterBackupOptions, planBackup } from './backup-options.ts';
 
 /**
- * Copies the snapshots and the committed log of a cluster, and follows the log. It does not vote and runs no service. It needs a media driver and an
- * archive on its own machine.
+ * Copies the snapshots and the committed log of a cluster, and follows the log. It does not vote and runs no service.
+ * It needs a media driver and an archive on its own machine.
  *
  * @source aeron-cluster/ClusterBackup
  */
@@ -29,7 +29,8 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
   /**
    * Launches a backup. It continues what its directory and its archive have. The cluster need not be running yet.
    *
-   * @throws ConfigurationError; AeronError ACTIVE_MARK_FILE if the directory is in use; DRIVER_TIMEOUT without a media driver; TIMEOUT without an archive.
+   * @throws ConfigurationError; AeronError ACTIVE_MARK_FILE if the directory is in use; DRIVER_TIMEOUT without a media
+   * driver; TIMEOUT without an archive.
    */
   static async launch(options: ClusterBackupOptions): Promise<ClusterBackup> {
     const plan = planBackup(options);
@@ -40,17 +41,19 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     return backup;
   }
 
-  /** What the backup is doing. */
+  /** The current step of the backup. */
   get state(): ClusterBackupState {
     return this.#state;
   }
 
-  /** How far the log is copied. 0 until a member sends it. */
+  /** The position up to which the log is copied. 0 until a member sends it. */
   get logPosition(): number {
     return this.#logPosition;
   }
 
-  /** Resolves after `close`. Rejects if the backup loses its media driver, its archive or its disk. Needs no handler. */
+  /**
+   * Resolves after `close`. Rejects if the backup loses its media driver, its archive or its disk. Needs no handler.
+   */
   get closed(): Promise<void> {
     return this.#running.closed;
   }
@@ -60,7 +63,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     return this.#running.close();
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

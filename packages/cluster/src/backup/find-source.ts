@@ -9,17 +9,17 @@ import { withEndpoint } from './backup-options.ts';
 import { queryBackup } from './query-backup.ts';
 
 export interface BackupSource {
-  /** As the settings name it. */
+  /** The endpoint as it is written in the settings. */
   readonly endpoint: string;
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
 }
 
-/** Asks the members one after the other. @throws AeronError with the reason of each, if none is a source. */
+/** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
 export function* findSource(context: BackupContext, endpoints: readonly string[]): Task<BackupSource> {
   const { config, counters, platform } = context;
   const problems: string[] = [];
-  // Before the query, so that a deadline which a tool sets from now on leads to another one.
+  // Read before the query, so that a deadline that a tool sets later causes another query.
   counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
   context.enter('BACKUP_QUERY');
   for (const endpoint of endpoints) {

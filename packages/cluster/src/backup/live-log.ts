@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The running copy of the log: the member's archive replays up to the commit position, and the local archive records that. */
+/**
+ * The running copy of the log: the member's archive replays up to the commit position, and the local archive records
+ * that.
+ */
 
 import { replayFields, settled, stopReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -11,7 +14,7 @@ import type { BackupContext } from './backup-context.ts';
 import type { RecordedLog } from './resume-position.ts';
 
 export class LiveLog {
-  /** In the local archive. Undefined until the first copy has begun. */
+  /** The id in the local archive. Undefined until the first copy has begun. */
   recordingId: number | undefined;
   readonly #context: BackupContext;
   readonly #archive: ArchiveSession;
@@ -50,7 +53,7 @@ export class LiveLog {
     return this.recordingId;
   }
 
-  /** Shows the progress. @throws AeronError if the copy has ended. */
+  /** Reports the progress. @throws AeronError if the copy has ended. */
   poll(): void {
     const { counters, emit } = this.#context;
     if (this.#failure !== undefined) {
@@ -76,7 +79,11 @@ export class LiveLog {
     }
   }
 
-  /** A subscription of our own finds out the port. The archive then shares its socket by a tag. @returns the channel to replay to. */
+  /**
+   * Opens a subscription to learn the port. The archive then shares its socket by a tag.
+   *
+   * @returns the channel to replay to.
+   */
   *#record(sessionId: number): Task<{ readonly channel: string; readonly recording: Recording }> {
     const { aeron, config, platform } = this.#context;
     const { recordingId } = this;

@@ -20,7 +20,7 @@ const FRAGMENT_LIMIT = 10;
 
 export interface BackupQuery {
   readonly aeron: Aeron;
-  /** To the consensus endpoint of the member. */
+  /** The channel to the member's consensus endpoint. */
   readonly channel: string;
   readonly streamId: number;
   /** Receives the answer. The query polls it, and drops all other messages. */

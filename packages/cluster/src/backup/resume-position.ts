@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Where the copy of the log goes on. Positions alone don't show that two logs are the same, so the end of the copy is compared with the source. */
+/**
+ * Finds the position at which the copy of the log resumes. Equal positions don't prove that two logs are equal, so the
+ * end of the copy is compared with the source.
+ */
 
 import type { RecordingDescriptor } from '@aeron/archive';
 import { openReplay, type ReplayTarget } from '@aeron/archive/internal';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A session with a cluster. It works only while it is called, and never waits, so it suits any duty cycle. The application has to poll
- * it and to send keep-alives. `ClusterClient` does both by itself, and opens a new session if this one is lost.
+ * A session with a cluster. It works only while it is called, and never waits, so it suits any duty cycle. The
+ * application has to poll it and to send keep-alives. `ClusterClient` does both by itself, and opens a new session if
+ * this one is lost.
  *
  * ```text
  *   CONNECTED ──── leader lost ───→ AWAIT_NEW_LEADER ── new leader ──→ AWAIT_NEW_LEADER_CONNECTION ── message sent ──→ CONNECTED
@@ -58,7 +59,8 @@ const SEND_ATTEMPTS = 3;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
- * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does both.
+ * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does
+ * both.
  *
  * @source aeron-cluster/AeronCluster
  */
@@ -103,8 +105,9 @@ export class AeronCluster {
    * Opens a session with the leader of a cluster, whichever member that is.
    *
    * @param listener receives what the cluster sends, during `pollEgress`.
-   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED;
-   * ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses,
+   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the reason of the
+   * signal.
    */
   static async connect(
     listener: EgressListener,
@@ -136,7 +139,7 @@ export class AeronCluster {
     return this.state === 'CLOSED';
   }
 
-  /** Why the session has ended. Undefined while it is open, and if the application has closed it. */
+  /** The reason why the session ended. Undefined while it is open, and if the application closed it. */
   get closeReason(): AeronError | undefined {
     return this.#closeReason;
   }
@@ -151,7 +154,10 @@ export class AeronCluster {
     return this.#leaderMemberId;
   }
 
-  /** The publication to the leader; undefined while the client has none. Report the results of your own offers: see `trackIngressResult`. */
+  /**
+   * The publication to the leader; undefined while the client has none. Report the results of your own offers: see
+   * `trackIngressResult`.
+   */
   get ingressPublication(): Publication | undefined {
     return this.isClosed ? undefined : this.#ingress.poll();
   }
@@ -162,10 +168,11 @@ export class AeronCluster {
   }
 
   /**
-   * Offers a message to the cluster, without waiting. The cluster has it when a quorum of the members has stored it; only an answer of the
-   * service tells that.
+   * Offers a message to the cluster, without waiting. The message is committed when a quorum has stored it. Only an
+   * answer of the service confirms that.
    *
-   * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader is awaited, CLOSED after the session has ended.
+   * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader is awaited, CLOSED after the session has
+   * ended.
    */
   offer(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message`, from `offset` on. */
@@ -175,8 +182,9 @@ export class AeronCluster {
   }
 
   /**
-   * As `offer`, for a message that only reads. The leader gives it to `onQuery` of the service, and the log does not grow. Where
-   * that is not possible, as in a cluster of the reference, it is an ordinary message. It is linearizable either way.
+   * Like `offer`, for a message that only reads. The leader gives it to `onQuery` of the service, and the log does not
+   * grow. Where that is not possible, as in a cluster of the reference, it is an ordinary message. It is linearizable
+   * either way.
    */
   offerQuery(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message` as a query, from `offset` on. */
@@ -203,7 +211,11 @@ export class AeronCluster {
     });
   }
 
-  /** Tells the cluster that this client is alive. Call it more often than the session timeout of the cluster. @returns whether it was sent. */
+  /**
+   * Tells the cluster that this client is alive. Call it more often than the session timeout of the cluster.
+   *
+   * @returns whether it was sent.
+   */
   sendKeepAlive(): boolean {
     const { leadershipTermId, clusterSessionId } = this;
     const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
@@ -211,8 +223,8 @@ export class AeronCluster {
   }
 
   /**
-   * Asks the cluster for a snapshot. The answer comes to `onAdminResponse` of the listener: it says that the cluster takes one, not that it
-   * is complete.
+   * Asks the cluster for a snapshot. The answer comes to `onAdminResponse` of the listener: it says that the cluster
+   * takes one, not that it is complete.
    *
    * @returns whether the request was sent.
    */
@@ -225,7 +237,7 @@ export class AeronCluster {
     );
   }
 
-  /** Gives what the cluster has sent to the listener, and follows the leader. @returns how much there was to do. */
+  /** Passes messages from the cluster to the listener, and follows the leader. @returns the work count. */
   pollEgress(): number {
     if (this.isClosed) {
       return 0;
@@ -237,7 +249,10 @@ export class AeronCluster {
     return fragments + this.pollStateChanges();
   }
 
-  /** Follows the leader and ends the session if that takes too long. Only for those who read `egressSubscription` themselves. */
+  /**
+   * Follows the leader, and ends the session if that takes too long. Call it only if you read `egressSubscription`
+   * yourself.
+   */
   pollStateChanges(): number {
     const from = this.state;
     if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
@@ -260,7 +275,10 @@ export class AeronCluster {
     }
   }
 
-  /** Ends the session and tells the cluster. Also ends the Aeron client if the application has not supplied it. Idempotent. */
+  /**
+   * Ends the session and tells the cluster. Also ends the Aeron client if the application has not supplied it.
+   * Idempotent.
+   */
   async close(): Promise<void> {
     if (this.state === 'CONNECTED') {
       const { leadershipTermId, clusterSessionId } = this;
@@ -273,7 +291,7 @@ export class AeronCluster {
     }
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -306,9 +324,13 @@ export class AeronCluster {
     this.#listener.onSessionEvent?.({ code, detail, ...event });
   }
 
-  /** Follows a new leader. Only for those who read `egressSubscription` themselves. @param image has brought the NewLeaderEvent of this session. */
+  /**
+   * Follows a new leader. Call it only if you read `egressSubscription` yourself.
+   *
+   * @param image the image on which this session's NewLeaderEvent arrived.
+   */
   onNewLeader(leader: NewLeader, image: Image): void {
-    // Each leader has its own image, so the word of an earlier one can come late.
+    // Each leader has its own image, so an event from an earlier leader can arrive late.
     if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;
     }
@@ -356,7 +378,7 @@ export class AeronCluster {
   }
 }
 
-/** For messages of fixed length, which are written and sent in one go. */
+/** The buffer for fixed-length messages, which are written and sent in one call. */
 const buffer = AtomicBuffer.allocate(128);
 const queryHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);

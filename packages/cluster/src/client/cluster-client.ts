@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive by itself. If the session is lost, for example because the
- * whole cluster was restarted or the network was cut, it opens another one. Events say which of these has happened.
+ * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive
+ * by itself. If the session is lost, for example because the whole cluster was restarted or the network was cut, it
+ * opens another one. Events say which of these has happened.
  */
 import { EventEmitter } from 'node:events';
 import { Polling, RETRY_SOON, Waiters } from '@aeron/archive/internal';
@@ -38,12 +39,14 @@ export interface ClusterSessionFacts {
   readonly leaderMemberId: number;
 }
 
-/** What a {@link ClusterClient} emits, with the arguments of its listeners. */
+/** The events of a {@link ClusterClient}, with the arguments of their listeners. */
 export interface ClusterClientEvents {
   message: [message: ClusterMessage];
   /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
   leaderChanged: [session: ClusterSessionFacts];
-  /** The session has ended. The cluster may have handled the last messages or not. The client tries to open another one. */
+  /**
+   * The session has ended. The cluster may have handled the last messages or not. The client tries to open another one.
+   */
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
   sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
@@ -51,7 +54,7 @@ export interface ClusterClientEvents {
   connectError: [error: Error];
 }
 
-/** How long and how firmly to wait for the cluster. */
+/** The timeout and the abort signal of a call that waits for the cluster. */
 export interface ClusterWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -67,18 +70,21 @@ export type ClusterConnectOptions = ClusterClientOptions & {
   readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
 
-/** How to wait for an answer. */
+/** The options of a request. */
 export interface ClusterRequestOptions extends ClusterWaitOptions {
   /**
-   * Whether the service may handle the message twice without harm. Then it is sent again if the leader or the session has changed before the answer came. Default false: a message that
-   * was lost with the old leader ends in a TIMEOUT.
+   * Whether the service may handle the message twice without harm. Then it is sent again if the leader or the session
+   * has changed before the answer came. Default false: a message that was lost with the old leader ends in a TIMEOUT.
    */
   readonly isRepeatable?: boolean | undefined;
   /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */
   readonly onSent?: (() => void) | undefined;
 }
 
-/** A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is lost. */
+/**
+ * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
+ * lost.
+ */
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
@@ -88,7 +94,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #queues = new Set<MessageQueue>();
   readonly #waiters: Waiters;
   readonly #requests: PendingRequests;
-  /** By correlation id. */
+  /** The pending admin requests, by correlation id. */
   readonly #adminRequests = new Map<number | bigint, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
   #connectError: Error | undefined;
@@ -137,7 +143,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       aeron.poller.newInterest(), // nobody notifies it: each poll of this client offers again
     );
     this.#polling = new Polling(this, config);
-    // The event comes before the listener counts. From then on, a listener for messages keeps the process alive.
+    // `newListener` fires before the listener is added. Once added, a `message` listener keeps the process alive.
     (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#polling.wake()));
   }
 
@@ -146,8 +152,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=host0:9002,1=host1:9102,2=host2:9202' });
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED; ConfigurationError; whatever
-   * connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses,
+   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the reason of the
+   * signal.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const { signal, keyOf, ...others } = options;
@@ -188,7 +195,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#isClosed;
   }
 
-  /** The client of the media driver. It is another one after the media driver was restarted, unless the application supplies it. */
+  /**
+   * The client of the media driver. It is another one after the media driver was restarted, unless the application
+   * supplies it.
+   */
   get aeron(): Aeron {
     return this.#aeron;
   }
@@ -202,7 +212,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#offer(message, false);
   }
 
-  /** As `offer`, for a message that only reads: see `query`. */
+  /** Like `offer`, for a message that only reads: see `query`. */
   offerQuery(message: MessageBytes | MessageParts): number {
     return this.#offer(message, true);
   }
@@ -219,10 +229,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message. Waits while the cluster does not take it: while it is busy, elects a leader, or there is no session. Messages are sent in the order of the calls. Do not change the
-   * bytes until the promise settles.
+   * Sends a message. Waits while the cluster does not take it: while it is busy, elects a leader, or there is no
+   * session. Messages are sent in the order of the calls. Do not change the bytes until the promise settles.
    *
-   * The promise tells that the message was sent. Only an answer of the service tells that the cluster has handled it: see `request`.
+   * The promise resolves when the message is sent. Only an answer of the service confirms that the cluster has handled
+   * it: see `request`.
    *
    * @throws AeronError CLOSED, TIMEOUT after `timeoutMs`; the signal's reason.
    */
@@ -257,9 +268,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * As a repeatable `request`, for a message that only reads. It sees all that was answered before, and all that this session has
-   * sent before. The leader gives it to `onQuery` of the service, and the log does not grow. Where that is not possible, as in
-   * a cluster of the reference, it is an ordinary message. Its answer can come after those of later requests.
+   * Like a repeatable `request`, for a message that only reads. It sees all that was answered before, and all that this
+   * session has sent before. The leader gives it to `onQuery` of the service, and the log does not grow. Where that is
+   * not possible, as in a cluster of the reference, it is an ordinary message. Its answer can come after those of later
+   * requests.
    *
    * @throws as `request`.
    */
@@ -300,10 +312,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    *     for await (const message of client.messages()) …
    *
-   * While the loop does not take them, the cluster holds them back. While a request waits for its answer, up to
-   * 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for `message` are dropped.
+   * While the loop does not take them, the cluster holds them back. While a request waits for its answer, up to 8,192
+   * messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for `message`
+   * are dropped.
    *
-   * @param options with a signal, the loop rejects with its reason when it fires. Otherwise it ends when the client is closed.
+   * @param options with a signal, the loop rejects with its reason when it fires. Otherwise it ends when the client is
+   * closed.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
     const queue = new MessageQueue(
@@ -330,9 +344,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Asks the cluster for a snapshot. The promise tells that it takes one, not that it is complete.
+   * Asks the cluster for a snapshot. The promise resolves when the cluster accepts the request, before the snapshot is
+   * complete.
    *
-   * @throws AeronError CLUSTER if the cluster refuses: by default clients may not ask for it; TIMEOUT, CLOSED; the signal's reason.
+   * @throws AeronError CLUSTER if the cluster refuses: by default clients may not ask for it; TIMEOUT, CLOSED; the
+   * signal's reason.
    */
   async requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
     const correlationId = this.#aeron.nextCorrelationId();
@@ -377,7 +393,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -444,7 +460,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
   }
 
-  /** Whether a loop over `messages` has no room. It may itself wait for an answer that is behind its messages. */
+  /**
+   * Whether the queue of a `messages` loop is full. The loop may be waiting for an answer that follows its messages.
+   */
   #isHeldBack(): boolean {
     const awaitsAnswer = this.#requests.size > 0 || this.#adminRequests.size > 0;
     for (const queue of this.#queues) {
@@ -467,7 +485,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
     if (this.#isHeldBack()) {
-      return ControlledAction.ABORT; // comes again when the loop has taken some
+      return ControlledAction.ABORT; // delivered again when the loop has made room
     }
     if (this.#queues.size > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps a session with a cluster open: sends signs of life, and opens another one whenever it is lost. It works only while `poll` is called. */
+/**
+ * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It works only while
+ * `poll` is called.
+ */
 import { RETRY_SOON } from '@aeron/archive/internal';
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { toError } from '@aeron/core/internal';
@@ -33,7 +36,7 @@ export class ClusterLink {
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
-  /** Set if the end of the last session has told its cause. */
+  /** Set if the cause was known when the last session ended. */
   #knownCause: SessionLossCause | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #lastSentNs = 0;
@@ -61,7 +64,7 @@ export class ClusterLink {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /** @returns as `Publication.offer`. A message is a sign of life, too. */
+  /** @returns as `Publication.offer`. A message also counts as a keep-alive. */
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     const { session } = this;
     const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;
@@ -69,7 +72,7 @@ export class ClusterLink {
     return result;
   }
 
-  /** @returns how much there was to do. */
+  /** @returns the work count. */
   poll(): number {
     const session = this.#session;
     if (session === undefined) {
@@ -99,7 +102,7 @@ export class ClusterLink {
     await this.#session?.close();
   }
 
-  /** When `poll` has work that nobody signals. */
+  /** The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
     if (this.#session === undefined) {
       return this.#connecting?.nextPollNs ?? this.#retryAtNs;
@@ -127,7 +130,7 @@ export class ClusterLink {
       this.#hasSent = false;
       this.#lastSentNs = nowNs;
     }
-    // A new leader is only known to serve this client when it has taken a message.
+    // Only an accepted message proves that a new leader serves this client.
     const isDue =
       nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || session.state !== 'CONNECTED';
     if (isDue && session.sendKeepAlive()) {

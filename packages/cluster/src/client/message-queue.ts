@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Messages for one `for await` loop. It holds a few of them. While it is full the client reads no further, so that flow control reaches the cluster.
+ * Messages for one `for await` loop. It holds a few of them. While it is full the client reads no further, so that flow
+ * control reaches the cluster.
  */
 import type { ClusterMessage } from './egress/egress-stream.ts';
 
@@ -19,7 +20,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   readonly #onTaken: () => void;
   readonly #messages: ClusterMessage[] = [];
   readonly #requests: Request[] = [];
-  /** Bytes of the messages. */
+  /** The total length of the messages, in bytes. */
   #length = 0;
   #isDone = false;
   #failure: { readonly reason: unknown } | undefined;
@@ -37,7 +38,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this.#messages.length >= CAPACITY;
   }
 
-  /** Whether it takes no more even while the client looks for an answer. */
+  /** Whether the queue is too full even to read ahead for an answer. */
   get isAtLimit(): boolean {
     return this.#messages.length >= READ_AHEAD_COUNT || (this.isFull && this.#length >= READ_AHEAD_LENGTH);
   }
@@ -57,7 +58,11 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     }
   }
 
-  /** Ends the loop behind the messages that are here already. @param failure what it rejects with; it ends normally if left out. */
+  /**
+   * Ends the loop after the queued messages.
+   *
+   * @param failure makes the loop reject; without it the loop ends normally.
+   */
   end(failure?: { readonly reason: unknown }): void {
     if (this.#isDone) {
       return;
@@ -91,7 +96,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
     return this;
   }
 
-  /** As `return`, for `await using`. */
+  /** Like `return`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
   }

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Why a client needed another session. While the cluster is silent, all causes look the same: only the next session tells them apart. */
+/**
+ * The cause of a lost session. While the cluster is silent all causes look the same, so only the next session tells
+ * them apart.
+ */
 import { firstTermIdOf } from '../state/replaced-session.ts';
 import type { OpenedSession } from './connect/async-connect.ts';
 
 /**
- * Why the last session was lost.
+ * The reason why the last session was lost.
  *
- * - `CLUSTER_RESTARTED`: the leader has started since then. A leader of the reference does not tell that, and gives `LEADER_CHANGED`.
+ * - `CLUSTER_RESTARTED`: the leader has started since then. A leader of the reference does not tell that, and gives
+ *   `LEADER_CHANGED`.
  * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
  * - `CONNECTION_LOST`: the leader is the same. The network has failed, or this process was silent for too long.
  * - `CLOSED_BY_SERVICE`: a service has closed the session.

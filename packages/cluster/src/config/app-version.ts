@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which versions of an application understand each other. */
+/** The compatibility of application versions. */
 
 import { majorVersion } from '@aeron/codecs/internal';
 import { createConfigured } from '@aeron/core/internal';
 
 /**
- * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are major * 65536 + minor * 256 + patch.
+ * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are major *
+ * 65536 + minor * 256 + patch.
  *
  * @source aeron-cluster/AppVersionValidator
  */
@@ -25,8 +26,8 @@ export function acceptsAppVersion(
 }
 
 /**
- * Whether a version may give other results for the same entries. Only a patch release promises the same ones.
- * An application with its own validator knows better.
+ * Whether a version may give different results for the same entries. Only a patch release promises the same results. An
+ * application's own validator overrides this rule.
  */
 export function hasOtherRules(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,

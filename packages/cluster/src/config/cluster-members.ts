@@ -11,15 +11,15 @@ import { ConfigurationError } from '@aeron/core';
 /** Each endpoint is `host:port`. */
 export interface ClusterMember {
   readonly id: number;
-  /** Where clients send. */
+  /** The endpoint to which clients send. */
   readonly ingressEndpoint: string;
-  /** Where other members send. */
+  /** The endpoint to which other members send. */
   readonly consensusEndpoint: string;
-  /** Where the leader sends the log. */
+  /** The endpoint to which the leader sends the log. */
   readonly logEndpoint: string;
-  /** Where the leader replays what this member has missed. Port 0: any free one. */
+  /** The endpoint to which the leader replays what this member has missed. Port 0 selects a free port. */
   readonly catchupEndpoint: string;
-  /** Where the archive accepts clients. */
+  /** The endpoint at which the archive accepts clients. */
   readonly archiveEndpoint: string;
   /** Control endpoint for responses of the archive; often empty. */
   readonly archiveResponseEndpoint: string;
@@ -46,7 +46,7 @@ export function parseClusterMembers(text: string): readonly ClusterMember[] {
   return Object.freeze(members.sort((a, b) => a.id - b.id));
 }
 
-/** As `parseClusterMembers` takes it. */
+/** The inverse of `parseClusterMembers`. */
 export function formatClusterMembers(members: readonly ClusterMember[]): string {
   return members
     .map((member) => {
@@ -68,7 +68,7 @@ export function formatClusterMembers(members: readonly ClusterMember[]): string 
     .join('|');
 }
 
-/** What clients need to find the leader: `0=host0:9002,1=host1:9102`. */
+/** Formats the list by which clients find the leader: `0=host0:9002,1=host1:9102`. */
 export function formatIngressEndpoints(members: readonly ClusterMember[]): string {
   return members.map(({ id, ingressEndpoint }) => `${id}=${ingressEndpoint}`).join();
 }

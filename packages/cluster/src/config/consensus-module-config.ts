@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All settings of the consensus module: the groups together, the rules between settings, and the values that follow from others.
+ * All settings of the consensus module: the groups together, the rules between settings, and the values that follow
+ * from others.
  *
  * @source aeron-cluster/ConsensusModule.Context
  */
@@ -36,7 +37,10 @@ export const consensusModuleSettings = joinSettings(
   standbySettings,
 );
 
-/** What a user may set. Each setting has the property and the environment variable of the reference as well. */
+/**
+ * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * well.
+ */
 export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusModuleSettings>;
 
 type Settings = SettingsConfig<typeof consensusModuleSettings>;
@@ -54,13 +58,18 @@ export interface DerivedModuleSettings {
   readonly replicationChannel: string;
   /** 10 s unless it is set. */
   readonly leaderHeartbeatTimeoutNs: number;
-  /** How early our own members may give up a silent leader. Equal to the heartbeat timeout if that is set. */
+  /**
+   * The shortest time after which our members give up a silent leader. Equal to the heartbeat timeout if that is set.
+   */
   readonly shortestLeaderTimeoutNs: number;
   /** 60 s unless it is set. */
   readonly startupCanvassTimeoutNs: number;
-  /** Takes its place for a member that has a log and only our own peers. Shorter only if neither timeout is set. */
+  /**
+   * Replaces the startup timeout for a member that has a log and no reference peers. It is shorter only if neither
+   * timeout is set.
+   */
   readonly restartCanvassTimeoutNs: number;
-  /** By id. */
+  /** The members, indexed by id. */
   readonly members: readonly ClusterMember[];
   /** This member. */
   readonly member: ClusterMember;
@@ -174,7 +183,7 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
     : `the log channel must not say where the log begins: ${found}: logChannel=${logChannel}`;
 }
 
-/** A member that starts must hear a silent leader's cluster elect a new one before it takes part itself. */
+/** A starting member must wait long enough for the others to replace a silent leader before it campaigns. */
 function canvassProblem(settings: Settings): string | undefined {
   const { startupCanvassTimeoutNs, leaderHeartbeatTimeoutNs } = electionTimeouts(settings);
   return Math.floor(startupCanvassTimeoutNs / leaderHeartbeatTimeoutNs) >= 2

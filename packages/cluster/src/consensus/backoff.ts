@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member remembers of its failures, so that it does not repeat them at once. Safety depends on none of it. */
+/** A member's recent failures, which delay its next attempt. Safety does not depend on them. */
 import type { ConsensusSettings } from './member-setup.ts';
 
 export const MOST_BALLOT_DOUBLINGS = 3;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a member has to do to its log before it can follow a leader.
+ * Decides how a member must change its log before it can follow a leader.
  *
  * The leader names a term of its log, and which one follows it where:
  *
@@ -62,7 +62,10 @@ export function compareWithLeader(
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
 }
 
-/** A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs differ. */
+/**
+ * A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs
+ * differ.
+ */
 function beginApart(
   terms: ReadonlyLogTerms,
   { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,
@@ -83,7 +86,8 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
 }
 
 /**
- * A leader of the reference implementation also names terms that it does not have, as empty ones. If such a term would begin after the cut, it goes too.
+ * A leader of the reference implementation also names terms that it does not have, as empty ones. If such a term would
+ * begin after the cut, it goes too.
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;

@@ -41,15 +41,15 @@ export interface ConsensusView {
   readonly commitPosition: number;
   /** End of this member's log. */
   readonly recordedPosition: number;
-  /** End of the leader's log, as far as it has said; undefined without a leader. */
+  /** End of the leader's log, as last reported; undefined without a leader. */
   readonly leaderPosition: number | undefined;
   /** Position up to which the module may read the log, as a follower and in a replay. */
   readonly pollLimit: number;
   /** Whether clients' requests, timers and service messages may be appended to the log. */
   readonly isAppending: boolean;
-  /** Why the member is not ready, apart from its election state. */
+  /** The reason why the member is not ready, apart from its election state. */
   readonly problem: string | undefined;
-  /** Valid until the next step. */
+  /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
 }
 
@@ -170,7 +170,7 @@ export class ConsensusRules implements ConsensusView {
       const rules = rulesOf(member);
       rules.enter?.(member);
       if (member.stateCount === stateCount && this.#progress !== undefined) {
-        // The adapter reports progress once, and the state before may have had no use for it.
+        // The adapter reports progress only once, and the previous state may have ignored it.
         rules.logProgress?.(member, this.#progress);
       }
     }
@@ -193,7 +193,7 @@ function handle(rules: Handlers, member: Member, input: Input): void {
   handler?.(member, input);
 }
 
-/** Takes note of what matters in every state: who is alive, and which terms exist. */
+/** Records what matters in every state: which members are alive, and which terms exist. */
 function hear(member: Member, input: Input): void {
   const { nowMs, peers, votes } = member;
   identifyPeer(member, input);

@@ -2,10 +2,10 @@
 /**
  * Everything that the consensus rules want done. The adapter carries out the effects of a step in their order.
  *
- * Effects marked "synced" are on disk before the adapter begins the next one: later messages promise what they say. If one of them fails, the
- * adapter must end the member, because what was promised and what is on disk may differ.
- * Log operations (see inputs.ts) are only begun; their end is an input. They have no time limit of their own: the rules watch the time and answer
- * with `closeLog`.
+ * Effects marked "synced" are on disk before the adapter begins the next one: later messages promise what they say. If
+ * one of them fails, the adapter must end the member, because what was promised and what is on disk may differ. Log
+ * operations (see inputs.ts) are only begun; their end is an input. They have no time limit of their own: the rules
+ * watch the time and answer with `closeLog`.
  */
 import type { ClusterActionName } from './inputs.ts';
 import type { MemberMessage } from './messages.ts';
@@ -26,11 +26,11 @@ export interface StoreCandidateTerm {
 }
 
 /**
- * Synced. Adds an open term to recording.log and closes the one before it at `termBaseLogPosition`. Terms that the log does not have are filled in as
- * empty ones for the sake of other tools.
+ * Synced. Adds an open term to recording.log and closes the one before it at `termBaseLogPosition`. Terms that the log
+ * does not have are filled in as empty ones for the sake of other tools.
  *
- * The first term of a log that has no recording yet may wait for it: the adapter stores the term when the recording exists, and before it reports
- * `logJoined` or any progress. Until then the log is empty, so the term protects nothing.
+ * The first term of a log that has no recording yet may wait for it: the adapter stores the term when the recording
+ * exists, and before it reports `logJoined` or any progress. Until then the log is empty, so the term protects nothing.
  */
 export interface StoreTerm {
   readonly type: 'storeTerm';
@@ -39,9 +39,10 @@ export interface StoreTerm {
 }
 
 /**
- * Log operation. Ends every other one, closes the log's publication, subscriptions and catch-up replays, closes ingress, stops the recording, and rolls
- * back what was appended after `commitPosition` (sessions, timers, service messages). Then, if `truncatePosition` is not -1, synced: cuts the
- * recording there and removes the terms after `truncateTermId` from recording.log. Ends with `logClosed`.
+ * Log operation. Ends every other one, closes the log's publication, subscriptions and catch-up replays, closes
+ * ingress, stops the recording, and rolls back what was appended after `commitPosition` (sessions, timers, service
+ * messages). Then, if `truncatePosition` is not -1, synced: cuts the recording there and removes the terms after
+ * `truncateTermId` from recording.log. Ends with `logClosed`.
  */
 export interface CloseLog {
   readonly type: 'closeLog';
@@ -50,13 +51,19 @@ export interface CloseLog {
   readonly truncateTermId: number;
 }
 
-/** Log operation. Adds the log publication at `position` with a destination per member. Ends with `logPublicationOpened`. */
+/**
+ * Log operation. Adds the log publication at `position` with a destination per member. Ends with
+ * `logPublicationOpened`.
+ */
 export interface OpenLogPublication {
   readonly type: 'openLogPublication';
   readonly position: number;
 }
 
-/** Log operation. Extends the local recording from the leader's archive, from its end to `stopPosition`. Ends with `replicationEnded`. */
+/**
+ * Log operation. Extends the local recording from the leader's archive, from its end to `stopPosition`. Ends with
+ * `replicationEnded`.
+ */
 export interface ReplicateLog {
   readonly type: 'replicateLog';
   readonly leaderMemberId: number;
@@ -64,14 +71,20 @@ export interface ReplicateLog {
   readonly stopPosition: number;
 }
 
-/** Log operation. Lets module and services apply the local recording from `position` to `stopPosition`. Ends with `replayEnded`. */
+/**
+ * Log operation. Lets module and services apply the local recording from `position` to `stopPosition`. Ends with
+ * `replayEnded`.
+ */
 export interface ReplayLog {
   readonly type: 'replayLog';
   readonly position: number;
   readonly stopPosition: number;
 }
 
-/** Log operation. Starts the recording of the own log publication and lets the services read it from `position`. Ends with `logJoined`. */
+/**
+ * Log operation. Starts the recording of the own log publication and lets the services read it from `position`. Ends
+ * with `logJoined`.
+ */
 export interface JoinLogAsLeader {
   readonly type: 'joinLogAsLeader';
   readonly leadershipTermId: number;
@@ -80,9 +93,10 @@ export interface JoinLogAsLeader {
 }
 
 /**
- * Log operation. Subscribes to the log of the leader by its session id, extends the recording, and lets module and services read from `position`. The
- * image must begin exactly there. With `isCatchup` the destination is the catch-up endpoint, which is reported first by `catchupEndpointReady`, and
- * the live log follows with `addLiveLog`; otherwise it is the live log. Ends with `logJoined`.
+ * Log operation. Subscribes to the log of the leader by its session id, extends the recording, and lets module and
+ * services read from `position`. The image must begin exactly there. With `isCatchup` the destination is the catch-up
+ * endpoint, which is reported first by `catchupEndpointReady`, and the live log follows with `addLiveLog`; otherwise it
+ * is the live log. Ends with `logJoined`.
  */
 export interface JoinLogAsFollower {
   readonly type: 'joinLogAsFollower';
@@ -93,7 +107,10 @@ export interface JoinLogAsFollower {
   readonly isStartup: boolean;
 }
 
-/** Log operation. Appends the NewLeadershipTermEvent, and tries again until there is room for it. Ends with `termEventAppended`. */
+/**
+ * Log operation. Appends the NewLeadershipTermEvent, and tries again until there is room for it. Ends with
+ * `termEventAppended`.
+ */
 export interface AppendTermEvent {
   readonly type: 'appendTermEvent';
   readonly leadershipTermId: number;
@@ -124,8 +141,8 @@ export interface StopCatchupReplay {
 }
 
 /**
- * The member leads or follows. The adapter opens ingress; a leader prepares its sessions and timers, sets the control toggle to NEUTRAL, and from now on
- * accepts clients.
+ * The member leads or follows. The adapter opens ingress; a leader prepares its sessions and timers, sets the control
+ * toggle to NEUTRAL, and from now on accepts clients.
  */
 export interface ElectionCompleted {
   readonly type: 'electionCompleted';
@@ -136,7 +153,7 @@ export interface ElectionCompleted {
   readonly isStartup: boolean;
 }
 
-/** For counters and the event log. */
+/** Updates the counters and the event log. */
 export interface ElectionStateChanged {
   readonly type: 'electionStateChanged';
   readonly from: ElectionState;
@@ -144,7 +161,7 @@ export interface ElectionStateChanged {
   readonly reason: string;
 }
 
-/** For the error log and the event log: the member gives up its leader, or its own leadership. */
+/** The member gives up its leader, or its own leadership. This goes to the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** It is part of a hand-over, and so no cause for a warning. */
@@ -152,7 +169,7 @@ export interface ElectionStarted {
   readonly reason: string;
 }
 
-/** For counters and the event log. */
+/** Updates the counters and the event log. */
 export interface ModuleStateChanged {
   readonly type: 'moduleStateChanged';
   readonly from: ModuleState;
@@ -160,7 +177,10 @@ export interface ModuleStateChanged {
   readonly reason: string;
 }
 
-/** Appends a ClusterActionRequest. Once it is in the log the adapter reports `clusterActionLogged`; if there is no room, nothing. */
+/**
+ * Appends a ClusterActionRequest. Once it is in the log the adapter reports `clusterActionLogged`; if there is no room,
+ * nothing.
+ */
 export interface AppendClusterAction {
   readonly type: 'appendClusterAction';
   readonly leadershipTermId: number;
@@ -168,7 +188,10 @@ export interface AppendClusterAction {
   readonly flags: number;
 }
 
-/** All services have written their snapshots: write the module's own, verify the set and add it to recording.log. Ends with `snapshotEnded`. */
+/**
+ * All services have written their snapshots: write the module's own, verify the set and add it to recording.log. Ends
+ * with `snapshotEnded`.
+ */
 export interface TakeSnapshot {
   readonly type: 'takeSnapshot';
   /** The member ends after it, so it must not be left to the background. */
@@ -189,7 +212,9 @@ export interface TerminateServices {
   readonly logPosition: number;
 }
 
-/** Synced. Writes the end of the current term to recording.log, stops the recording, and ends the member in order. */
+/**
+ * Synced. Writes the end of the current term to recording.log, stops the recording, and shuts the member down cleanly.
+ */
 export interface Terminate {
   readonly type: 'terminate';
   readonly leadershipTermId: number;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See ADR 100. */
+/**
+ * Decides how long a leader may be silent. The timeout is short, and grows while machines or network are slow. See ADR
+ * 100.
+ */
 import type { ConsensusSettings } from './member-setup.ts';
 import type { Peers } from './peers.ts';
 
@@ -29,7 +32,7 @@ export class FailureDetector {
     return this.#peers.hasReference ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
   }
 
-  /** The member has had a leader, and does not keep the reference's timing. */
+  /** Whether the short timeouts apply: the member has had a leader, and need not keep the reference's timing. */
   get isQuickFailover(): boolean {
     return this.#heardTermId !== undefined && this.timeoutMs < this.#settings.leaderHeartbeatTimeoutMs;
   }

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that the consensus rules learn from outside. The adapter passes one input at a time to `ConsensusRules.step` and then carries out the
- * effects. The rules keep no reference to an input, so the adapter may use an object again.
+ * Everything that the consensus rules learn from outside. The adapter passes one input at a time to
+ * `ConsensusRules.step` and then carries out the effects. The rules keep no reference to an input, so the adapter may
+ * use an object again.
  *
- * All positions are positions in the log, in bytes. "Log operation" means one of the long-running effects `closeLog`, `openLogPublication`,
- * `replicateLog`, `replayLog`, `joinLogAsLeader`, `joinLogAsFollower` and `appendTermEvent`. At most one of them runs at a time. `closeLog` ends
- * any other; of an operation that was ended that way the adapter reports nothing more.
+ * All positions are positions in the log, in bytes. "Log operation" means one of the long-running effects `closeLog`,
+ * `openLogPublication`, `replicateLog`, `replayLog`, `joinLogAsLeader`, `joinLogAsFollower` and `appendTermEvent`. At
+ * most one of them runs at a time. `closeLog` ends any other; of an operation that was ended that way the adapter
+ * reports nothing more.
  */
 import type { MemberMessage } from './messages.ts';
 
-/** Nothing but time has passed. The adapter sends one in each duty cycle, or at least every 10 ms. */
+/** Only time has passed. The adapter sends a tick in each duty cycle, or at least every 10 ms. */
 export interface Tick {
   readonly type: 'tick';
 }
 
 /**
- * How far the local archive has recorded the log (its recording counter), and how far the consensus module has read it. Sent when one of them changed.
- * On the leader, which does not read its own log, `polledPosition` is ignored.
+ * The positions up to which the local archive has recorded the log, and the consensus module has read it. Sent when one
+ * of them changed. On the leader, which does not read its own log, `polledPosition` is ignored.
  */
 export interface LogProgress {
   readonly type: 'logProgress';
@@ -24,7 +26,7 @@ export interface LogProgress {
   readonly polledPosition: number;
 }
 
-/** How the member's own parts are doing. The adapter sends it every few milliseconds. */
+/** The health of the member's own parts. The adapter sends it every few milliseconds. */
 export interface LocalStatus {
   readonly type: 'localStatus';
   /** Real time since the last status. It is long if the member has waited for a processor or a disk. */
@@ -73,7 +75,10 @@ export interface CatchupEndpointReady {
   readonly catchupEndpoint: string;
 }
 
-/** `joinLogAsLeader` or `joinLogAsFollower` is done: the log is being recorded and all services have acknowledged that they read it. */
+/**
+ * `joinLogAsLeader` or `joinLogAsFollower` is done: the log is being recorded and all services have acknowledged that
+ * they read it.
+ */
 export interface LogJoined {
   readonly type: 'logJoined';
 }
@@ -85,13 +90,14 @@ export interface TermEventAppended {
 }
 
 /**
- * A log operation failed, or what it established broke later: the log's recording stopped, its image or publication closed, a port could not be
- * bound. The rules close the log and look for a leader again, after a pause that grows with the number of failures in a row.
+ * A log operation failed, or what it established broke later: the log's recording stopped, its image or publication
+ * closed, a port could not be bound. The rules close the log and look for a leader again, after a pause that grows with
+ * the number of failures in a row.
  */
 export interface LogFailed {
   readonly type: 'logFailed';
   readonly reason: string;
-  /** The leader ended the stream in order and everything was received. Its silence then needs no waiting for. */
+  /** The leader ended the stream cleanly, and all of it was received. So the member need not wait for a timeout. */
   readonly isEndOfStream: boolean;
 }
 
@@ -105,8 +111,9 @@ export interface CatchupReplayFailed {
 export type ClusterActionName = 'SUSPEND' | 'RESUME' | 'SNAPSHOT';
 
 /**
- * A ClusterActionRequest is in the log: appended by this member (the answer to `appendClusterAction`), or read from it as a follower or in a replay.
- * `logPosition` is the end of the entry. The adapter reads no further entry before it has carried out the effects.
+ * A ClusterActionRequest is in the log: appended by this member (the answer to `appendClusterAction`), or read from it
+ * as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry before it has
+ * carried out the effects.
  */
 export interface ClusterActionLogged {
   readonly type: 'clusterActionLogged';
@@ -118,8 +125,8 @@ export interface ClusterActionLogged {
 }
 
 /**
- * All services acknowledged the position that was asked for with a snapshot or a termination.
- * `snapshotRecordingIds` has one recording per service, by service id; -1 for a service that failed to take its snapshot.
+ * All services acknowledged the position that was asked for with a snapshot or a termination. `snapshotRecordingIds`
+ * has one recording per service, by service id; -1 for a service that failed to take its snapshot.
  */
 export interface ServicesAcknowledged {
   readonly type: 'servicesAcknowledged';
@@ -127,7 +134,7 @@ export interface ServicesAcknowledged {
   readonly snapshotRecordingIds: readonly number[];
 }
 
-/** `takeSnapshot` has ended, well or not. The adapter has reported the error. */
+/** `takeSnapshot` has succeeded or failed. The adapter has reported any error. */
 export interface SnapshotEnded {
   readonly type: 'snapshotEnded';
 }
@@ -135,7 +142,9 @@ export interface SnapshotEnded {
 /** Values of the cluster control toggle that ask for something. */
 export type ControlAction = 'SUSPEND' | 'RESUME' | 'SNAPSHOT' | 'SHUTDOWN' | 'ABORT' | 'STANDBY_SNAPSHOT';
 
-/** An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action has begun. */
+/**
+ * An operator set the control toggle. The adapter repeats the input until the toggle is reset or the action has begun.
+ */
 export interface Control {
   readonly type: 'control';
   readonly action: ControlAction;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What holds for a member after each step. ADR 54 derives the safety of the cluster from it. */
+/** The invariants that hold for a member after each step. ADR 54 derives the safety of the cluster from them. */
 import { assert } from '@aeron/core/internal';
 import type { Member } from './member.ts';
 import type { Follower, Leader } from './roles.ts';

@@ -32,7 +32,7 @@ export class LogState {
     return this.#terms;
   }
 
-  /** How far the log is recorded. */
+  /** The position up to which the log is recorded. */
   get appendPosition(): number {
     return this.#appendPosition;
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which leadership term wrote which part of the log. */
+/** Maps the parts of the log to the leadership terms that wrote them. */
 import { assert } from '@aeron/core/internal';
 import { NULL_VALUE } from './messages.ts';
 
@@ -87,7 +87,7 @@ export class LogTerms {
     return this.#terms.find((term) => term.leadershipTermId > leadershipTermId);
   }
 
-  /** Where a term of the log begins. */
+  /** The position at which a term begins. */
   baseOf(leadershipTermId: number): number {
     const term = this.#terms.find((candidate) => candidate.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `leadershipTermId=${leadershipTermId} is not in the log`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the rules of a member begin with: its settings, and the state from its disk. */
+/** The initial input of a member's rules: its settings, and the state from its disk. */
 import type { LogTerm } from './log-terms.ts';
 
 /** Times are in milliseconds of a monotonic clock. */
@@ -10,16 +10,16 @@ export interface ConsensusSettings {
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
   readonly startupCanvassTimeoutMs: number;
-  /** Takes its place if the member has a log, and knows of no peer of the reference. */
+  /** Replaces the startup timeout if the member has a log, and knows of no reference peer. */
   readonly restartCanvassTimeoutMs?: number;
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
-  /** Among our own members, a leader is given up this early while nothing is slow. Unset: the timeout is fixed. */
+  /** The leader timeout among our own members while nothing is slow. If it is unset, the timeout is fixed. */
   readonly shortestLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
-  /** How long the services may take to join a log. */
+  /** The time that the services may take to join a log. */
   readonly serviceJoinTimeoutMs: number;
   /** Distance to the live log at which a follower that catches up joins it, in bytes. */
   readonly liveLogWindow: number;
@@ -27,16 +27,21 @@ export interface ConsensusSettings {
   readonly random: () => number;
 }
 
-/** What a member finds on its disk when it starts; see `planRecovery`. */
+/** The state that a member finds on its disk at its start; see `planRecovery`. */
 export interface RecoveredState {
-  /** Highest term for which the member has voted or stood. */
+  /** Highest term in which the member has voted or campaigned. */
   readonly candidateTermId: number;
   readonly terms: readonly LogTerm[];
   /** End of the recording of the log. */
   readonly appendPosition: number;
-  /** Position of the snapshot that the services have loaded, or 0. Only up to there the log is known to be committed. */
+  /**
+   * Position of the snapshot that the services have loaded, or 0. Only up to there the log is known to be committed.
+   */
   readonly commitPosition: number;
-  /** The member has lost its disk, and has not completed an election since. Its log may lack entries that it once confirmed. */
+  /**
+   * The member has lost its disk, and has not completed an election since. Its log may lack entries that it once
+   * confirmed.
+   */
   readonly isRejoining?: boolean;
   /** The member has already waited for the members that are silent. */
   readonly hasAwaitedMembers?: boolean;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What one member knows, and the effects that it wants. The rules of each state change it through its methods.
- * `votes` and `log` guard what safety depends on; invariants.ts checks the whole after each step.
+ * The state of one member, and its pending effects. The rules of each state change it through its methods. `votes` and
+ * `log` guard what safety depends on; invariants.ts checks the whole after each step.
  */
 import { assert } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
@@ -32,7 +32,7 @@ export class Member {
   readonly backoff: Backoff;
   /** The last leader has named a successor. */
   succession: { readonly handOver: HandOver; readonly deadlineMs: number } | undefined;
-  /** Term in which the live log had gone on before this member could join it. */
+  /** The term in which the live log had advanced before this member could join it. */
   missedLiveLogTermId = NULL_VALUE;
 
   readonly #electionState = electionStates();
@@ -75,7 +75,7 @@ export class Member {
     return this.#electionState.current;
   }
 
-  /** How many election states were entered. */
+  /** The number of election states entered so far. */
   get stateCount(): number {
     return this.#stateCount;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the members of a cluster send each other, as plain records. Names and meaning of the fields are those of the messages on the wire
- * (`@aeron/codecs/cluster`); the adapter converts between the two.
+ * The messages between the members of a cluster, as plain records. Names and meaning of the fields are those of the
+ * messages on the wire (`@aeron/codecs/cluster`); the adapter converts between the two.
  */
 
 /** Stands for "no term", "no member" and "no position", as on the wire. */
@@ -10,10 +10,13 @@ export { NULL_VALUE } from '@aeron/codecs/internal';
 /** Flag of an AppendPosition: the member is still replaying what it missed. */
 export const APPEND_POSITION_CATCHUP = 1;
 
-/** Flag of an AppendPosition: the member has the log before the term, and the term, but doesn't read its live log yet. The reference ignores it. */
+/**
+ * Flag of an AppendPosition: the member has the log before the term, and the term, but doesn't read its live log yet.
+ * The reference ignores it.
+ */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
-/** Flag of an AppendPosition: the member waits for its own services, so the leader is not why it stands still. */
+/** Flag of an AppendPosition: the member waits for its own services, so the leader is not the cause of its stall. */
 export const APPEND_POSITION_BUSY = 4;
 
 /** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */
@@ -25,8 +28,8 @@ export interface CanvassPosition {
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
   /**
-   * Term in whose log the sender takes part. Members of this implementation set it to the last term that is on their disk, so that a leader can
-   * count the position for its own term.
+   * Term in whose log the sender takes part. Members of this implementation set it to the last term that is on their
+   * disk, so that a leader can count the position for its own term.
    */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
@@ -59,9 +62,9 @@ export interface NewLeadershipTerm {
   readonly logLeadershipTermId: number;
   /** Term that follows it in the log of the leader. -1: none. */
   readonly nextLeadershipTermId: number;
-  /** Where that term starts, and so where `logLeadershipTermId` ends. */
+  /** The position at which that term starts, and so at which `logLeadershipTermId` ends. */
   readonly nextTermBaseLogPosition: number;
-  /** Where that term ends. -1: it has not ended. */
+  /** The position at which that term ends, or -1 if it has not ended. */
   readonly nextLogPosition: number;
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
@@ -130,7 +133,7 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
-/** "My term ends here, and this member stands next." The reference ignores it. */
+/** "My term ends here, and this member campaigns next." The reference ignores it. */
 export interface HandOver {
   readonly type: 'HandOver';
   readonly leadershipTermId: number;
@@ -160,7 +163,7 @@ export interface DiskReport {
   readonly mtuLength: number;
   readonly isRejoining: boolean;
   readonly hasReferencePeer: boolean;
-  /** Complete sets, from old to new. */
+  /** Complete sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];
 }
 

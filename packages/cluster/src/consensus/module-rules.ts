@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Suspend, resume, snapshot and termination. An operator asks the leader; the leader appends an entry, and all members change their state where they
- * meet it in the log:
+ * Suspend, resume, snapshot and termination. An operator asks the leader; the leader appends an entry, and all members
+ * change their state where they meet it in the log:
  *
  *     SNAPSHOT: entry ─▶ services write their snapshots ─▶ the module writes its own ─▶ ACTIVE
  *     SHUTDOWN: the same, and then ABORT
@@ -35,7 +35,7 @@ const STATE_AFTER: Readonly<Record<ClusterActionName, ModuleState>> = {
   SNAPSHOT: 'SNAPSHOT',
 };
 
-/** Apply in every election state. */
+/** These rules apply in every election state. */
 export const moduleRules: Handlers = {
   control,
   clusterActionLogged,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** State of the consensus module, and what a leader has to take back if a change of it is never committed. */
+/** The state of the consensus module. A leader rolls a change back if its entry is never committed. */
 import type { Effect } from './effects.ts';
 import type { ControlAction } from './inputs.ts';
 import { NULL_VALUE } from './messages.ts';
@@ -12,7 +12,7 @@ interface UncommittedChange {
 
 export class ModuleStatus {
   state: ModuleState = 'INIT';
-  /** What an operator asked the leader for last. */
+  /** The last action that an operator requested from the leader. */
   requested: ControlAction | undefined;
   /** Term of the snapshot that is being taken. */
   snapshotTermId = NULL_VALUE;
@@ -43,7 +43,7 @@ export class ModuleStatus {
     }
   }
 
-  /** As `change`, by an entry that the leader has just appended. */
+  /** Like `change`, by an entry that the leader has just appended. */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommitted.push({ logPosition, previousState: this.state });
     this.change(to, reason);

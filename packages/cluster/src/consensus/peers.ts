@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member knows of the others, whatever its role. */
+/** A member's knowledge of the others, in any role. */
 import { assert } from '@aeron/core/internal';
 import type { LogEnd } from './quorum.ts';
 
 export class Peer {
   readonly memberId: number;
-  /** End of its log as it said in this election. */
+  /** End of its log, as reported in this election. */
   log: LogEnd | undefined;
-  /** End of its log as it said last, in any election since this member started. */
+  /** End of its log, as last reported in any election since this member started. */
   lastLog: LogEnd | undefined;
   /** Whether it is known to run the reference implementation. See election/reference-peers.ts. */
   isReference = false;
@@ -43,7 +43,7 @@ export class Peers {
     return this.all.reduce((count, { lastHeardMs }) => count + (lastHeardMs > timeMs ? 1 : 0), 0);
   }
 
-  /** For a new canvass: logs may have changed, and the last ballot is over. */
+  /** Prepares a new canvass: logs may have changed, and the last ballot is over. */
   forgetElection(): void {
     for (const peer of this.all) {
       peer.log = undefined;

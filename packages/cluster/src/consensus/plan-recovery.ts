@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member loads and replays when it starts, from what recording.log and the archive have. */
+/** Decides what a member loads and replays at its start, from recording.log and the archive. */
 import { AeronError } from '@aeron/core/internal';
 import { withoutFillers } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
@@ -18,7 +18,7 @@ export interface RecoveryEntry {
   readonly isValid: boolean;
 }
 
-/** What the archive has of the log. */
+/** The range of the log that the archive has. */
 export interface LogExtent {
   readonly startPosition: number;
   readonly stopPosition: number;
@@ -29,16 +29,16 @@ export interface SnapshotSet {
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly moduleRecordingId: number;
-  /** By service id. */
+  /** Indexed by service id. */
   readonly serviceRecordingIds: readonly number[];
 }
 
 export interface RecoveryPlan {
-  /** To be loaded first. */
+  /** The snapshots to load first. */
   readonly snapshots: SnapshotSet | undefined;
   /**
-   * What the rules start with. Terms that begin after the end of the recording are left out: the machine lost power before the log was on disk.
-   * They have to be removed from recording.log too.
+   * The initial state of the rules. Terms that begin after the end of the recording are left out: the machine lost
+   * power before the log was on disk. They have to be removed from recording.log too.
    */
   readonly recovered: RecoveredState;
 }
@@ -77,13 +77,13 @@ export function planRecovery(
       .sort((left, right) => left.leadershipTermId - right.leadershipTermId),
   );
   if (terms.length === 0 && snapshots !== undefined) {
-    // The snapshots came without a log, and stand for it.
+    // The snapshots came without a log, and replace it.
     terms.push({ leadershipTermId: snapshots.leadershipTermId, termBaseLogPosition: commitPosition });
   }
   return { snapshots, recovered: { candidateTermId, terms, appendPosition, commitPosition } };
 }
 
-/** From old to new. */
+/** Returns the complete sets, oldest first. */
 export function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const sets: SnapshotSet[] = [];

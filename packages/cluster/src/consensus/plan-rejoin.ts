@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a member with an empty disk begins. It can't tell a new cluster from a lost disk. In the second case it has forgotten its votes and the entries
- * that it confirmed, so it learns from the others what it may have promised. See ADR 63.
+ * Decides how a member with an empty disk starts. It can't tell a new cluster from a lost disk. In the second case it
+ * has forgotten its votes and the entries that it confirmed, so it learns from the others what it may have promised.
+ * See ADR 63.
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
@@ -68,17 +69,23 @@ export function hasIntactCopy(
   );
 }
 
-/** Whether a member may begin a repair that can wait: the others have a quorum, or all of them are there. */
+/** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
 export function maySitOut(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
-/** Another empty member needs no old log: it begins at a snapshot, too. The service may be unable to apply older entries. */
+/**
+ * Another empty member needs no old log: it begins at a snapshot, too. The service may be unable to apply older
+ * entries.
+ */
 function hasBegun({ isRejoining, logPosition }: PeerDisk): boolean {
   return !isRejoining || logPosition > 0;
 }
 
-/** After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has another member among the witnesses. */
+/**
+ * After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has
+ * another member among the witnesses.
+ */
 function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waitedMs }: Survey): boolean {
   const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
   const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
@@ -88,7 +95,10 @@ function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waited
   );
 }
 
-/** Whoever leads must have the log from there on. This member may lead later, so it also takes the log that others still need. */
+/**
+ * Any leader must have the log from the start position on. This member may lead later, so it also copies the log that
+ * others still need.
+ */
 function chooseStart(disks: readonly PeerDisk[], covered: number): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
   const positions = [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]

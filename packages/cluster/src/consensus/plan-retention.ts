@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a member may delete.
+ * Decides what a member may delete.
  *
  *     log   ──────S1──────S2──────S3──────S4───▶     keep 1, and the newest snapshot of another member is S2:
  *           ╰── deleted ──╯       deleted            that member may ask for the log from S2 on
@@ -8,7 +8,7 @@
 import type { DiskReport } from './messages.ts';
 
 export interface RetentionPlan {
-  /** Positions of the snapshot sets that stay, from old to new. */
+  /** Positions of the snapshot sets that stay, oldest first. */
   readonly keptPositions: readonly number[];
   /** The log before this position is not needed. */
   readonly logStartPosition: number;
@@ -20,9 +20,10 @@ export function coveredPosition(disks: readonly Pick<DiskReport, 'snapshots'>[])
 }
 
 /**
- * Keeps the newest sets, and one from which the log that others need can be replayed. A member with a new disk starts from that one.
+ * Keeps the newest sets, and one from which the log that others need can be replayed. A member with a new disk starts
+ * from that one.
  *
- * @param positions of the member's usable snapshot sets, from old to new.
+ * @param positions of the member's usable snapshot sets, oldest first.
  * @param keepCount 1 or more.
  * @param covered see `coveredPosition`; 0 if a member has not answered.
  * @param logStartPosition where the log begins now.

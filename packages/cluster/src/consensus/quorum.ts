@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counting members, and comparing logs. */
+/** Quorum arithmetic, and the comparison of logs. */
 
-/** How many members are a majority: any two majorities have a member in common. */
+/** The size of a majority. Any two majorities have a member in common. */
 export function quorumSize(memberCount: number): number {
   return Math.floor(memberCount / 2) + 1;
 }
@@ -23,8 +23,8 @@ export interface LogEnd {
 }
 
 /**
- * Which log is newer: positive if it is `left`. The later term counts, however long the logs are, because only the leader of the later term knew what
- * was committed before it.
+ * Compares two logs: positive if `left` is more up to date. The later term wins whatever the lengths, because only its
+ * leader knew what was committed before it.
  */
 export function compareLogs(left: LogEnd, right: LogEnd): number {
   return left.logLeadershipTermId === right.logLeadershipTermId

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Raft's ReadIndex, for one term of a leader. A read may be answered when a quorum has acknowledged a heartbeat that was
- * sent after the read arrived. Then no later leader existed at its arrival, so no write is missing. Clocks play no part.
+ * Raft's ReadIndex, for one term of a leader. A read may be answered when a quorum has acknowledged a heartbeat that
+ * was sent after the read arrived. Then no later leader existed at its arrival, so no write is missing. Clocks play no
+ * part.
  */
 import { quorumPosition } from './quorum.ts';
 

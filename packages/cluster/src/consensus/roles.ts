@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member knows only in one role. The record is created on entry, so nothing of an earlier role remains. */
+/** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
 import type { StepDown } from './inputs.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
@@ -9,11 +9,11 @@ export class Elector {
   readonly sinceMs: number;
   /** Drawn for each nomination. */
   randomDelayMs = 0;
-  /** This leader has ended its term itself, so nobody waits for its opinion. Otherwise -1. */
+  /** The leader that ended its term itself, or -1. Nobody waits for its canvass. */
   departedLeaderId = NULL_VALUE;
   /** A leader of the reference has only empty terms between this member's last term and `termId`. */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
-  /** Why the member refuses to follow the leader of a term. */
+  /** The reason why the member refuses to follow the leader of a term. */
   refusal: { readonly leadershipTermId: number; readonly reason: string } | undefined;
 
   constructor(nowMs: number) {
@@ -30,12 +30,12 @@ export class Follower {
   >;
   /** End of what is copied from the leader's archive, or -1. */
   readonly copyStopPosition: number;
-  /** End of the leader's log, as far as it has said. */
+  /** End of the leader's log, as last reported. */
   leaderPosition: number;
   leaderCommitPosition: number;
   /** A `replayLog` is running. */
   isReplaying = false;
-  /** Where this member receives what the leader replays. */
+  /** The endpoint at which this member receives the leader's replay. */
   catchupEndpoint = '';
   /** The leader's position when the live log was added to the replay. Undefined until then. */
   mergePosition: number | undefined;
@@ -49,7 +49,7 @@ export class Follower {
   }
 }
 
-/** What a leader knows of another member in its term. */
+/** A leader's record of one follower in the current term. */
 export class Progress {
   readonly memberId: number;
   /** Position that it confirmed in this term, or -1. Only this one counts towards the quorum. */
@@ -83,7 +83,7 @@ export class Leader {
   isAppendingTerm = false;
   /** The leader appends nothing, and waits for a successor to catch up. */
   resignation: (StepDown & { readonly deadlineMs: number }) | undefined;
-  /** When it next tries to hand over because its disk is low. */
+  /** The time of the next attempt to hand over because of low disk space. */
   handOverAtMs: number | undefined;
 
   constructor(termBaseLogPosition: number, isStartup: boolean, followerIds: readonly number[]) {

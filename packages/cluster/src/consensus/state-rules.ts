@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Form of the rules: for each state, what each input does. An input without a rule means nothing in that state. */
+/** The form of the rules: a handler for each state and input. An input without a handler is ignored in that state. */
 import type { Input } from './inputs.ts';
 import type { Member } from './member.ts';
 

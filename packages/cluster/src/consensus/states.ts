@@ -18,7 +18,7 @@ export const MODULE_STATES = {
 export type ModuleState = keyof typeof MODULE_STATES;
 
 export const ELECTION_STATES = {
-  /** The log of the time before is being closed. */
+  /** The log of the previous term is being closed. */
   INIT: 0,
   /** Members compare their logs. */
   CANVASS: 1,

@@ -24,7 +24,7 @@ export class Votes {
     return this.#termId;
   }
 
-  /** Who got that vote; -1 after a restart. */
+  /** The member that got that vote; -1 after a restart. */
   get memberId(): number {
     return this.#memberId;
   }
@@ -52,7 +52,10 @@ export class Votes {
     this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition });
   }
 
-  /** The last vote may have elected a leader, so it binds for good. Only a lost candidacy of its own does not. */
+  /**
+   * Makes the last vote binding, because it may have elected a leader. Only a vote for its own lost candidacy is not
+   * binding.
+   */
   promise(): void {
     this.#promisedTermId = this.#termId;
   }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A callback that fails on the leader alone leaves it with a state of its own. So its later answers wait for the vote
- * on that entry. The service goes on with the log meanwhile.
+ * A callback that fails only on the leader makes the leader's state diverge. So later answers wait until the members
+ * have compared their digests for that entry. Meanwhile the service continues with the log.
  */
 
 /** The vote has no result while too many members are down or behind. */
 const LONGEST_HOLD_NS = 2e9;
 
 export class AnswerHold {
-  /** End of the last entry whose callback has failed. An answer waits until the position of its time is released. */
+  /**
+   * End of the last entry whose callback failed. An answer waits until the value that this had when it was sent is
+   * released.
+   */
   failedPosition = 0;
   releasedPosition = 0;
   #timedPosition = 0;

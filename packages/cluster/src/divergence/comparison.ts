@@ -12,12 +12,12 @@ export class Comparison {
   others: readonly MemberDigest[] = [];
   /** Members that have not answered. */
   readonly awaited: Set<number>;
-  /** Whether a member has answered with nothing that speaks for or against this one. */
+  /** Whether a member has answered without a digest that confirms or contradicts this one. */
   hasAbstention = false;
   isDisputed = false;
   /** Whether this member is part of a majority. */
   isConfirmed: boolean;
-  /** When to ask the awaited members. */
+  /** The time at which to ask the awaited members. */
   dueNs = Number.NEGATIVE_INFINITY;
   readonly #peerIds: readonly number[];
   readonly #quorum: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Hashes what passes through a service. The hashes begin anew at each snapshot, so a member that starts from one gets
- * the same as the others. All members make digests at the same positions without talking to each other: behind the last
+ * the same as the others. All members make digests at the same positions without talking to each other: after the last
  * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
  */
 import type { LogState } from '../service/log-state.ts';

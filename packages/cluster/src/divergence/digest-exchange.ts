@@ -27,7 +27,7 @@ interface Members {
   readonly members: readonly { readonly id: number }[];
 }
 
-/** The comparisons of one service, from old to new. */
+/** The comparisons of one service, oldest first. */
 interface History {
   readonly recent: Comparison[];
   readonly snapshots: Comparison[];
@@ -37,13 +37,13 @@ interface History {
 
 export class DigestExchange {
   readonly quorum: number;
-  /** Told to the other members. */
+  /** The other members are told about this. */
   isRebuilding = false;
   /** Set by each digest of this member. */
   hasNews = false;
   readonly #memberId: number;
   readonly #peerIds: readonly number[];
-  /** By service id. A service of the reference, or one without the check, has none. */
+  /** Indexed by service id. A reference service, or one without the check, has no history. */
   readonly #histories = new Map<number, History>();
 
   constructor({ clusterMemberId, members }: Members) {
@@ -70,7 +70,7 @@ export class DigestExchange {
     return current;
   }
 
-  /** The comparisons of all services at a position. */
+  /** The comparisons of all services at one position. */
   at(logPosition: number): Comparison[] {
     return [...this.#histories.keys()].flatMap((serviceId) => this.#find(serviceId, logPosition) ?? []);
   }
@@ -104,7 +104,7 @@ export class DigestExchange {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#peerIds, this.quorum);
       const last = history.recent.at(-1);
-      // Also behind a snapshot that has failed, the new hashes do not cover the old ones.
+      // The new hashes do not cover the old ones, even after a failed snapshot.
       if (last?.own.logPosition === startPosition) {
         keep(history.snapshots, last, KEPT_SNAPSHOTS);
       }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a service has done since its last snapshot, as hashes, and the rules by which members vote on it. See ADR 67. */
+/**
+ * Hashes of what a service has done since its last snapshot, and the rules by which members vote on them. See ADR 67.
+ */
 
 /** The fields are explained in the layout of the message. */
 export interface ServiceDigest {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The mark files of a cluster directory: one of the consensus module, and one of each service. A mark file keeps other processes out, tells tools how
- * to reach its owner, and holds the owner's error log.
+ * The mark files of a cluster directory: one of the consensus module, and one of each service. A mark file keeps other
+ * processes out, tells tools how to reach its owner, and holds the owner's error log.
  *
  * @source aeron-cluster/ClusterMarkFile
  */
@@ -29,10 +29,10 @@ import {
 } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 
-/** Who owns a mark file. */
+/** The kind of component that owns a mark file. */
 export type ClusterComponent = 'CONSENSUS_MODULE' | 'CONTAINER' | 'BACKUP';
 
-/** What the owner writes into the header, apart from the fields that every mark file has. */
+/** The header fields of a cluster's mark file, apart from those that every mark file has. */
 export type ClusterMarkFields = Omit<
   MarkFileHeaderFields,
   'version' | 'componentType' | 'activityTimestamp' | 'startTimestamp' | 'pid' | 'candidateTermId' | 'headerLength'
@@ -40,12 +40,12 @@ export type ClusterMarkFields = Omit<
 
 export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | 'signal'> {
   readonly component: ClusterComponent;
-  /** Only of a CONTAINER. */
+  /** Set only for a CONTAINER. */
   readonly serviceId: number;
   readonly markDirectory: string;
   /** The directory is known to be that of a member. Then a wrong type or version is damage, and is overwritten. */
   readonly isOwn?: boolean;
-  /** Bytes. */
+  /** The length in bytes. */
   readonly errorBufferLength: number;
   /** Page size of the media driver, in bytes. */
   readonly filePageSize: number;
@@ -55,7 +55,7 @@ export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | '
 const HEADER_LENGTH = 8192;
 /** Page size of mark files. It suits all platforms: a longer page only wastes the end of the file. */
 export const FILE_PAGE_SIZE = 4096;
-/** Behind all fields of the reference. */
+/** The mark follows all fields of the reference. */
 const LOCK_MARK_OFFSET = 120;
 /** Tells waiting tools that the start has failed. */
 const FAILED_VERSION = -1;
@@ -69,7 +69,7 @@ export function clusterMarkFileName(component: ClusterComponent, serviceId: numb
   return component === 'CONTAINER' ? `cluster-mark-service-${serviceId}.${extension}` : `cluster-mark.${extension}`;
 }
 
-/** For `claimMarkFile` and `startWithMarkFile`. */
+/** Returns the options for `claimMarkFile` and `startWithMarkFile`. */
 export function clusterMarkFileOptions(facts: ClusterMarkFileFacts): MarkFileOptions {
   const { component, serviceId, markDirectory, errorBufferLength, filePageSize, notice, signal } = facts;
   const name = clusterMarkFileName(component, serviceId, 'dat');
@@ -86,7 +86,7 @@ export function clusterMarkFileOptions(facts: ClusterMarkFileFacts): MarkFileOpt
   };
 }
 
-/** Writes what tools want to know. Call it before `signalReady`. */
+/** Writes the fields that tools read. Call it before `signalReady`. */
 export function writeClusterMarkFile(
   { buffer }: MarkFile,
   component: ClusterComponent,
@@ -116,7 +116,7 @@ export function linkClusterMarkFile(
   updateMarkFileLink(files, linkPath, clusterDirectory, markDirectory);
 }
 
-/** The term in which the member has voted, as old releases have kept it; -1 if there is none. It begins a new node state. */
+/** The candidate term that old releases kept in the mark file, or -1. It initialises a new node state. */
 export function candidateTermOfMarkFile({ buffer }: Pick<MarkFile, 'buffer'>): number {
   const { componentType, candidateTermId } = new MarkFileHeaderFlyweight().wrap(buffer, 0);
   return componentType === ClusterComponentType.UNKNOWN ? -1 : candidateTermId; // a new file has no owner yet

@@ -8,7 +8,7 @@ const NAME = /^diverged-at-(\d+)-(\d+)$/;
 export class DivergedFile {
   /** Undefined if there is no such file. */
   logPosition: number | undefined;
-  /** How often in a row the member was outvoted. */
+  /** The number of times in a row that the member was outvoted. */
   count: number;
   readonly #files: Files;
   readonly #directory: string;

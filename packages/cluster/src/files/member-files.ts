@@ -22,7 +22,7 @@ export interface MemberFilesOptions {
   readonly canRepair: boolean;
   /** Number of members in the list. It must not be lower than at the last start. */
   readonly memberCount?: number;
-  /** For a directory without node state: the term that old releases have kept in the mark file. */
+  /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
   readonly onError: (error: Error) => void;
@@ -41,7 +41,11 @@ export class MemberFiles {
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
 
-  /** Verifies the files, and restores or creates them. @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError. */
+  /**
+   * Verifies the files, and restores or creates them.
+   *
+   * @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError.
+   */
   constructor(files: Files, clusterDirectory: string, options: MemberFilesOptions) {
     this.#directory = new StateDirectory(files, clusterDirectory);
     this.#onError = options.onError;
@@ -165,7 +169,7 @@ export class MemberFiles {
       directory.setAside(RECORDING_LOG_NAME);
     }
     this.#rewrite(state, isLost);
-    // Otherwise a crash has interrupted a change, which is no damage.
+    // Otherwise a crash interrupted a change, which is not damage.
     if (!isLost && copies[0]?.sequence === copies[1]?.sequence) {
       for (const name of damagedNames) {
         this.#reportRestored(name);

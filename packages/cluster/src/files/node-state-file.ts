@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The content of node-state.dat: the newest leadership term in which the member has voted or stood for election. A
- * member that forgot it could vote twice in one term.
+ * The content of node-state.dat: the newest leadership term in which the member has voted or campaigned. A member that
+ * forgot it could vote twice in one term.
  *
  * @source aeron-cluster/NodeStateFile
  */
@@ -24,7 +24,7 @@ const FIRST_ENTRY_OFFSET = 8;
 const ALIGNMENT = 8;
 const CANDIDATE_TERM_LENGTH = 24;
 const USED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
-/** Far more elections than any cluster has. Random bytes are almost always beyond it. */
+/** More elections than any cluster has. Random bytes almost always exceed it. */
 const MAX_TERM_ID = 2 ** 40;
 
 const { templateId: CANDIDATE_TERM } = NODE_STATE_SCHEMA.messages.CandidateTerm;
@@ -74,7 +74,7 @@ function termAt(content: AtomicBuffer, frameOffset: number): CandidateTermFlywei
   return new CandidateTermFlyweight().wrapWithoutHeader(content, frameOffset + NODE_STATE_FRAME_BLOCK_LENGTH);
 }
 
-/** @returns where the next entry begins. */
+/** @returns the offset of the next entry. */
 function writeFrame(content: AtomicBuffer, offset: number, templateId: number, blockLength: number): number {
   const frame = new NodeStateFrameFlyweight().wrap(content, offset);
   frame.blockLength = blockLength;

@@ -12,7 +12,7 @@ const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } 
 /** A STANDBY_SNAPSHOT is in the archive of a standby node. */
 export type RecordingLogEntryType = 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
 
-/** In place of a service id: the consensus module. */
+/** The service id that stands for the consensus module. */
 export const CONSENSUS_MODULE_ID = -1;
 
 /** An entry of the recording log: a leadership term, or the snapshot of a service or of the consensus module. */
@@ -21,9 +21,11 @@ export interface RecordingLogEntry {
   /** Recording of the log, or of the snapshot. */
   readonly recordingId: number;
   readonly leadershipTermId: number;
-  /** Where the term begins. */
+  /** The position at which the term begins. */
   readonly termBaseLogPosition: number;
-  /** Where the term ends, -1 if it has not; or where the snapshot was taken. */
+  /**
+   * The position at which the term ends, or -1 while it is open. For a snapshot, the position at which it was taken.
+   */
   readonly logPosition: number;
   /** Cluster time. */
   readonly timestamp: number;
@@ -31,7 +33,7 @@ export interface RecordingLogEntry {
   readonly serviceId: number;
   /** Invalid entries are ignored. */
   readonly isValid: boolean;
-  /** Control endpoint of the archive that has the snapshot; only of a STANDBY_SNAPSHOT. */
+  /** Control endpoint of the archive that has the snapshot; set only for a STANDBY_SNAPSHOT. */
   readonly archiveEndpoint: string;
 }
 
@@ -104,8 +106,8 @@ export function entryTypeValue({ type, isValid }: Pick<RecordingLogEntry, 'type'
 }
 
 /**
- * Order of use: by term and its base. A term comes first, then the snapshots in it by position; of one position, the services from the highest id to
- * the lowest, and the consensus module last.
+ * The order in which entries are used: by term id, then by term base position. A term precedes its snapshots, which are
+ * ordered by position. At one position, services come from the highest id to the lowest, and the consensus module last.
  */
 export function compareEntries(a: RecordingLogEntry, b: RecordingLogEntry): number {
   return (

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * recording.log: which leadership terms a member's log has, and which snapshots can be loaded. The file is small, so all of it is in memory.
+ * recording.log: which leadership terms a member's log has, and which snapshots can be loaded. The file is small, so
+ * all of it is in memory.
  *
- * Whoever promises something that is in here calls `sync` first. `storeTerm` and `truncate` do so themselves.
+ * Call `sync` before a promise to others depends on an entry. `storeTerm` and `truncate` do so themselves.
  *
  * @source aeron-cluster/RecordingLog
  */
@@ -38,7 +39,7 @@ export interface NewTerm {
   readonly timestamp: number;
 }
 
-/** An entry and where it is in the file. */
+/** An entry with its offset in the file. */
 interface StoredEntry {
   readonly offset: number;
   entry: RecordingLogEntry;
@@ -46,7 +47,7 @@ interface StoredEntry {
 
 export class RecordingLog {
   readonly #file: EntryFile;
-  /** In the order of use. */
+  /** Sorted by `compareEntries`. */
   #stored: StoredEntry[] = [];
 
   /**
@@ -75,14 +76,14 @@ export class RecordingLog {
     return this.#stored.map(({ entry }) => entry);
   }
 
-  /** The valid terms, from old to new. */
+  /** The valid terms, oldest first. */
   get terms(): readonly RecordingLogEntry[] {
     return this.entries.filter(({ type, isValid }) => type === 'TERM' && isValid);
   }
 
   /**
-   * Adds an open term, and ends the one before it where the new one begins. Missing terms, in which no leader was found, are filled in as empty ones. A
-   * term that is there already is opened again. Returns once it is on the disk.
+   * Adds an open term, and ends the one before it where the new one begins. Missing terms, in which no leader was
+   * found, are filled in as empty ones. A term that is there already is opened again. Returns once it is on the disk.
    */
   storeTerm(term: NewTerm): void {
     const last = this.terms.at(-1);
@@ -108,7 +109,7 @@ export class RecordingLog {
     this.sync();
   }
 
-  /** Sets where a term ends. */
+  /** Sets the end position of a term. */
   commitLogPosition(leadershipTermId: number, logPosition: number): void {
     const term = this.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `the recording log does not have the term: leadershipTermId=${leadershipTermId}`);
@@ -128,7 +129,7 @@ export class RecordingLog {
     this.sync();
   }
 
-  /** Adds a snapshot. One that is known, and was marked invalid, takes the place of the old entry. */
+  /** Adds a snapshot. If it has an invalid entry already, that entry is replaced. */
   appendSnapshot(snapshot: Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint'>): void {
     this.#appendSnapshot({ ...snapshot, type: 'SNAPSHOT', isValid: true, archiveEndpoint: '' });
   }
@@ -154,7 +155,11 @@ export class RecordingLog {
     this.#stored = this.#stored.filter((stored) => !isIn(stored));
   }
 
-  /** Marks the snapshots at the newest position as unusable, so that the next start uses older ones. @returns false if there are none. */
+  /**
+   * Marks the snapshots at the newest position as unusable, so that the next start uses older ones.
+   *
+   * @returns false if there are none.
+   */
   invalidateLatestSnapshots(): boolean {
     const snapshots = this.entries.filter(({ type, isValid }) => type !== 'TERM' && isValid);
     const newest = snapshots
@@ -192,7 +197,7 @@ export class RecordingLog {
     );
   }
 
-  /** The first term of a log without terms: after a start from a snapshot alone that of the snapshot, otherwise 0. */
+  /** The first term of a log without terms: the snapshot's term after a start from a snapshot alone, otherwise 0. */
   #firstTermId(leadershipTermId: number): number {
     const snapshot = this.entries.find(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
     return Math.min(snapshot?.leadershipTermId ?? 0, leadershipTermId);
@@ -234,7 +239,7 @@ export class RecordingLog {
     }
   }
 
-  /** A long entry is marked in each of its parts: without its length, readers take them for entries. */
+  /** Marks each aligned part of a long entry. Without the entry's length, readers would take the parts for entries. */
   #remove({ offset, entry }: StoredEntry): void {
     for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
       this.#writeType(offset + part, REMOVED);
@@ -280,7 +285,7 @@ export function readAll(file: EntryFile): StoredEntry[] {
   const length = file.read(0, content.bytes, 0, fileLength);
   const found: StoredEntry[] = [];
   let offset = 0;
-  // Other implementations write no padding behind the last entry, and take a shorter rest for an entry that was not completed.
+  // Other implementations write no padding after the last entry, and treat a shorter remainder as an incomplete entry.
   while (length - offset >= RECORDING_LOG_ENTRY_BLOCK_LENGTH) {
     const entry = readEntry(content, offset, file.path);
     if (entry === undefined) {

@@ -5,7 +5,7 @@ import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from './recording-log-ent
 /** The snapshots of one position: first that of the consensus module, then those of the services by id. */
 export type SnapshotEntries = readonly [RecordingLogEntry, ...RecordingLogEntry[]];
 
-/** The complete and valid sets, from old to new. */
+/** The complete and valid sets, oldest first. */
 export function snapshotSets(
   entries: readonly RecordingLogEntry[],
   serviceCount: number,
@@ -25,7 +25,10 @@ export function snapshotSets(
     .sort(([a], [b]) => a.logPosition - b.logPosition);
 }
 
-/** The newest valid set, for tools that don't know the number of services. The module's entry is written last, so it completes its set. */
+/**
+ * The newest valid set, for tools that don't know the number of services. The module's entry is written last, so it
+ * completes its set.
+ */
 export function latestSnapshots(entries: readonly RecordingLogEntry[]): SnapshotEntries | undefined {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const module = snapshots.findLast(({ isValid, serviceId }) => isValid && serviceId === CONSENSUS_MODULE_ID);
@@ -35,7 +38,7 @@ export function latestSnapshots(entries: readonly RecordingLogEntry[]): Snapshot
   return snapshotSets(snapshots, Math.max(CONSENSUS_MODULE_ID, ...ids) + 1).at(-1);
 }
 
-/** What a backup query gets: the newest set up to the position, otherwise the oldest one. */
+/** Selects the set for a backup query: the newest one up to the position, otherwise the oldest one. */
 export function snapshotsForQuery(
   entries: readonly RecordingLogEntry[],
   serviceCount: number,
@@ -45,7 +48,10 @@ export function snapshotsForQuery(
   return sets.findLast(([module]) => module.logPosition <= logPosition) ?? sets[0] ?? [];
 }
 
-/** The newest set of each standby, if it is newer than the local ones. In the order in which to try them. */
+/**
+ * The newest set of each standby, if it is newer than the local ones. They are sorted in the order in which to try
+ * them.
+ */
 export function standbyCandidates(entries: readonly RecordingLogEntry[], serviceCount: number): SnapshotEntries[] {
   const localPosition = snapshotSets(entries, serviceCount).at(-1)?.[0].logPosition ?? -1;
   const newest = new Map(

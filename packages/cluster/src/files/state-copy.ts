@@ -11,7 +11,7 @@ import { NO_VOTE, type Vote } from './node-state-file.ts';
 
 export const STATE_COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
 
-/** Why a member must replace its log and snapshots by those of the others. */
+/** The reason why a member must replace its log and snapshots by those of the others. */
 export interface Damage {
   readonly reason: string;
   /** Whether last term and stop position still cover all that the member has confirmed. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads and writes the files that hold a `MemberState`. Each call opens them anew, because they may have been replaced. */
+/**
+ * Reads and writes the files that hold a `MemberState`. Each call opens them anew, because they may have been replaced.
+ */
 import { type Files, replaceFile, syncFile, syncNamesAbove } from '@aeron/core/internal';
 import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME, type Vote } from './node-state-file.ts';
 import { RECORDING_LOG_NAME } from './recording-log.ts';

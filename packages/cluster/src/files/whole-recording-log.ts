@@ -5,11 +5,15 @@ import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
 import { ENTRY_ALIGNMENT, encodeEntry, entryLength, type RecordingLogEntry } from './recording-log-entry.ts';
 
 export interface IndexedEntry extends RecordingLogEntry {
-  /** Place in the file. Removed entries count too. */
+  /** The index in the file. Removed entries count too. */
   readonly entryIndex: number;
 }
 
-/** The entries in the order of use. It changes nothing. @throws AeronError FILE_ACCESS if the file is missing or damaged. */
+/**
+ * The entries in the order of use. It changes nothing.
+ *
+ * @throws AeronError FILE_ACCESS if the file is missing or damaged.
+ */
 export function readRecordingLog(files: Files, directory: string): IndexedEntry[] {
   const file = files.open(`${directory}/${RECORDING_LOG_NAME}`, 'read');
   try {

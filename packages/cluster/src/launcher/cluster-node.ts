@@ -46,7 +46,12 @@ export interface ClusterNodeOptions {
   readonly beforeModuleStart?: () => Promise<void>;
 }
 
-/** Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands over. @throws what the parts throw. */
+/**
+ * Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands
+ * over.
+ *
+ * @throws what the parts throw.
+ */
 export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   const node = new NodeParts(options);
   const parts = await startParts(node.starts());
@@ -64,7 +69,7 @@ class NodeParts {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
   readonly #platform: ThreadPlatform;
-  /** Then datagrams wake up the calling thread. */
+  /** Whether this thread invokes the driver. Then datagrams wake it up. */
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
@@ -89,7 +94,7 @@ class NodeParts {
     this.#agent = new NodeAgent(this.#platform);
   }
 
-  /** They close in reverse. */
+  /** The parts close in reverse order. */
   starts(): readonly (() => Promise<Part>)[] {
     return [
       ...(this.#has('module') ? [() => this.#startThread()] : []),
@@ -110,7 +115,7 @@ class NodeParts {
     ];
   }
 
-  /** If that fails, the others elect a leader as after a crash. */
+  /** Hands the leadership over. If that fails, the others elect a leader as after a crash. */
   async handOver(): Promise<void> {
     const module = this.#module;
     if (module?.isLeader === true && module.config.stepDownOnSignal && module.config.members.length > 1) {

@@ -15,7 +15,7 @@ import type { Shape } from '../typed/definition/shape.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 
-/** Fits the messages of terms from 1 MiB on. */
+/** Fits one message if the term length is 1 MiB or more. */
 const EVENT_BATCH_LENGTH = 64 * 1024;
 
 /** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
@@ -31,7 +31,7 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
   KeyFileOptions & {
     /** The addresses of all members, as given to `serve`; default `['localhost:9000']`. */
     readonly peers?: readonly string[] | undefined;
-    /** How long to keep trying while the cluster starts or elects a leader; default 30 s. */
+    /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
     readonly connectTimeoutMs?: number | undefined;
   };
 
@@ -40,7 +40,8 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
  *
  *     await using client = await connect(ledger, { peers: ['a:9000', 'b:9000', 'c:9000'] });
  *
- * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service begins.
+ * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
+ * begins.
  */
 export async function connect<S extends Shape>(
   service: Definition<S>,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What `aeron-cluster` does for container engines: a check before the start. */
+/** The check that `aeron-cluster` offers to container engines before the start. */
 
 import { ConfigurationError, nodePlatform } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall } from '@aeron/core/program';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All nodes of a cluster on one machine, each in a process of its own, so that one can be killed to see what happens. */
+/**
+ * All nodes of a cluster on one machine, each in a process of its own, so that one can be killed to see what happens.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
@@ -16,7 +18,7 @@ export interface DevClusterOptions {
   readonly directory: string;
   /** The program that runs one node, and its arguments. */
   readonly program: readonly string[];
-  /** For all nodes, besides what is planned here. */
+  /** Properties for all nodes, besides those that are planned here. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly print: (line: string) => void;
@@ -39,9 +41,9 @@ const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
 
 export class DevCluster {
-  /** For clients. */
+  /** The endpoints to which clients connect. */
   readonly ingressEndpoints: string;
-  /** Resolves when all nodes have ended, with whether all of them did so in order. */
+  /** Resolves when all nodes have ended. The result is true if all ended cleanly. */
   readonly ended: Promise<boolean>;
   readonly #nodes: ChildProcess[];
   readonly #start: (id: number) => ChildProcess;
@@ -64,14 +66,14 @@ export class DevCluster {
     this.#nodes = members.map(({ id }) => this.#start(id));
   }
 
-  /** Starts the nodes again that have ended. */
+  /** Restarts the nodes that have ended. */
   revive(): void {
     for (const [id, node] of this.#nodes.entries()) {
       this.#nodes[id] = hasEnded(node) ? this.#start(id) : node;
     }
   }
 
-  /** Ends all nodes in order, or by force if that takes too long. */
+  /** Ends all nodes cleanly, or by force if that takes too long. */
   async close(): Promise<void> {
     for (const node of this.#nodes) {
       node.send('close', () => undefined); // fails only if the node is ending already
@@ -113,7 +115,7 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
   const [command = process.execPath, ...args] = program;
   const node = spawn(command, [...args, ...defines], {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    // Ctrl-C must not reach the nodes: this process ends them, and a second signal would not let them end in order.
+    // Ctrl-C must not reach the nodes: this process ends them, and a second signal would prevent a clean shutdown.
     detached: true,
     windowsHide: true,
     // Servers that npx has started also end when their parent was killed.

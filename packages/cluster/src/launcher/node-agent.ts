@@ -2,13 +2,16 @@
 /**
  * Runs the parts of a node in turn in one thread, so that a message passes all of them without a context switch.
  *
- * A dormant node is mostly woken by heartbeats and status messages. Only the driver needs those. Archive and module are skipped then, because a
- * duty cycle with cold caches is what an idle node spends its time on.
+ * A dormant node is mostly woken by heartbeats and status messages. Only the driver needs those. Archive and module are
+ * skipped then, because a duty cycle with cold caches is what an idle node spends its time on.
  */
 import type { Agent } from '@aeron/core';
 import type { AgentInvoker, Clock, Files, WatchSet } from '@aeron/core/internal';
 
-/** The module works off a backlog before the others get their turn. Their system calls cost about the same for a short batch and a long one. */
+/**
+ * The module works off a backlog before the others get their turn. Their system calls cost about the same for a short
+ * batch and a long one.
+ */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
 

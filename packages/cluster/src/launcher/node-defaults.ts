@@ -22,7 +22,7 @@ export function withNodeDefaults(sources: NodeSources): NodeSources {
   return withStorageReserve(withDefaults(sources, { 'aeron.archive.protect.recordings': 'true' }));
 }
 
-/** The leader stops its intake while the archive still accepts recordings, which elections and snapshots need. */
+/** The leader stops appending while the archive still accepts recordings, which elections and snapshots need. */
 function withStorageReserve(sources: NodeSources): NodeSources {
   const { archiveDirectoryName, lowStorageSpaceThreshold, segmentFileLength } = resolveSettings(
     archiveSettings,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Driver, archive and consensus module in a worker thread. Whatever the application does, heartbeats and votes go on. */
+/**
+ * Driver, archive and consensus module in a worker thread. Whatever the application does, heartbeats and votes go on.
+ */
 import type { ErrorHandler } from '@aeron/core';
 import { nodePlatform, type ServerThread, type StartedServer, startServerThread } from '@aeron/core/internal';
 import { launchNode } from './cluster-node.ts';
@@ -24,7 +26,7 @@ export function startNodeThread(
   );
 }
 
-/** The inside of the thread. */
+/** The main function of the thread. */
 export async function runNodeThread({
   data,
   onError,

@@ -9,7 +9,10 @@ const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[^:,|\s]+):(\d{1,5})$/;
 const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 
-/** @param peers `host:port` of each member, by its id. It uses the five ports above that one. @throws ConfigurationError. */
+/**
+ * @param peers `host:port` of each member, by its id. It uses the five ports above that one.
+ * @throws ConfigurationError.
+ */
 export function membersOf(peers: readonly string[]): ClusterMember[] {
   if (!Array.isArray(peers) || peers.length === 0) {
     throw new ConfigurationError(`peers must be an array with the address of each member: peers=${peers}`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Consensus module and services as one part of a node, which restarts while driver and archive keep running. */
+/** Consensus module and services as one part of a node that can restart while driver and archive keep running. */
 import { isRestartRequest } from '../restart-request.ts';
 import { closeInReverse, type Part, startParts } from './start-parts.ts';
 
@@ -46,7 +46,7 @@ export function endingOnlyByFailure(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** @returns the errors of the parts; none if the first one has ended in order. */
+/** @returns the errors of the parts; none if the first one has ended cleanly. */
 async function runToEnd(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
   await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);

@@ -69,7 +69,9 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** The index of `self` in `peers`. */
   readonly memberId: number;
-  /** Resolves when the member has ended in order. Rejects if it has failed, which ends the process unless you handle it. */
+  /**
+   * Resolves when the member has ended cleanly. Rejects if it has failed, which ends the process unless you handle it.
+   */
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
@@ -102,12 +104,12 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
     await Promise.all(Array.from(clients, (client) => client.close()));
-    await closeInReverse([member]); // `closed` has its error
+    await closeInReverse([member]); // `closed` reports its error
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
   return {
     memberId: peers.indexOf(self),
-    // A promise of its own, which has no handler yet.
+    // A new promise, so that a rejection counts as unhandled until the caller handles it.
     closed: member.closed.then(),
     async connect(more) {
       const client = await connect(service, { peers, aeronDirectoryName, errorHandler, ...more });
@@ -140,7 +142,7 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   }
   const { host } = nodePlatform();
   const root = resolve(directory);
-  // The same after a crash, so that the next start replaces the shared memory that was left.
+  // The name is the same after a crash, so that the next start replaces the abandoned shared memory.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
   return {
     environment: {
@@ -161,8 +163,8 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
 }
 
 /**
- * A consensus module that starts again for a repair needs a new service. It waits until the old one has closed, or it
- * could read what that has sent last.
+ * A consensus module that restarts for a repair needs a new service. It waits until the old service has closed, or it
+ * could read that service's last messages.
  */
 async function startMember(sources: NodeSources, onError: ErrorHandler, launch: () => Promise<Part>): Promise<Part> {
   let services: readonly Part[] = [];
@@ -179,7 +181,7 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    service.closed.catch(onFailure); // it also ends in order, with its module
+    service.closed.catch(onFailure); // it also ends cleanly, with its module
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
     // The node goes first: a leader needs its service to hand over, and would take its end for a failure.

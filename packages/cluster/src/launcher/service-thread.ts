@@ -37,7 +37,7 @@ export function startServiceThread(
   return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, onFailure });
 }
 
-/** The inside of the thread. */
+/** The main function of the thread. */
 export async function runService({ data, onError }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
   const { options } = data;
   const platform = threadPlatform(nodePlatform());

@@ -8,7 +8,8 @@ export interface Part {
 }
 
 /**
- * Starts the parts one after the other. If one can't start, or one that runs already ends meanwhile, the others are closed.
+ * Starts the parts one after the other. If one can't start, or one that runs already ends meanwhile, the others are
+ * closed.
  *
  * @throws what the part throws.
  */
@@ -20,7 +21,7 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
       parts.push(await Promise.race([starting, firstEnd(parts)]));
     } catch (error) {
       void starting.then(
-        (part) => part.close().catch(() => undefined), // it has started all the same
+        (part) => part.close().catch(() => undefined), // it has started nevertheless
         () => undefined,
       );
       await closeInReverse(parts);
@@ -30,14 +31,14 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
   return parts;
 }
 
-/** Closes all of them, whatever happens to one. */
+/** Closes all parts, even if one fails. */
 export async function closeInReverse(parts: readonly Part[]): Promise<void> {
   for (const part of [...parts].reverse()) {
-    await part.close().catch(() => undefined); // it has told its own error handler
+    await part.close().catch(() => undefined); // the part has reported it to its own error handler
   }
 }
 
-/** Rejects when one of them ends: without it the next one might wait for ever. */
+/** Rejects when one of the parts ends. Otherwise the next part might wait for it for ever. */
 function firstEnd(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {

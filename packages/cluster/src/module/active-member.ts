@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member that takes part in the cluster: it tells the consensus rules what happens, and carries out what they want.
+ * A member that takes part in the cluster: it passes inputs to the consensus rules, and carries out their effects.
  *
  *     members, log, archive, services, operators ──▶ inputs ──▶ rules ──▶ effects ──▶ the parts of this class
  */
@@ -210,7 +210,7 @@ export class ActiveMember {
       : longestParkNs;
   }
 
-  /** One duty cycle. @returns how much was done. */
+  /** One duty cycle. @returns the work count. */
   work(nowNs: number): number {
     this.#nowNs = nowNs;
     const { archive, reader, serviceLink } = this.#context;
@@ -237,7 +237,7 @@ export class ActiveMember {
     return workCount + this.#queries.poll(nowNs) + this.#links.sendDue(nowNs);
   }
 
-  /** What need not be done in each duty cycle: every few milliseconds. */
+  /** The work that is needed only every few milliseconds. */
   slowWork(nowNs: number): void {
     const { archive } = this.#context;
     if (archive.state !== 'CONNECTED') {
@@ -282,10 +282,11 @@ export class ActiveMember {
   }
 
   /**
-   * Tells the rules something, and carries out what they want. During that, further inputs wait.
+   * Passes an input to the rules, and carries out their effects. Meanwhile further inputs are queued.
    *
    * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
-   * @throws AgentTerminationError for any error: what the rules believe, what was promised to others and what is on the disk may differ then.
+   * @throws AgentTerminationError for any error, because the rules, the promises to others and the disk may then
+   * disagree.
    */
   submit(input: Input): number {
     this.#inputs.push(input);
@@ -311,7 +312,7 @@ export class ActiveMember {
     }
   }
 
-  /** Ends without a word to the cluster. The services end, too. */
+  /** Ends the member and its services without notifying the cluster. */
   close(): void {
     const { archive, catchupReplays, serviceLink, streams } = this.#context;
     const logPosition = this.view.commitPosition;

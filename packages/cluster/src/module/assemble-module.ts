@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a consensus module for the calling thread. Each step needs the ones before it, and a step that fails undoes them:
+ * Assembles a consensus module for the calling thread. Each step needs the ones before it, and a step that fails undoes
+ * them:
  *
  *     mark file ─▶ recording log and node state ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
  */
@@ -41,7 +42,7 @@ const STREAMS_PER_CLUSTER = 100;
 
 export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent };
 
-/** What a running module holds, besides its agent. */
+/** The resources of a running module, besides its agent. */
 interface Holdings {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;

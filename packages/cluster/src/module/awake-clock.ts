@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The time of the consensus rules: it leaves out the member's own stalls. A member that has waited for its disk or for a processor could not
- * listen, so it must not conclude that the others were silent. No rule depends on time for its safety.
+ * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
+ * processor can't receive, so it must not conclude that the others were silent. No rule depends on time for its safety.
  */
 export class AwakeClock {
   readonly #longestStepNs: number;
   #lastNs: number;
   #stalledNs = 0;
 
-  /** @param longestStepNs of a longer time between two readings, only this much counts. */
+  /** @param longestStepNs the most that the clock advances between two readings. */
   constructor(nowNs: number, longestStepNs: number) {
     this.#lastNs = nowNs;
     this.#longestStepNs = longestStepNs;
   }
 
-  /** @param nowNs of the monotonic clock. */
+  /** @param nowNs the time of the monotonic clock. */
   read(nowNs: number): number {
     this.#stalledNs += Math.max(0, nowNs - this.#lastNs - this.#longestStepNs);
     this.#lastNs = nowNs;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Whether a log, a snapshot or another member means its entries as this member understands them. */
+/** Checks that a log, a snapshot or another member uses the same format as this member. */
 import { ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
 import { AgentTerminationError } from '@aeron/core';
@@ -9,7 +9,7 @@ import { enumNames } from '../enum-names.ts';
 
 export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
 
-/** As messages have it. */
+/** The format as messages encode it. */
 interface FoundFormat {
   readonly appVersion: number;
   readonly timeUnit: number;
@@ -17,7 +17,7 @@ interface FoundFormat {
 
 const timeUnitName = enumNames(ClusterTimeUnit);
 
-/** @returns what differs, or undefined. */
+/** @returns a description of the difference, or undefined. */
 export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): string | undefined {
   if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
     return `another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;

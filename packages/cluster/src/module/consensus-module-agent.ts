@@ -16,7 +16,7 @@ import { serviceRequestHandlers } from './services/service-requests.ts';
 import { type StartedMember, startMember } from './start/start-member.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
-/** While the thread of a dormant member sleeps between the duty cycles. */
+/** The interval while the thread of a dormant member sleeps between duty cycles. */
 const DORMANT_SLOW_WORK_INTERVAL_NS = 100_000_000;
 /** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
 const ALERT_NS = 100_000_000;
@@ -94,7 +94,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** Includes the time in which the thread did something else: the member was not there for the others either. */
+  /** Includes the time that the thread spent on other work, because the member was unresponsive then too. */
   #measureCycle(nowNs: number): void {
     const durationNs = nowNs - this.#lastCycleNs;
     this.#lastCycleNs = nowNs;
@@ -130,7 +130,7 @@ export class ConsensusModuleAgent implements Agent {
     return workCount;
   }
 
-  /** A member that can't start ends: nobody could use it. */
+  /** Runs the start task. A member that can't start ends. */
   #start(): number {
     const { services, serviceLink } = this.#parts;
     this.#starting ??= this.#newStart();

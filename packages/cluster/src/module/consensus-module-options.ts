@@ -22,8 +22,8 @@ import type { ConsensusModuleExtension } from './extension/consensus-module-exte
 /** The options that are code, not data. */
 export interface ConsensusModuleWiring extends ServerWiring {
   /**
-   * How the module shares the calling thread: as `guest` of its event loop (default), as `owner`, which is faster and blocks the loop, or as `invoked`: then
-   * nothing runs until the application calls `module.invoker.invoke()`.
+   * The module runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
+   * blocks the loop, or as `invoked`: then nothing runs until the application calls `module.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The part of a cluster's member that elects a leader and replicates the log. It needs a media driver and an archive on the same machine, and as many
- * services as its settings say.
+ * The part of a cluster's member that elects a leader and replicates the log. It needs a media driver and an archive on
+ * the same machine, and as many services as its settings say.
  *
  * @source aeron-cluster/ConsensusModule
  */
@@ -32,7 +32,10 @@ export interface StepDownOptions {
 export class ConsensusModule implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ConsensusModuleConfig;
-  /** Settles when the module has ended: resolves after `close` and a shutdown of the cluster, rejects after a failure. Needs no handler. */
+  /**
+   * Settles when the module has ended: resolves after `close` and a shutdown of the cluster, rejects after a failure.
+   * Needs no handler.
+   */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
   readonly #operator: Operator;
@@ -45,10 +48,12 @@ export class ConsensusModule implements AsyncDisposable {
   }
 
   /**
-   * Launches a consensus module. It takes part in the cluster as soon as its archive answers and its services have started.
+   * Launches a consensus module. It takes part in the cluster as soon as its archive answers and its services have
+   * started.
    *
-   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when another member uses the
-   * directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel; or what the file system reports.
+   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
+   * another member uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel;
+   * or what the file system reports.
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
     const plan = await planConsensusModule(options);
@@ -74,7 +79,8 @@ export class ConsensusModule implements AsyncDisposable {
    * Hands the leadership to another member, and waits until this member follows it.
    *
    * @returns the id of the new leader. It differs from `to` if another member wins the election.
-   * @throws AeronError CLUSTER if the member does not lead or finds no successor; TIMEOUT after `stepDownTimeoutNs`; CLOSED.
+   * @throws AeronError CLUSTER if the member does not lead or finds no successor; TIMEOUT after `stepDownTimeoutNs`;
+   * CLOSED.
    */
   stepDown({ to = -1 }: StepDownOptions = {}): Promise<number> {
     return this.#operator.stepDown(to);
@@ -83,13 +89,18 @@ export class ConsensusModule implements AsyncDisposable {
   /**
    * Deletes old snapshots of this member, and the part of its log that no member needs.
    *
-   * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed; CLUSTER during the start; CLOSED.
+   * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed;
+   * CLUSTER during the start; CLOSED.
    */
   purge(options: PurgeOptions = {}): Promise<PurgeResult> {
     return this.#operator.purge(options);
   }
 
-  /** Runs the duty cycles when the application calls `invoke()`. @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`. */
+  /**
+   * Runs the duty cycles when the application calls `invoke()`.
+   *
+   * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
+   */
   get invoker(): AgentInvoker {
     const { invoker } = this.#running;
     if (invoker === undefined) {
@@ -103,7 +114,7 @@ export class ConsensusModule implements AsyncDisposable {
     return this.#running.close();
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

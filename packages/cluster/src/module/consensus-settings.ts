@@ -6,7 +6,7 @@ import type { LogFormat } from './log/log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
 
-/** What the consensus rules need of the settings. */
+/** Selects the settings that the consensus rules need. */
 export function consensusSettings(
   config: ConsensusModuleConfig,
   { termBufferLength }: LogFormat,

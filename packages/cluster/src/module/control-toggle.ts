@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counter by which operators ask the leader for something. Tools set it with a compare-and-set, so there is one request at a time.
+ * The counter by which operators request an action from the leader. Tools set it with a compare-and-set, so there is
+ * one request at a time.
  *
  * @source aeron-cluster/ClusterControl
  */
@@ -35,12 +36,12 @@ export class ControlToggle {
     this.#counter = counter;
   }
 
-  /** What is asked for. It stays until `reset`. */
+  /** The requested action. It stays until `reset`. */
   get requested(): ControlAction | undefined {
     return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
-  /** From now on the member takes requests, or the last one is done. */
+  /** Accepts the next request: the member has begun to lead, or the last request is done. */
   reset(): void {
     if (!this.#isHeld) {
       this.#counter.set(NEUTRAL);
@@ -59,7 +60,7 @@ export class ControlToggle {
     }
   }
 
-  /** The member does not lead. */
+  /** Refuses requests, because the member does not lead. */
   deactivate(): void {
     this.#isHeld = false;
     this.#counter.set(INACTIVE);

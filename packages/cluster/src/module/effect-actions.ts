@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries out what the consensus rules want, each effect by the part of the module that it concerns. */
+/** Carries out the effects of the consensus rules, each through the responsible part of the module. */
 
 import { AgentTerminationError } from '@aeron/core';
 import { AeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
@@ -38,7 +38,7 @@ export class EffectActions {
   readonly #context: LogContext;
   readonly #targets: EffectTargets;
   readonly #operations: LogOperations;
-  /** What runs besides a log operation. None of them ends another. */
+  /** The tasks that run beside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminate', Task<void>>();
 
   constructor(context: LogContext, targets: EffectTargets) {
@@ -51,7 +51,7 @@ export class EffectActions {
     return this.#tasks.size === 0;
   }
 
-  /** Goes on with what takes longer. @returns the end of a log operation. */
+  /** Advances the running tasks. @returns the result of a log operation that has ended. */
   poll(): Input | undefined {
     for (const [type, task] of this.#tasks) {
       if (task.next().done === true) {
@@ -110,7 +110,7 @@ export class EffectActions {
         break;
       case 'moduleStateChanged':
         status.onChange(effect, platform.clock.nanoTime());
-        // Only an active leader hears its clients. Their silence until now is not their fault.
+        // Only an active leader reads ingress, so the clients' silence until now must not count.
         this.#targets.state.sessions.refresh(platform.clock.nanoTime() / NS_PER_MS, false);
         break;
       case 'appendClusterAction':
@@ -144,7 +144,7 @@ export class EffectActions {
     }
   }
 
-  /** Adds what the rules do not know. */
+  /** Fills in the fields that the rules do not know. */
   #complete(message: MemberMessage): MemberMessage {
     if (message.type !== 'NewLeadershipTerm') {
       return message;

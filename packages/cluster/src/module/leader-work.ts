@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the leader appends to the log by itself: timers that are due, and messages of its services. */
+/** The entries that the leader appends by itself: expired timers, and messages from its services. */
 
 import { AtomicBuffer } from '@aeron/core';
 import type { PendingServiceMessage } from '../state/pending-service-messages.ts';
@@ -12,7 +12,7 @@ export class LeaderWork {
     this.#context = context;
   }
 
-  /** @returns how many entries were appended. */
+  /** @returns the number of entries appended. */
   poll(): number {
     const { clusterClock, state } = this.#context;
     let count = state.timers.poll(clusterClock.time(), this.#appendTimer);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the parts of the consensus module share. Made once, when the module starts. */
+/** The dependencies that the parts of the consensus module share. They are created once, when the module starts. */
 
 import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
@@ -26,8 +26,8 @@ export interface ModuleServices {
   readonly events: ClusterEvents;
   /** Set if and only if there are no services. */
   readonly extension?: ExtensionHost | undefined;
-  /** Takes errors that nobody waits for, and those that operators must hear of. */
+  /** Receives errors that have no caller, and errors that operators must see. */
   readonly onError: ErrorHandler;
-  /** Takes texts for people. */
+  /** Receives notices for the operator. */
   readonly notice: (text: string) => void;
 }

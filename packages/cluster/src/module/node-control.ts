@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counter by which operators ask this member alone for something, whether it leads or not.
+ * The counter by which operators request an action from this member alone, whether it leads or not.
  *
  * @source aeron-cluster/NodeControl
  */
@@ -32,7 +32,7 @@ export class NodeControl {
     this.#services.counters.nodeControlToggle.set(NEUTRAL);
   }
 
-  /** Every few milliseconds, while the module is active. */
+  /** Call it every few milliseconds while the module is active. */
   poll(): void {
     const { counters, onError } = this.#services;
     try {

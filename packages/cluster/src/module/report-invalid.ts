@@ -2,8 +2,8 @@
 import { type ErrorHandler, isAeronError } from '@aeron/core/internal';
 
 /**
- * Handles a message from outside. An invalid one is reported and skipped: it must not end the duty cycle, or whoever sends many of them could keep a
- * leader from sending its heartbeats.
+ * Handles a message from outside. An invalid one is reported and skipped: it must not end the duty cycle, or whoever
+ * sends many of them could keep a leader from sending its heartbeats.
  *
  * @returns what `handle` returns; undefined after an invalid message.
  */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows in counters what the member does. */
+/** Publishes the member's state in counters. */
 import { AeronError } from '@aeron/core';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../consensus/effects.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import type { ModuleServices } from './module-services.ts';
 
-/** Shares of the limit of sessions: from the first the leader warns, and below the second it is ready to warn again. */
+/** Fractions of the session limit. The leader warns at the first, and can warn again after falling below the second. */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
 

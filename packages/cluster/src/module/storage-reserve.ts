@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Members store the same log, so their disks fill up together. A leader stops its intake before that. The space that is left is for elections, and for the snapshot
- * that lets the log be purged.
+ * Members store the same log, so their disks fill up together. A leader stops appending before that. The space that is
+ * left is for elections, and for the snapshot that lets the log be purged.
  */
 import { AeronError } from '@aeron/core/internal';
 import type { ModuleServices } from './module-services.ts';

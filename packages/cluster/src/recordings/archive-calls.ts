@@ -24,7 +24,10 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
   return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
 }
 
-/** @returns how much of a recording is on the disk; undefined if the archive is the reference's, which can't tell. */
+/**
+ * @returns the position up to which a recording is on the disk; undefined for a reference archive, which can't report
+ * it.
+ */
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
@@ -37,7 +40,8 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
 }
 
 /**
- * Ends when a recording is on the disk up to a position, at any sync level. An archive of the reference syncs only by its own setting.
+ * Ends when a recording is on the disk up to a position, at any sync level. An archive of the reference syncs only by
+ * its own setting.
  *
  * @throws ArchiveError if a sync has failed; AeronError TIMEOUT if the disk stalls.
  */
@@ -79,7 +83,7 @@ export function findRecordingCounter(
   return counterId === NULL_COUNTER_ID ? undefined : new ReadableCounter(counters, counterId);
 }
 
-/** Waits until a recording has stopped. @returns where it ends. */
+/** Waits until a recording has stopped. @returns its stop position. */
 export function* stoppedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
   for (;;) {
     const request = yield* settled('AWAIT_RECORDING_STOP', archive.request('StopPositionRequest', { recordingId }));

@@ -58,7 +58,7 @@ export class Recording {
   get position(): number {
     if (this.#counterId !== NULL_COUNTER_ID) {
       const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
-      // The counter may have got another owner before it was read.
+      // The counter may have been reused before it was read.
       if (position > this.#position && this.#isActive) {
         this.#position = position;
       }

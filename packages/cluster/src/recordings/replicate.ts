@@ -9,13 +9,13 @@ import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts
 import { findRecordingCounter } from './archive-calls.ts';
 
 export interface CopySource {
-  /** On which the other archive accepts clients. */
+  /** The channel on which the other archive accepts clients. */
   readonly controlChannel: string;
   readonly controlStreamId: number;
-  /** On which the local archive receives the copy. */
+  /** The channel on which the local archive receives the copy. */
   readonly replicationChannel: string;
   readonly progressTimeoutNs: number;
-  /** On which the other archive answers. By default a setting of the local archive. */
+  /** The channel on which the other archive answers. By default it is a setting of the local archive. */
   readonly responseChannel?: string | undefined;
   readonly encodedCredentials?: Uint8Array | undefined;
   /** Called after each recording, also if its copy failed. */
@@ -40,7 +40,7 @@ export function memberSource(config: ConsensusModuleConfig, archive: ArchiveSess
   if (member.archiveResponseEndpoint === '') {
     return source;
   }
-  // This archive answers the way the request came, which also passes a NAT.
+  // This archive answers on the path of the request, which also works through a NAT.
   const uri = ChannelUri.parse(config.replicationChannel);
   uri.remove('endpoint');
   uri.put('control', member.archiveResponseEndpoint);

@@ -7,8 +7,8 @@ import type { Aeron } from '@aeron/client';
 import { polling, type Task, until } from '@aeron/core/internal';
 
 /**
- * Connects to the archive, runs a task, and ends the session with the archive, also if the task fails or is given up. After a success it waits for answers that
- * are on their way, or the archive would complain about them.
+ * Connects to the archive, runs a task, and closes the session, even if the task fails or is cancelled. After a success
+ * it waits for outstanding answers, or the archive would log an error for them.
  */
 export function* withArchive<Result>(
   aeron: Aeron,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a service container for the calling thread. Each step needs the ones before it, and a step that fails undoes them:
+ * Assembles a service container for the calling thread. Each step needs the ones before it, and a step that fails
+ * undoes them:
  *
  *     mark file ─▶ Aeron client ─▶ counters ─▶ streams from and to the consensus module ─▶ agent
  */
@@ -40,7 +41,9 @@ import { ServiceCallbacks } from './service-callbacks.ts';
 import { ServiceFailures } from './service-failures.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 
-/** Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module. */
+/**
+ * Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module.
+ */
 const STREAMS_PER_CLUSTER = 100;
 const FIRST_RESPONSE_STREAM = 121;
 

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lets a service write a message in place. Whether there is room differs between the members, so the service must not notice it. */
+/**
+ * Lets a service write a message in place. Back pressure differs between the members, so the service must not notice
+ * it.
+ */
 import { BufferClaim, type Publication } from '@aeron/client';
 import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../session-header.ts';
 
-/** Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. It must touch no others, and must not send anything. */
+/**
+ * Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. It must touch no others, and
+ * must not send anything.
+ */
 export type ClaimWriter = (buffer: AtomicBuffer, offset: number) => void;
 
 export class Claims {
@@ -13,7 +19,7 @@ export class Claims {
   #scratch = AtomicBuffer.allocate(0);
   #isWriting = false;
 
-  /** A message from inside of a claim would come before the claimed one on some members, and behind it on others. */
+  /** A message sent inside a claim would precede the claimed one on some members, and follow it on others. */
   checkNotWriting(): void {
     if (this.#isWriting) {
       throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't send inside of a claim");
@@ -24,7 +30,8 @@ export class Claims {
    * Calls `write` once.
    *
    * @param publication undefined if the message must not be sent directly.
-   * @returns undefined if the message is sent. Otherwise a buffer that begins with it, and is valid until the next claim.
+   * @returns undefined if the message is sent. Otherwise a buffer that begins with it, and is valid until the next
+   * claim.
    */
   write(
     publication: Publication | undefined,

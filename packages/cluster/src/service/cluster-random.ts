@@ -3,15 +3,16 @@ const GOLDEN = 0x9e3779b9;
 const TWO_POW_32 = 4294967296;
 
 /**
- * Random numbers that are the same on all members. They follow from the position of the entry that the service handles, so they need no state, also
- * after a restart from a snapshot. Who knows the log can tell them in advance: never use them for secrets.
+ * Random numbers that are the same on all members. They follow from the position of the entry that the service handles,
+ * so they need no state, also after a restart from a snapshot. Anybody who knows the log can predict them: never use
+ * them for secrets.
  */
 export class ClusterRandom {
   #logPosition = -1;
   #high = 0;
   #low = 0;
 
-  /** @returns a number from 0 up to 1, without 1. */
+  /** @returns a number in the range [0, 1). */
   next(logPosition: number): number {
     if (logPosition !== this.#logPosition) {
       this.#logPosition = logPosition;

@@ -16,7 +16,10 @@ import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
 
-/** How the container of a service was launched. It differs between the members, so the replicated state must not depend on it. */
+/**
+ * The settings with which the service's container was launched. They differ between the members, so the replicated
+ * state must not depend on them.
+ */
 export interface ServiceContext {
   readonly config: ContainerConfig;
   /** All properties, also those that are not settings of a container. */
@@ -28,7 +31,7 @@ export interface ServiceContext {
 
 /** The cluster as a service sees it: time, timers, sessions and the log. @source aeron-cluster/Cluster */
 export class Cluster {
-  /** For diagnostics and for messages that are not replicated. Do not use it to change the state of the service. */
+  /** The Aeron client, for diagnostics and unreplicated messages. Do not use it to change the state of the service. */
   readonly aeron: Aeron;
   readonly serviceId: number;
   readonly context: ServiceContext;
@@ -73,17 +76,20 @@ export class Cluster {
     return this.#state.role;
   }
 
-  /** Position of the log behind the entry that the service handles, in bytes. */
+  /** The log position at the end of the entry that the service is handling, in bytes. */
   get logPosition(): number {
     return this.#state.logPosition;
   }
 
-  /** Time of the entry that the service handles, in the unit `timeUnit`. The same on all members. Use it in place of a clock. */
+  /**
+   * Time of the entry that the service handles, in the unit `timeUnit`. The same on all members. Use it in place of a
+   * clock.
+   */
   get time(): number {
     return this.#state.time;
   }
 
-  /** Undefined until the first leader of a new cluster has said it. */
+  /** The unit of `time`. Undefined until the first leader of a new cluster has logged it. */
   get timeUnit(): ClusterTimeUnitName | undefined {
     return this.#state.timeUnit;
   }
@@ -104,9 +110,9 @@ export class Cluster {
   }
 
   /**
-   * A random number from 0 up to 1, without 1, which is the same on all members. Not for secrets.
+   * A random number in the range [0, 1), which is the same on all members. Not for secrets.
    *
-   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log.
    */
   random(): number {
     this.#callbacks.requireEntry('random');
@@ -114,11 +120,13 @@ export class Cluster {
   }
 
   /**
-   * Sends a message to all services of the cluster, through the log. It comes back to `onSessionMessage` without a session. Nothing has to be tried again:
-   * a message that the consensus module does not take now is sent before the next entry of the log is handled.
+   * Sends a message to all services of the cluster, through the log. It comes back to `onSessionMessage` without a
+   * session. No retry is needed: a message that the consensus module does not take now is sent before the next entry of
+   * the log is handled.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
-   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log; INVALID_ARGUMENT for a message that is too long.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT for a
+   * message that is too long.
    */
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
     this.#callbacks.requireEntry('offer');
@@ -128,7 +136,7 @@ export class Cluster {
   }
 
   /**
-   * As `offer`, for a message that differs between the members, such as a secret or the version of their code. All of
+   * Like `offer`, for a message that differs between the members, such as a secret or the version of their code. All of
    * them must call it for the same entry. The log gets the bytes of one leader, and no client can send in its place.
    */
   offerOwn(message: MessageBytes | MessageParts): void {
@@ -138,7 +146,10 @@ export class Cluster {
     this.#link.offer(bytes, 0, bytes.length);
   }
 
-  /** As `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again. */
+  /**
+   * Like `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
+   * it never needs a retry.
+   */
   claim(length: number, write: ClaimWriter): void {
     this.#callbacks.requireEntry('claim');
     this.#link.claim(length, this.#tap.claimWriter('offer', -1, length, write));
@@ -150,7 +161,7 @@ export class Cluster {
    *
    * @param correlationId any integer of 64 bits.
    * @param deadline cluster time, in the unit `timeUnit`.
-   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside of the callbacks for entries of the log.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log.
    */
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint): void {
     this.#callbacks.requireEntry('scheduleTimer');

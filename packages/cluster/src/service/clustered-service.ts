@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an application implements to be replicated. */
+/** The interface that an application implements to be replicated. */
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
 import type { CloseReason } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
@@ -7,7 +7,7 @@ import type { Cluster } from './cluster.ts';
 import type { ClusterRole, ClusterTimeUnitName } from './log-state.ts';
 import type { ClientSession } from './sessions/client-session.ts';
 
-/** Why a session has ended. */
+/** The reason why a session ended. */
 export type SessionCloseReason = keyof typeof CloseReason;
 
 /** A leadership term that begins. */
@@ -26,7 +26,10 @@ export interface LeadershipTerm {
 /** The state of a service as messages, in the order in which they were written. */
 export type SnapshotMessages = AsyncIterable<Message>;
 
-/** What `onTakeSnapshot` returns: one message, or many from an array or a generator. They are read as fast as the archive stores them. */
+/**
+ * The result of `onTakeSnapshot`: one message, or many from an array or a generator. They are read as fast as the
+ * archive stores them.
+ */
 export type SnapshotContents =
   | Iterable<MessageBytes | MessageParts>
   | AsyncIterable<MessageBytes | MessageParts>
@@ -34,16 +37,20 @@ export type SnapshotContents =
 
 /** A snapshot that is written while the service goes on with the log, so that clients do not wait for it. */
 export interface BackgroundSnapshot {
-  /** Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that. */
+  /**
+   * Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that.
+   */
   readonly inBackground: SnapshotContents;
 }
 
 /**
- * A replicated service. All members call it with the same entries of the log in the same order, so it must be deterministic: it must not use
- * clocks, random numbers, files or the network, and must not wait. `Cluster` has a time and random numbers that are the same everywhere.
+ * A replicated service. All members call it with the same entries of the log in the same order, so it must be
+ * deterministic: it must not use clocks, random numbers, files or the network, and must not wait. `Cluster` has a time
+ * and random numbers that are the same everywhere.
  *
  * An error in a callback is logged and counted, and the service goes on with the changes that it has made until then.
- * An error in `onTakeSnapshot` cancels the snapshot. One in `onStart` ends the node, as does an `AgentTerminationError`.
+ * An error in `onTakeSnapshot` cancels the snapshot. One in `onStart` ends the node, as does an
+ * `AgentTerminationError`.
  *
  * @source aeron-cluster/ClusteredService
  */
@@ -75,11 +82,12 @@ export interface ClusteredService {
     header: Header,
   ): void;
   /**
-   * A query of a client, on the leader alone. It may only read the state and answer. The state then holds every message that
-   * was answered before the query was sent, and all earlier messages of this session.
+   * A query of a client, on the leader alone. It may only read the state and answer. The state then holds every message
+   * that was answered before the query was sent, and all earlier messages of this session.
    *
-   * A query comes through the log to `onSessionMessage` instead if the cluster has a consensus module of the reference, if a service
-   * has no `onQuery`, or if it is too long for the control channel. So both callbacks must be able to answer it.
+   * A query comes through the log to `onSessionMessage` instead if the cluster has a consensus module of the reference,
+   * if a service has no `onQuery`, or if it is too long for the control channel. So both callbacks must be able to
+   * answer it.
    *
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
@@ -99,9 +107,10 @@ export interface ClusteredService {
   /** The node ends. */
   onTerminate?(cluster: Cluster): void;
   /**
-   * Called all the time, for work that does not change the replicated state. A service can add and delete this callback at any time.
+   * Called in each duty cycle, for work that does not change the replicated state. A service can add and delete this
+   * callback at any time.
    *
-   * @returns how much was done; 0 lets the node rest.
+   * @returns the work count; 0 lets the node idle.
    */
   doBackgroundWork?(nowNs: number): number;
 }

@@ -20,8 +20,8 @@ export interface ContainerWiring extends ServerWiring {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
   /**
-   * How the service shares the calling thread: as `guest` of its event loop (default), as `owner`, which is faster and blocks the loop, or as `invoked`: then
-   * nothing runs until the application calls `container.invoker.invoke()`.
+   * The service runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
+   * blocks the loop, or as `invoked`: then nothing runs until the application calls `container.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
   /** The invoker of a media driver in the same thread that is in INVOKER mode. */
@@ -38,7 +38,7 @@ export interface ContainerPlan {
   readonly config: ContainerConfig;
   readonly sources: Pick<ServiceContext, 'properties' | 'environment'>;
   readonly service: ClusteredService;
-  /** For simulations. */
+  /** Only simulations set it. */
   readonly observer?: ServiceObserver;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
@@ -78,7 +78,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   };
 }
 
-/** Otherwise each message would fail, while the member looks healthy. */
+/** Checks the service at launch. Otherwise each message would fail while the member looks healthy. */
 function checked(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(

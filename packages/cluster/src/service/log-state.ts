@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Where a service is in the log, and which role its member has. */
+/** The position of a service in the log, and the role of its member. */
 import type { ClusterTimeUnit } from '@aeron/codecs/cluster';
 
-/** What a member is in the cluster. */
+/** The roles that a member can have. */
 export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
 
 /** One of {@link CLUSTER_ROLES}. */
 export type ClusterRole = (typeof CLUSTER_ROLES)[number];
 
-/** What the log tells a service, up to the entry that it handles. */
+/** The state of the log as of the entry that the service is handling. */
 export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
@@ -19,5 +19,5 @@ export interface LogState {
   leadershipTermId: number;
 }
 
-/** Unit of the cluster's time stamps. */
+/** Unit of the cluster's timestamps. */
 export type ClusterTimeUnitName = keyof typeof ClusterTimeUnit;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Only the leader's `cluster.offer` reaches the log. So a follower that has something to say connects as a client. */
+/**
+ * Only the leader's `cluster.offer` reaches the log. So a follower connects as a client to send a message of its own.
+ */
 import { ConfigurationError } from '@aeron/core';
 import { resolveSettings } from '@aeron/core/internal';
 import type { ClusterClientOptions } from '../client/config/cluster-client-options.ts';
@@ -13,7 +15,10 @@ const SHORT_TERM = 'term-length=64k';
 export interface Membership {
   readonly memberId: number;
   readonly memberCount: number;
-  /** With these a service connects to its own cluster, through its own media driver. They suit short messages. */
+  /**
+   * The options with which a service connects to its own cluster, through its own media driver. They suit short
+   * messages.
+   */
   readonly clientOptions: ClusterClientOptions;
 }
 

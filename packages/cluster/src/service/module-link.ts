@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends to the consensus module of this member. What the module does not take now is kept in order, and the service handles no further entry of the log
- * until it is gone. So the requests of a service are the same on all members, whatever their speed.
+ * Sends to the consensus module of this member. On back pressure messages are queued in order, and the service handles
+ * no further entry until they are sent. So a service makes the same requests on all members, whatever their speed.
  *
  * @source aeron-cluster/ConsensusModuleProxy
  */
@@ -31,10 +31,10 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 }
 
 export class ModuleLink {
-  /** For all messages of the service, also those to clients. */
+  /** Shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new AnswerHold();
-  /** Whether the module takes the messages that the reference does not have. See ADR 85. */
+  /** Whether the module accepts the messages that the reference lacks. See ADR 85. */
   isGreeted = false;
   /** A longer message could never be appended, and would block each leader. */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
@@ -52,7 +52,7 @@ export class ModuleLink {
     this.#header.clusterSessionId = serviceId;
   }
 
-  /** Whether the module has taken everything. */
+  /** Whether no message is queued. */
   get isClear(): boolean {
     return this.#waiting.length === 0;
   }
@@ -95,7 +95,8 @@ export class ModuleLink {
   /**
    * Acknowledges a position.
    *
-   * @param relevantId recording of a snapshot, client id of a service that has started, -1 for a failure and for everything else.
+   * @param relevantId recording of a snapshot, client id of a service that has started, -1 for a failure and for
+   * everything else.
    */
   acknowledge(logPosition: number, timestamp: number, relevantId = -1): void {
     const fields = { logPosition, timestamp, ackId: this.#nextAckId++, relevantId, serviceId: this.#serviceId };
@@ -132,7 +133,7 @@ export class ModuleLink {
     }
   }
 
-  /** Sends what waits, as far as the module takes it. @returns how many messages were sent. */
+  /** Sends queued messages until the module applies back pressure. @returns the number of messages sent. */
   flush(): number {
     let sent = 0;
     for (let offer = this.#waiting[0]; offer !== undefined && this.#isTaken(offer()); offer = this.#waiting[0]) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the consensus module asks a service for. The latest request of each kind is kept until it is done.
+ * The requests of the consensus module to a service. The latest request of each kind is kept until it is done.
  *
  * @source aeron-cluster/ServiceAdapter
  */
@@ -17,7 +17,7 @@ export type JoinRequest = ReturnType<JoinLogFlyweight['toObject']>;
 
 export class ModuleRequests {
   join: JoinRequest | undefined;
-  /** Where the service ends. */
+  /** The position at which the service terminates. */
   termination: { readonly logPosition: number; readonly ackRequired: boolean } | undefined;
   /** Position that is to be acknowledged. */
   ackPosition: number | undefined;
@@ -65,7 +65,7 @@ export class ModuleRequests {
     });
   }
 
-  /** A module asks for nothing until the service has started. So all that has come until now is from an earlier one. */
+  /** A module sends no request before the service has started, so all earlier requests come from a previous module. */
   attach(): void {
     while (this.poll() > 0) {
       // dropped
@@ -73,7 +73,7 @@ export class ModuleRequests {
     this.#isAttached = true;
   }
 
-  /** @returns how many fragments were read. @throws AeronError INVALID_MESSAGE. */
+  /** @returns the number of fragments read. @throws AeronError INVALID_MESSAGE. */
   poll(): number {
     const fragments = this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
     if (this.#failure !== undefined) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The duty cycle of a service: its life (service-life.ts), and what must go on whatever it does at the moment. */
+/**
+ * The duty cycle of a service: one step of its main task (service-life.ts), and the work that is needed in every state.
+ */
 
 import {
   type Agent,
@@ -16,7 +18,7 @@ const TICK_INTERVAL_NS = 1_000_000;
 const SIGN_OF_LIFE_INTERVAL_MS = 1000;
 /** Background work that fails would fail in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-/** All work of a dormant service is signalled. Only its signs of life need a timer. */
+/** All work of a dormant service causes a wake-up. Only its heartbeats need a timer. */
 export const DORMANT_PARK_PERIOD_NS = 250_000_000;
 
 export class ServiceAgent implements Agent {
@@ -28,7 +30,7 @@ export class ServiceAgent implements Agent {
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextSignOfLifeMs = 0;
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
-  /** What the task waits for. */
+  /** The step that the task is waiting in. */
   #step = '';
 
   constructor(parts: ServiceParts, markFile: MarkFile) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Knows in which callback of the service the program is. Only an entry of the log may change the replicated state, because only there all
- * members do the same.
+ * Tracks which callback of the service is running. Only a callback for a log entry may change the replicated state,
+ * because only those run alike on all members.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import { type CallbackName, HANDLES_ENTRY } from './callback-names.ts';
@@ -25,7 +25,7 @@ export class ServiceCallbacks {
     this.#failures = failures;
   }
 
-  /** Calls the service where the caller can't go on without it. @throws AgentTerminationError with its text. */
+  /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the text of the failure. */
   run<T>(name: CallbackName, call: () => T): T {
     const outer = this.#current;
     this.#current = name;
@@ -67,7 +67,7 @@ export class ServiceCallbacks {
     }
   }
 
-  /** As `attempt`, for an entry without a payload. @param id of its session, timer or term. */
+  /** Like `attempt`, for an entry without a payload. @param id of its session, timer or term. */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#tap.onEntry(name, id);
     this.attempt(name, call);

@@ -23,8 +23,8 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ContainerConfig;
   /**
-   * Settles when the service has ended: resolves after `close` and when the cluster or the consensus module ends the member, rejects with the error of the
-   * service if that has failed. Needs no handler.
+   * Settles when the service has ended: resolves after `close` and when the cluster or the consensus module ends the
+   * member, rejects with the error of the service if that has failed. Needs no handler.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
@@ -38,8 +38,9 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   /**
    * Launches a service. It starts as soon as the consensus module of the member runs, and may be launched before it.
    *
-   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when another process runs the service;
-   * DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel; or what the file system reports.
+   * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
+   * another process runs the service; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel;
+   * or what the file system reports.
    */
   static async launch(options: ContainerOptions): Promise<ClusteredServiceContainer> {
     const plan = await planContainer(options);
@@ -56,7 +57,11 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     return new ClusteredServiceContainer(config, await runServer(server, platform, callingThread));
   }
 
-  /** Runs the service by the application's hand. @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`. */
+  /**
+   * Runs the duty cycles when the application calls `invoke()`.
+   *
+   * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
+   */
   get invoker(): AgentInvoker {
     const { invoker } = this.#running;
     if (invoker === undefined) {
@@ -70,7 +75,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
     return this.#running.close();
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

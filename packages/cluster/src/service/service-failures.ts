@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Logs and counts what a service throws. A client can cause that with each message, so the log gets only some. */
+/** Logs and counts what a service throws. A client can cause that with each message, so only some errors are logged. */
 import { AeronError, type Clock, type ErrorHandler, errorText } from '@aeron/core/internal';
 
 const REPORTS_PER_SECOND = 20;

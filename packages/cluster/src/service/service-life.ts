@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a service does from start to end, as one task:
+ * The life cycle of a service, as one task:
  *
  * ```text
  *   load the snapshot → acknowledge → ┌→ join the log → read it up to the end or the next request ─┐
  *                                     └────────────────────────────────────────────────────────────┘
  * ```
  *
- * The consensus module asks for another log whenever the leader changes. If the service has not applied everything then, it reads the rest from the
- * archive of this member before it goes on with the new log.
+ * The consensus module asks for another log whenever the leader changes. If the service has not applied everything
+ * then, it reads the rest from the archive of this member before it goes on with the new log.
  *
  * @source aeron-cluster/ClusteredServiceAgent
  */
@@ -46,7 +46,7 @@ interface JoinedLog {
 }
 
 export class ServiceLife {
-  /** How much was done since it was set to 0. */
+  /** The work count since the last reset to 0. */
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
   commitPosition: ReadableCounter | undefined;
@@ -93,7 +93,7 @@ export class ServiceLife {
     }
   }
 
-  /** Loads the state that the consensus module has chosen, and says whether that has succeeded. */
+  /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
   *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryFacts): Task<void> {
     const { aeron, config, state, link, archiveConfig } = this.#parts;
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
@@ -191,7 +191,7 @@ export class ServiceLife {
     }
   }
 
-  /** Applies everything in front of the log. */
+  /** Applies all entries before the start of this log. */
   *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#parts;
     if (joinPosition !== logPosition || joinPosition < state.logPosition) {
@@ -268,7 +268,7 @@ export class ServiceLife {
         }
         yield 'READ_LOG';
       }
-      state.logPosition = Math.max(state.logPosition, image.position); // behind padding
+      state.logPosition = Math.max(state.logPosition, image.position); // the position is after padding
     } finally {
       subscription.close();
     }
@@ -281,12 +281,12 @@ export class ServiceLife {
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;
     }
-    // The archive has what a lost leader does not send any more.
+    // The local archive has the entries that a lost leader no longer sends.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
     return this.#parts.requests.join !== undefined && isBehind && this.#parts.link.isClear && image.lag === 0;
   }
 
-  /** Some committed entries. @returns how many fragments. */
+  /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
     const { reader, entries, link } = this.#parts;
     if (!link.isClear) {
@@ -307,7 +307,7 @@ export class ServiceLife {
     return fragments;
   }
 
-  /** Does what the consensus module wants at a position, once the service is there. */
+  /** Carries out the consensus module's request for a position, once the service has reached it. */
   *#attend(): Task<void> {
     const { requests, state, link } = this.#parts;
     const { termination, ackPosition } = requests;

@@ -31,7 +31,7 @@ export interface ServiceParts {
   readonly entries: LogEntries;
   readonly reader: LogReader;
   readonly readiness: Readiness;
-  /** Show in counters how long duty cycles and snapshots take. */
+  /** These publish the durations of duty cycles and snapshots in counters. */
   readonly cycleTracker: DutyCycleTracker;
   readonly snapshotTracker: DutyCycleTracker;
   readonly onError: ErrorHandler;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Gives queries to the service. They are no entries of the log, so they can't act on the cluster, and no digest has their answers. */
+/**
+ * Gives queries to the service. They are not log entries, so they can't act on the cluster, and no digest has their
+ * answers.
+ */
 import type { SessionQueryFlyweight } from '@aeron/codecs/cluster';
 import type { LogEntriesParts } from './log/log-entries.ts';
 

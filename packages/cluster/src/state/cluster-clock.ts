@@ -23,12 +23,12 @@ export class ClusterClock {
     return this.#latest;
   }
 
-  /** How long it takes at least until the clock shows this time, in ns. */
+  /** The shortest time until the clock reaches this value, in ns. */
   nsUntil(timestamp: number): number {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
 
-  /** An entry of an earlier leader has this time: later ones must not be older. */
+  /** Advances to the time of an earlier leader's entry, so that later entries are not older. */
   advanceTo(timestamp: number): void {
     this.#latest = Math.max(this.#latest, timestamp);
   }

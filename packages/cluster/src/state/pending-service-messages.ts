@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Messages that one service sends to the cluster. The service runs on every member, so each member gets every message; the leader appends its own copy to
- * the log, and the others drop theirs when they read it.
+ * Messages that one service sends to the cluster. The service runs on every member, so each member gets every message;
+ * the leader appends its own copy to the log, and the others drop theirs when they read it.
  *
- * Messages are numbered on each member by counting. That only works if the service does exactly the same everywhere; `missingCount` tells if it did not.
+ * Messages are numbered on each member by counting. That only works if the service does exactly the same everywhere;
+ * `missingCount` tells if it did not.
  *
  * @source aeron-cluster/PendingServiceMessageTracker
  */
@@ -47,7 +48,10 @@ export class PendingServiceMessages {
     this.#nextId = this.#loggedId + 1n;
   }
 
-  /** Messages that the log has, and that this member's service has not sent. Above 0 when the service has applied the log: it did something else here. */
+  /**
+   * The number of logged messages that this member's service has not sent. If it is above 0 after the service has
+   * applied the log, the service has diverged.
+   */
   get missingCount(): number {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
   }
@@ -57,7 +61,7 @@ export class PendingServiceMessages {
     return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#loggedId));
   }
 
-  /** Counts on as if the service had sent the missing messages. */
+  /** Continues the count as if the service had sent the missing messages. */
   skipMissing(): void {
     this.#nextId += BigInt(this.missingCount);
   }
@@ -74,7 +78,7 @@ export class PendingServiceMessages {
    * On the leader: appends messages that are not in the log.
    *
    * @param append returns the end of the entry, or undefined if there is no room now.
-   * @returns how many.
+   * @returns their number.
    */
   append(append: (message: PendingServiceMessage) => number | undefined): number {
     const end = Math.min(this.#queue.length, this.#appendedCount + APPEND_LIMIT);
@@ -90,7 +94,7 @@ export class PendingServiceMessages {
     return count;
   }
 
-  /** On the leader: messages up to there need no keeping. */
+  /** On the leader: drops the messages that are committed. */
   onCommit(commitPosition: number): void {
     let count = 0;
     while (count < this.#appendedCount && (this.#queue[count]?.logPosition ?? Infinity) <= commitPosition) {
@@ -110,7 +114,10 @@ export class PendingServiceMessages {
     this.#queue.splice(0, count === -1 ? this.#queue.length : count);
   }
 
-  /** A former leader has read only the last fragments of its own entry. They do not hold the id, so the position identifies the message. */
+  /**
+   * A former leader has read only the last fragments of its own entry. They do not hold the id, so the position
+   * identifies the message.
+   */
   onRestLogged(logPosition: number): void {
     const [first] = this.#queue;
     if (first?.logPosition === logPosition) {
@@ -118,13 +125,15 @@ export class PendingServiceMessages {
     }
   }
 
-  /** The leadership has ended: what was appended after `commitPosition` has to be appended again, by whoever leads next. */
+  /**
+   * The leadership has ended: what was appended after `commitPosition` has to be appended again, by the next leader.
+   */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
     this.#appendedCount = 0;
   }
 
-  /** For a snapshot. The same on all members, if their services have applied the same log. */
+  /** Returns the state for a snapshot. It is the same on all members whose services have applied the same log. */
   snapshot(): PendingServiceMessagesState {
     const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
     // A member that misses messages must not pass that on to those that start from its snapshot.
@@ -155,7 +164,7 @@ export class PendingServiceMessages {
   }
 }
 
-/** Which service has sent the message with this id in the log. */
+/** Extracts the service id from the id of a logged message. */
 export function serviceIdOf(clusterSessionId: bigint): number {
   return Number((clusterSessionId >> SERVICE_ID_SHIFT) & SERVICE_ID_MASK);
 }

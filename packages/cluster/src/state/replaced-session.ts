@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What client and leader tell each other when a client comes back for another session. Both use free text that the reference only shows.
+ * The information that client and leader exchange when a client reconnects. Both use free text that the reference only
+ * displays.
  *
- * The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until they time out.
- * The leader names the first term since its start. From that the client learns whether the cluster was restarted.
+ * The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
+ * they time out. The leader names the first term since its start. From that the client learns whether the cluster was
+ * restarted.
  */
 
 import { NULL_VALUE } from '../consensus/messages.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the consensus module knows because of the log, and what its snapshots hold: sessions, timers, and messages of services. */
+/**
+ * The consensus module's state that follows from the log, and that its snapshots hold: sessions, timers and service
+ * messages.
+ */
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { UNITS_PER_MS } from './cluster-clock.ts';
@@ -12,7 +15,7 @@ import { TimerWheel } from './timers/timer-wheel.ts';
 export class ReplicatedState {
   readonly sessions: SessionTable;
   readonly timers: ClusterTimers;
-  /** By service id. */
+  /** Indexed by service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
 
   constructor(config: ConsensusModuleConfig) {

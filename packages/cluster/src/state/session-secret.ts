@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a client proves to a new leader that a session is its own (ADR 112).
+ * A secret lets a client prove to a new leader that a session is its own (ADR 112).
  *
- * Log and snapshots keep the correlation id of the request that opened a session. A client with credentials chooses that id at
- * random, from a range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
+ * Log and snapshots keep the correlation id of the request that opened a session. A client with credentials chooses
+ * that id at random, from a range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new
+ * leader.
  */
 
 const FIRST_SECRET = 2 ** 52;

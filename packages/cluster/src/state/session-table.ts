@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sessions of the clients, as the log has them: an entry opens a session, and an entry closes it. The leader uses a session from the moment that
- * its entry is appended, and takes that back if the entry is never committed.
+ * The sessions of the clients, as the log has them: an entry opens a session, and an entry closes it. The leader uses a
+ * session from the moment that its entry is appended, and rolls that back if the entry is never committed.
  *
  * Times are in milliseconds of a monotonic clock: a step of the wall clock must not close sessions.
  */
@@ -11,7 +11,7 @@ const MAX_FORMER_SESSIONS = 1000;
 
 export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 
-/** What the log says of a session. */
+/** The properties of a session, as logged when it opened. */
 export interface SessionIdentity {
   readonly clusterSessionId: number;
   /** From the request of the client. */
@@ -20,7 +20,7 @@ export interface SessionIdentity {
   readonly responseChannel: string;
   /** End of the entry that opened it. */
   readonly openedLogPosition: number;
-  /** Who the client is. Unknown for a session from a snapshot, which has no field for it. */
+  /** The client's principal. Unknown for a session from a snapshot, which has no field for it. */
   readonly encodedPrincipal?: Uint8Array;
 }
 
@@ -56,10 +56,10 @@ export class SessionTable {
   readonly #sessions = new Map<number, MutableSession>();
   /** Closed by entries that may not be committed yet. */
   #closed: ClosedSession[] = [];
-  /** The last ones that have ended, from old to new. Their clients may not know it. */
+  /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
   readonly #former = new Map<number, SessionIdentity>();
   #nextId = 1;
-  /** As all members know it: without ids of requests that were refused, or whose sessions are not committed. */
+  /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
   #committedNextId = 1;
 
   constructor(limits: ClientSessionLimits) {
@@ -130,7 +130,11 @@ export class SessionTable {
     }
   }
 
-  /** Asks for the entry that closes the session; see `closing`. The first reason counts. @returns false for an unknown session. */
+  /**
+   * Asks for the entry that closes the session; see `closing`. The first reason counts.
+   *
+   * @returns false for an unknown session.
+   */
   close(clusterSessionId: number, reason: SessionCloseReason): boolean {
     const session = this.#sessions.get(clusterSessionId);
     if (session === undefined) {
@@ -140,7 +144,10 @@ export class SessionTable {
     return true;
   }
 
-  /** On the leader: sessions whose closing has to be appended, those included that were silent for too long. Repeated until `onClosed`. */
+  /**
+   * On the leader: the sessions that need a close entry, including those that timed out. Each is returned until
+   * `onClosed`.
+   */
   closing(nowMs: number): readonly SessionRecord[] {
     const closing: SessionRecord[] = [];
     for (const session of this.#sessions.values()) {
@@ -155,7 +162,7 @@ export class SessionTable {
   }
 
   /**
-   * This member begins to lead, or goes on after a snapshot: clients could not be heard meanwhile.
+   * Restarts the session timeouts after an election or a snapshot, during which ingress was not read.
    *
    * @param isStartup the whole cluster was down. Its clients have given up, and their sessions are closed.
    */
@@ -215,7 +222,10 @@ export class SessionTable {
     return { nextSessionId: this.#committedNextId, sessions };
   }
 
-  /** @param logPosition of the snapshot. In a log that begins anew it is below the positions of the sessions, which are committed all the same. */
+  /**
+   * @param logPosition of the snapshot. In a log that begins anew it is below the positions of the sessions, which are
+   * committed nevertheless.
+   */
   load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number, logPosition = Infinity): void {
     this.#nextId = nextSessionId;
     this.#committedNextId = nextSessionId;

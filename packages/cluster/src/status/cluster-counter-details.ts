@@ -9,14 +9,18 @@ export interface ClusterCounterDetails {
   readonly key: AtomicBuffer;
 }
 
-/** What the services must load. @source aeron-cluster/RecoveryState */
+/**
+ * The snapshots that the services must load.
+ *
+ * @source aeron-cluster/RecoveryState
+ */
 export interface RecoveryFacts {
   /** -1 without a snapshot. */
   readonly leadershipTermId: number;
   readonly logPosition: number;
   /** Cluster time of the snapshot. */
   readonly timestamp: number;
-  /** By service id. Empty without a snapshot. */
+  /** Indexed by service id. Empty without a snapshot. */
   readonly snapshotRecordingIds: readonly number[];
   readonly serviceCount: number;
 }

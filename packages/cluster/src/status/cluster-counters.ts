@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The counters of a cluster: one row each. Type ids, labels and keys are those of the reference, which has none from 10,000 on. */
+/**
+ * The counters of a cluster: one row each. Type ids, labels and keys are those of the reference, which has none from
+ * 10,000 on.
+ */
 import type { CounterKind, CounterUnit } from '@aeron/codecs';
 
 interface ClusterCounterRow {
@@ -8,7 +11,7 @@ interface ClusterCounterRow {
   readonly label: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
-  /** Who adds it: the consensus module of a member, one of its services, or a backup. */
+  /** The component that adds it: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
   readonly doc: string;
 }

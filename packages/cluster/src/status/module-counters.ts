@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron client. */
+/**
+ * The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron
+ * client.
+ */
 
 import { pollUntil } from '@aeron/archive/internal';
 import type { Aeron, Counter } from '@aeron/client';
@@ -59,7 +62,7 @@ const NAMES = {
   catchupDistance: 'CATCHUP_DISTANCE',
   catchupLength: 'CATCHUP_LENGTH',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
-  // Last: services take it as the sign that a member starts.
+  // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<keyof ModuleCounters, keyof typeof CLUSTER_COUNTERS>;
 
@@ -80,7 +83,8 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
 }
 
 /**
- * Services and tools find a module by the cluster id in its counters. Those of a killed module stay until the media driver notices.
+ * Services and tools find a module by the cluster id in its counters. Those of a killed module stay until the media
+ * driver notices.
  *
  * @throws AeronError CLUSTER if they stay longer.
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Why a member is not ready although it runs. The consensus module and each service have one counter for this. Its
+ * The reasons why a running member is not ready. The consensus module and each service have one counter for this. Its
  * value is the number of problems, and its label names them, so that probes and tools in other processes see them.
  */
 import type { Counter } from '@aeron/client';

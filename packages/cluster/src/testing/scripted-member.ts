@@ -70,7 +70,7 @@ export class ScriptedMember {
     return request;
   }
 
-  /** Opens a way to the client of another member. */
+  /** Opens an egress publication to the client of another member. */
   async takeOver({ responseChannel, responseStreamId }: SessionConnectRequestFields): Promise<void> {
     this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
   }
@@ -107,7 +107,7 @@ export class ScriptedMember {
     await this.#stage.until(() => (this.#egress?.offer([encoded, payload]) ?? -1) > 0);
   }
 
-  /** As when the process dies, but at once. */
+  /** Ends as if the process had died, but without the wait for a timeout. */
   async close(): Promise<void> {
     this.#subscription.close();
     this.#egress?.revoke();

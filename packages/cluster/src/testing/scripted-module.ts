@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and sees what the service asks for. */
+/**
+ * For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and
+ * sees what the service asks for.
+ */
 
 import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
 import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
@@ -98,7 +101,7 @@ export class ScriptedModule {
     );
   }
 
-  /** Position of the log behind the last entry. */
+  /** The log position at the end of the last entry. */
   get logPosition(): number {
     return this.#log?.publication.position ?? 0;
   }
@@ -154,7 +157,7 @@ export class ScriptedModule {
     this.#openLog.publication.revoke();
   }
 
-  /** Appends an entry. @returns the position behind it. */
+  /** Appends an entry. @returns its end position. */
   append<Name extends keyof Messages>(name: Name, fields: Fields<Name>, payload = ''): number {
     const encoded = encode(name, fields);
     const position = this.#openLog.publication.offer([encoded, payload]);
@@ -203,7 +206,7 @@ export class ScriptedModule {
     }
   }
 
-  /** Ends in order, as a consensus module does. */
+  /** Ends cleanly, as a consensus module does. */
   async close(): Promise<void> {
     await this.#stage.settle(this.#archive.close());
     await this.#stage.settle(this.#aeron.close());

@@ -12,7 +12,7 @@ interface Question<Name extends ClusterMessageName, Answer> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
-  /** They return undefined for the answers to other questions. */
+  /** Each handler returns undefined for the answer to another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>;
 }
 

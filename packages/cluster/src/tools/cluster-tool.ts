@@ -28,7 +28,10 @@ export function usageText(): string {
   return `Usage: cluster-tool <cluster-dir> <command> [options]\n\n${commandHelp()}\n\nOptions: cluster-tool --help`;
 }
 
-/** Inspects and controls a member or a backup on this machine, also one of the reference. It holds no resources between calls. */
+/**
+ * Inspects and controls a member or a backup on this machine, also one of the reference. It holds no resources between
+ * calls.
+ */
 export class ClusterTool {
   readonly #call: ClusterToolCall;
 
@@ -83,7 +86,7 @@ export class ClusterTool {
     return withNode(this.#call, isLeader);
   }
 
-  /** The leadership terms and snapshots, from old to new. The member may be stopped. */
+  /** The leadership terms and snapshots, oldest first. The member may be stopped. */
   recordingLog(): readonly RecordingLogEntry[] {
     return readRecordingLog(this.#call.platform.files, this.#call.directory);
   }

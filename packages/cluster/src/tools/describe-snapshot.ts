@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `describe-latest-cm-snapshot`: the sessions, timers and pending messages in the newest snapshot of the consensus module.
+ * `describe-latest-cm-snapshot`: the sessions, timers and pending messages in the newest snapshot of the consensus
+ * module.
  *
  * @source aeron-cluster/ConsensusModuleSnapshotPrinter
  */

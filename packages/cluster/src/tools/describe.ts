@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `describe` and `errors`: what the mark files say. Both work on running and on stopped nodes. */
+/** `describe` and `errors` print the content of the mark files. Both work on running and on stopped nodes. */
 import { localTime, sbeText } from '@aeron/archive/internal';
 import { CLUSTER_MARK_SCHEMA, ClusterComponentType } from '@aeron/codecs/cluster';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';

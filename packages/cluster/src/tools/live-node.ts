@@ -37,7 +37,7 @@ export async function withNode<Result>(
   }
 }
 
-/** As `withNode`, with a client of the node's archive. */
+/** Like `withNode`, with a client of the node's archive. */
 export function withNodeArchive<Result>(
   call: ClusterToolCall,
   act: (archive: AeronArchive) => Promise<Result>,

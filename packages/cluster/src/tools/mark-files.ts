@@ -28,7 +28,11 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   return exists();
 }
 
-/** By default the mark file of the consensus module or backup. @throws AeronError FILE_ACCESS if it is missing or damaged. */
+/**
+ * By default the mark file of the consensus module or backup.
+ *
+ * @throws AeronError FILE_ACCESS if it is missing or damaged.
+ */
 export function readMark(call: ClusterToolCall, path = markPath(call)): Mark {
   const buffer = new AtomicBuffer(call.platform.files.read(path));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);

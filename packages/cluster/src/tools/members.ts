@@ -24,9 +24,9 @@ export interface ClusterMembership {
 export interface ClusterMemberStatus {
   readonly memberId: number;
   readonly leadershipTermId: number;
-  /** How far the member has the log. */
+  /** The end position of the member's log. */
   readonly logPosition: number;
-  /** When the member last reported its position. */
+  /** The time at which the member last reported its position. */
   readonly timeOfLastAppendNs: number | bigint;
   readonly ingressEndpoint: string;
   readonly consensusEndpoint: string;

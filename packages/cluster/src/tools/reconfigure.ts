@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Prepares a member for another term length or MTU of the log. A recording keeps its format, so all members must begin a new log from the same snapshot. */
+/**
+ * Prepares a member for another term length or MTU of the log. A recording keeps its format, so all members must begin
+ * a new log from the same snapshot.
+ */
 
 import { latestSnapshots } from '../files/snapshot-sets.ts';
 import { readRecordingLog } from '../files/whole-recording-log.ts';

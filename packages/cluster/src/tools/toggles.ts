@@ -62,7 +62,7 @@ function stateProblem(node: LiveNode, { action, during = 'ACTIVE' }: ToggleRow):
     : `Unable to ${action} as the state of the consensus module is ${state}, but needs to be ${during}`;
 }
 
-/** @returns what has gone wrong. */
+/** @returns the reason for a failure. */
 async function toggle(
   call: ClusterToolCall,
   node: LiveNode,

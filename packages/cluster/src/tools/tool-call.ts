@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a command of cluster-tool works with. */
+/** The context of a cluster-tool command. */
 import { delay } from '@aeron/client/internal';
 import { NS_PER_MS, type Platform, type SettingsConfig } from '@aeron/core/internal';
 import type { clusterToolSettings } from './tool-settings.ts';
@@ -15,7 +15,7 @@ export interface ClusterToolCall {
   /** The cluster directory, as an absolute path. */
   readonly directory: string;
   readonly settings: SettingsConfig<typeof clusterToolSettings>;
-  /** For the components that a command launches or connects. */
+  /** The properties of the components that a command launches or connects. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   /** Takes the output, line by line. */
   readonly print: (line: string) => void;

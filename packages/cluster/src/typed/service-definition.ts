@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a user describes a service. It is a chain of calls, because TypeScript infers each link from those before it. */
+/**
+ * The builder with which a user defines a service. It is a chain of calls, because TypeScript infers each link from
+ * those before it.
+ */
 import type { ClusteredService } from '../service/clustered-service.ts';
 import type { ServiceClient, ServiceEvent } from './client/service-client.ts';
 import { type Handler, type HandlerKind, NO_RULES, nextRules, type Rules, withHandler } from './definition/rules.ts';
@@ -39,7 +42,7 @@ export type Upgraded<S extends Shape, State, Events, Errors> = Shape<
   S['queries']
 >;
 
-/** What `serve`, `connect` and `simulateService` need of a {@link ServiceDefinition}. */
+/** The part of a {@link ServiceDefinition} that `serve`, `connect` and `simulateService` need. */
 export interface Definition<S extends Shape = Shape> {
   /** Only for type inference. */
   readonly shape?: S;
@@ -76,7 +79,9 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return this.rules.version;
   }
 
-  /** Adds a command, or replaces that of an earlier version. It runs on all members, atomically and once for each call. */
+  /**
+   * Adds a command, or replaces that of an earlier version. It runs on all members, atomically and once for each call.
+   */
   command<Name extends string, Input extends Schema, Result>(
     name: Name,
     input: Input,

@@ -9,7 +9,7 @@ import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 
-/** How client and cluster reach each other. */
+/** The channels between client and cluster. */
 export interface ClusterChannels {
   readonly ingress: string;
   readonly egress: string;
@@ -17,7 +17,9 @@ export interface ClusterChannels {
   readonly endpoints: IngressEndpoints | undefined;
 }
 
-/** @throws ConfigurationError if client and cluster can't reach each other by these settings; AeronError INVALID_URI. */
+/**
+ * @throws ConfigurationError if client and cluster can't reach each other by these settings; AeronError INVALID_URI.
+ */
 export function clusterChannels(settings: ClusterClientSettings): ClusterChannels {
   const { ingressEndpoints, ingressChannel } = settings;
   const ingress = ChannelUri.parse(ingressChannel);
@@ -47,12 +49,15 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
   }
   const uri = ChannelUri.parse(given ?? (ingress.isIpc ? `aeron:${IPC_MEDIA}` : FREE_LOCAL_PORT));
   if (uri.isUdp) {
-    uri.put('rejoin', 'false'); // a stream that comes back behind a gap would hide that messages are missing
+    uri.put('rejoin', 'false'); // a stream that rejoins after a gap would hide the loss of messages
   }
   return uri.toString();
 }
 
-/** Advice for a client that gets no answer. It is no error from the start, because a member's name may stand for this machine. */
+/**
+ * Advice for a client that gets no answer. A loopback address is not rejected at once, because a member's name may
+ * resolve to this machine.
+ */
 export function loopbackAdvice({ egress, endpoints }: ClusterChannels): string {
   const hasRemoteMember = [...(endpoints?.values() ?? [])].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
   return hasRemoteMember && LOCAL_ENDPOINT.test(ChannelUri.parse(egress).get('endpoint', ''))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What connects to a cluster take: the settings of cluster-client-settings.ts, and objects. */
+/** The options for connecting to a cluster: the settings of cluster-client-settings.ts, and objects. */
 
 import { type Aeron, type ConnectWiring, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
@@ -13,7 +13,7 @@ import {
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 
-/** Everything that a cluster client can be told when it connects. */
+/** All options of a cluster client. */
 export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectWiring;
 
 /** The resolved options of a cluster client, frozen. */

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The list that says where each member accepts clients: `0=host:port,1=host:port`. Settings and messages of the cluster have it. */
+/**
+ * The list that says where each member accepts clients: `0=host:port,1=host:port`. Settings and messages of the cluster
+ * have it.
+ */
 
 /** Endpoints by member id, in the order of the list. */
 export type IngressEndpoints = ReadonlyMap<number, string>;
 
 const ENTRY = /^(\d+)=([^,=]+:\d+)$/;
 
-/** @returns what is wrong with the list, or undefined. */
+/** @returns a description of the list's fault, or undefined if it is valid. */
 export function endpointsProblem(list: string): string | undefined {
   const malformed = list.split(',').find((entry) => !ENTRY.test(entry.trim()));
   return malformed === undefined ? undefined : `expected a list such as 0=host:port,1=host:port, found "${malformed}"`;

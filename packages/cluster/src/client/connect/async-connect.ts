@@ -36,7 +36,10 @@ import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
-/** A member that begins an election drops requests without a word. Doubles with each attempt, because the member may only be slow. */
+/**
+ * The time to wait for a member's answer. A member that starts an election drops requests silently. The time doubles
+ * with each attempt, because the member may only be slow.
+ */
 const FIRST_PATIENCE_NS = 3e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -54,11 +57,11 @@ export interface OpenedSession {
   readonly image: Image;
   /** @internal */
   readonly ingress: MemberIngress;
-  /** -1 if the cluster is too old to tell. */
+  /** -1 if the cluster's version does not send it. */
   readonly leaderHeartbeatTimeoutNs: number;
 }
 
-/** What the cluster answers to a request for a session. */
+/** The cluster's answer to a connect request. */
 type Answer =
   | { readonly challenge: { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array } }
   | {
@@ -79,7 +82,7 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #patienceNs = FIRST_PATIENCE_NS;
-  /** When the member that was asked is given up. */
+  /** The time at which the client stops waiting for the member that it asked. */
   #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
 
@@ -97,12 +100,12 @@ export class AsyncConnect {
     this.#task = this.#run();
   }
 
-  /** What is being done or waited for. */
+  /** The current step. */
   get step(): ConnectStep {
     return this.#step;
   }
 
-  /** @internal When `poll` has work that nobody signals. Connections and answers are signalled. */
+  /** @internal The time at which `poll` has work that no wake-up announces. Connections and answers cause wake-ups. */
   get nextPollNs(): number {
     if (!this.#step.startsWith('AWAIT_')) {
       return RETRY_SOON;
@@ -115,8 +118,8 @@ export class AsyncConnect {
    * One step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT after the message timeout; RegistrationError.
-   * Everything is closed then.
+   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT after the message timeout;
+   * RegistrationError. Everything is closed then.
    */
   poll(): OpenedSession | undefined {
     if (this.#session !== undefined) {
@@ -248,7 +251,7 @@ export class AsyncConnect {
   }
 }
 
-/** Finds the answer to one request among what arrives, and reads no further. */
+/** Reads messages up to the answer to one request, and no further. */
 class AnswerReader {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;

@@ -6,7 +6,7 @@ import { type IngressEndpoints, parseEndpoints } from '../config/ingress-endpoin
 import { MemberIngress } from './member-ingress.ts';
 
 const ONLY_MEMBER = -1;
-/** Followers name a dead leader until they notice its silence. */
+/** Followers keep redirecting to a dead leader until its heartbeat times out. */
 const REDIRECT_PATIENCE_NS = 2e9;
 
 /** A member that takes messages. */
@@ -28,7 +28,10 @@ export class IngressMembers {
     this.startOver();
   }
 
-  /** Tries all members with new publications. Another one comes first each time, so that a member that never answers is passed over. */
+  /**
+   * Tries all members with new publications. Another one comes first each time, so that a member that never answers is
+   * passed over.
+   */
   startOver(): void {
     const { endpoints } = this.#config.channels;
     this.close();
@@ -42,7 +45,7 @@ export class IngressMembers {
     this.#members = this.#open(new Map([...all.slice(first), ...all.slice(0, first)]));
   }
 
-  /** When `poll` has work that nobody signals. */
+  /** The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
     return Math.min(this.#startOverAtNs, ...[...this.#members.values()].map(({ nextPollNs }) => nextPollNs));
   }
@@ -62,9 +65,9 @@ export class IngressMembers {
   }
 
   /**
-   * Goes on with the leader only, as a member has advised.
+   * Follows a redirect: from now on only the leader is tried.
    *
-   * @param list the endpoints of all members. Without the leader's, all of them are tried.
+   * @param list the endpoints of all members. If it lacks the leader's, all members are tried.
    */
   redirect(list: string, leaderMemberId: number): void {
     this.#startOverAtNs = this.#config.platform.clock.nanoTime() + REDIRECT_PATIENCE_NS;
@@ -89,7 +92,7 @@ export class IngressMembers {
     }
   }
 
-  /** The members, and why the media driver refuses those that it refuses. */
+  /** Lists the members, each with the media driver's last error, if any. */
   toString(): string {
     const texts = [...this.#members.values()].map(
       ({ channel, error }) => `${channel}${error === undefined ? '' : ` (${error.message})`}`,

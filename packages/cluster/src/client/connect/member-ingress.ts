@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication of a client to one member, or to a cluster that one channel reaches. If the media driver refuses it, for example
- * because a name has no address yet, it is asked again after a pause.
+ * The publication of a client to one member, or to a cluster that one channel reaches. If the media driver refuses it,
+ * for example because a name has no address yet, it is asked again after a pause.
  */
 
 import type { Aeron, Publication } from '@aeron/client';
@@ -19,14 +19,14 @@ const NO_CREDENTIALS = new Uint8Array(0);
 export class MemberIngress {
   readonly channel: string;
   readonly endpoint: string | undefined;
-  /** Why the media driver has refused last. */
+  /** The media driver's last error for this publication. */
   error: Error | undefined;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
-  /** The session whose secret the member has yet to be shown. */
+  /** The session whose secret has not been sent to the member yet. */
   #unproven: SessionName | undefined;
 
   /**
@@ -45,12 +45,17 @@ export class MemberIngress {
     this.channel = uri.toString();
   }
 
-  /** When `poll` has work that nobody signals. It is in the past until the driver has added the publication. */
+  /**
+   * The time at which `poll` has work that no wake-up announces. It is in the past until the driver has added the
+   * publication.
+   */
   get nextPollNs(): number {
     return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
   }
 
-  /** The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet. */
+  /**
+   * The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet.
+   */
   poll(): Publication | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#publication === undefined && nowNs >= this.#retryAtNs) {

@@ -14,7 +14,7 @@ export interface ConnectFacts {
   readonly replaced: SessionName | undefined;
 }
 
-/** What a response to a challenge answers. */
+/** The ids that tie a response to its challenge. */
 export interface ChallengeFacts {
   readonly clusterSessionId: number;
   readonly encodedCredentials: Uint8Array;

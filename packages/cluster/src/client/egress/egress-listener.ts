@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a client receives from the cluster. */
+/** The messages and events that a client receives from the cluster. */
 import type { Header } from '@aeron/client';
 import type { AdminResponseCode, EventCode } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 
-/** The cluster tells what happened to the session. */
+/** A change of the session, reported by the cluster. */
 export interface ClusterSessionEvent {
   readonly correlationId: number | bigint;
   readonly clusterSessionId: number;
@@ -18,7 +18,7 @@ export interface ClusterSessionEvent {
 export interface NewLeader {
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
-  /** Where the members accept clients. */
+  /** The endpoints at which the members accept clients. */
   readonly ingressEndpoints: string;
 }
 
@@ -26,19 +26,23 @@ export interface NewLeader {
 export interface ClusterAdminResponse {
   readonly correlationId: number | bigint;
   readonly code: keyof typeof AdminResponseCode;
-  /** Why the request was refused. */
+  /** The reason why the request was refused. */
   readonly message: string;
   readonly payload: Uint8Array;
 }
 
 /**
- * Receives what the cluster sends to a session. Buffers are valid only during the call. A call that returns a `ControlledAction` controls
- * the poll: with ABORT the same message comes again.
+ * Receives what the cluster sends to a session. Buffers are valid only during the call. A call that returns a
+ * `ControlledAction` controls the poll: with ABORT the same message comes again.
  *
  * @source aeron-cluster/EgressListener, aeron-cluster/ControlledEgressListener, aeron-cluster/EgressListenerExtension
  */
 export interface EgressListener {
-  /** A message of a service. @param timestamp cluster time at which the service has sent it, in the time unit of the cluster. */
+  /**
+   * A message of a service.
+   *
+   * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster.
+   */
   onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
   /** The cluster has closed the session, or reports an error. */
   onSessionEvent?(event: ClusterSessionEvent): void;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads what the cluster sends to one session and gives it to a listener. Clients that share an egress channel read each other's
- * messages, too; these are skipped.
+ * Reads what the cluster sends to one session and gives it to a listener. Clients that share an egress channel read
+ * each other's messages, too; these are skipped.
  *
  * @source aeron-cluster/EgressAdapter, aeron-cluster/ControlledEgressAdapter
  */
@@ -31,7 +31,7 @@ const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templat
 const eventCodeName = enumNames(EventCode);
 const adminResponseCodeName = enumNames(AdminResponseCode);
 
-/** What concerns the session itself. The image is that of the member which has sent it. */
+/** Receives the events of the session itself. The image belongs to the member that sent the event. */
 export interface SessionObserver {
   onSessionEvent(event: ClusterSessionEvent, image: Image): void;
   onNewLeader(leader: NewLeader, image: Image): void;
@@ -79,7 +79,7 @@ export class EgressStream {
     });
   }
 
-  /** @returns how many fragments were read. */
+  /** @returns the number of fragments read. */
   poll(): number {
     return this.subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }

@@ -18,7 +18,7 @@ export interface PendingRequest {
   readonly signal: AbortSignal | undefined;
   readonly resolve: (answer: ClusterMessage) => void;
   readonly reject: (reason: unknown) => void;
-  /** How often the service has closed the session while this was the oldest request without an answer. */
+  /** The number of times that the service closed the session while this was the oldest unanswered request. */
   closeCount: number;
   list: RequestList | undefined;
   previous: PendingRequest | undefined;

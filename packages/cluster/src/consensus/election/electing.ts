@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While there is no leader: members compare their logs (CANVASS), a good one campaigns after a random delay (NOMINATE, CANDIDATE_BALLOT), and others
- * vote for it (FOLLOWER_BALLOT).
+ * While there is no leader: members compare their logs (CANVASS), a good one campaigns after a random delay (NOMINATE,
+ * CANDIDATE_BALLOT), and others vote for it (FOLLOWER_BALLOT).
  */
 
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
@@ -132,8 +132,8 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 }
 
 /**
- * At once if all members would vote for it. Silent ones get some time, because they may have a leader or a newer log:
- * `firstCanvassMs` after a start, later as long as a leader may be silent.
+ * A member campaigns at once if all members would vote for it. It waits for silent members, because they may have a
+ * leader or a newer log: for `firstCanvassMs` after a start, and later for the leader timeout.
  */
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
@@ -213,7 +213,7 @@ function onVote(member: Member, message: Vote): void {
   }
 }
 
-/** One vote per term, and none for a log that lacks something of this one: a quorum may have committed it. */
+/** Grants one vote per term. A candidate whose log is behind this one gets none: it may lack committed entries. */
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
   const isRepeated = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * From the first word of a leader to following it:
+ * The states between the first message of a leader and following it:
  *
  *     FOLLOWER_LOG_REPLICATION   copies terms that are missing from the leader's archive ─▶ CANVASS, to ask what comes next
  *     FOLLOWER_REPLAY            has the log up to the leader's term; applies it as far as it is committed
@@ -95,7 +95,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
     onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
   },
-  // Under load no report ever equals the leader's end, so no StopCatchup comes.
+  // Under load a reported position never equals the leader's position, so no StopCatchup arrives.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);
@@ -146,7 +146,10 @@ export const FOLLOWER_READY: StateRules = {
   },
 };
 
-/** The services must have applied all of the local log before they join the leader's: it begins where the local one ends. */
+/**
+ * The services must have applied all of the local log before they join the leader's: it begins where the local one
+ * ends.
+ */
 function replay(member: Member): void {
   const { asFollower: follower, effects, log, module } = member;
   if (follower.isReplaying || !module.isReading) {
@@ -194,7 +197,7 @@ function addLiveLog(member: Member): void {
   }
 }
 
-/** At the merge position, a rejoining member has everything again that was committed with its help. */
+/** At the merge position, a rejoining member has recovered every entry that it helped to commit. */
 function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;
   if (mergePosition !== undefined && member.log.appendPosition >= mergePosition) {

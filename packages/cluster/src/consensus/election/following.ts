@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a follower does from the first word of its leader to the last: it reports how far its log goes, and watches that the leader is there. */
+/** The rules for all follower states: the member reports its log position, and watches the leader's heartbeats. */
 import type { Member } from '../member.ts';
 import {
   APPEND_POSITION_BUSY,

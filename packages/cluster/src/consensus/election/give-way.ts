@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A leader that can't make progress gives way, if the others can do without it. See ADR 100.
+ * A leader that can't make progress steps down, if the others can do without it. See ADR 100.
  *
  *     low disk space                                  ─▶ hand-over to a follower that has space
  *     no commit: stalled disk, log does not arrive    ─▶ election, in which this member campaigns last
@@ -21,7 +21,7 @@ export function watchLeadership(member: Member, { publishedPosition }: LocalStat
   if (!member.isStorageLow) {
     leader.handOverAtMs = undefined;
   } else if (leader.handOverAtMs === undefined) {
-    // Disks often fill up together, so the followers get time to say so.
+    // Disks often fill up together, so the followers get time to report low space.
     leader.handOverAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.handOverAtMs) {
     leader.handOverAtMs = nowMs + 2 * settings.electionTimeoutMs;
@@ -36,7 +36,7 @@ export function giveWayIfStalled(member: Member): void {
   }
 }
 
-/** A follower that the quorum waits for may have a long way to go. That is no fault of the leader. */
+/** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
 export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
   const isAwaited = follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
   if (isAwaited && (isBusy || position !== follower.reportedPosition)) {
@@ -45,7 +45,9 @@ export function onFollowerPosition(member: Member, follower: Progress, position:
   follower.reportedPosition = position;
 }
 
-/** An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever. */
+/**
+ * An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever.
+ */
 export function defersToOthers(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;
   if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {

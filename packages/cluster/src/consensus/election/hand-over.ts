@@ -2,9 +2,10 @@
 /**
  * A planned change of leader:
  *
- *     the leader stops appending ─▶ its log is committed, and a follower has all of it ─▶ HandOver ─▶ that follower stands at once
+ *     the leader stops appending ─▶ its log is committed, and a follower has all of it ─▶ HandOver ─▶ it campaigns at once
  *
- * These rules only decide who stands when. Votes are given as always, so a lost or late HandOver costs time but never an entry.
+ * These rules only decide who campaigns when. Votes are given as always, so a lost or late HandOver costs time but
+ * never an entry.
  */
 import type { StepDown } from '../inputs.ts';
 import type { Member } from '../member.ts';
@@ -18,7 +19,7 @@ const STATUS_INTERVAL_MS = 5;
 /** In an idle cluster a dead follower has the whole log too. */
 const MISSED_HEARTBEATS_MAX = 3;
 
-/** Apply in every election state. */
+/** These rules apply in every election state. */
 export const handOverRules: Handlers = {
   stepDown,
   HandOver: onHandOver,
@@ -28,12 +29,12 @@ export const handOverRules: Handlers = {
   },
 };
 
-/** The member that may stand without delay while all others hold back, or -1. */
+/** The member that may campaign at once while all others wait, or -1. */
 export function successorId({ nowMs, succession }: Member): number {
   return succession !== undefined && nowMs < succession.deadlineMs ? succession.handOver.successorMemberId : NULL_VALUE;
 }
 
-/** The former leader holds back longer than the others: they may have to wait for a silent member before they stand. */
+/** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
 export function holdsBack(member: Member): boolean {
   const { detector, memberId, nowMs, succession } = member;
   if (succession?.handOver.leaderMemberId === memberId) {
@@ -43,7 +44,7 @@ export function holdsBack(member: Member): boolean {
   return id !== NULL_VALUE && id !== memberId;
 }
 
-/** How often a member repeats its messages in an election. */
+/** The interval at which a member repeats its messages in an election. */
 export function statusIntervalMs(member: Member): number {
   const { electionStatusIntervalMs } = member.settings;
   return successorId(member) === NULL_VALUE
@@ -94,7 +95,7 @@ function refusal(member: Member, request: StepDown): string | undefined {
     : `the successor is not an active follower: memberId=${request.successorId}`;
 }
 
-/** Unfit members are the last choice. Those of the reference are the second, because they ignore a HandOver. */
+/** Unfit members are the last choice. Reference members are the second choice, because they ignore a HandOver. */
 function candidates({ asLeader, nowMs, peers, settings }: Member, request: StepDown): Progress[] {
   const active = asLeader.followers.filter(
     ({ hasJoined, memberId }) =>
@@ -142,7 +143,7 @@ function onHandOver(member: Member, handOver: HandOver): void {
     leadershipTermId === member.leadershipTermId &&
     leadershipTermId !== member.succession?.handOver.leadershipTermId
   ) {
-    member.backoff.forgetFailures(); // the end of the log that comes with it is no failure
+    member.backoff.forgetFailures(); // the log ends with the hand-over, which is not a failure
     member.succession = { handOver: { ...handOver }, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
   }
 }

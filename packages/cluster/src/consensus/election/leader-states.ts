@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * From the votes to the first entry of the term:
+ * The states between a won ballot and the first entry of the term:
  *
  *     LEADER_LOG_REPLICATION   a quorum takes over the log, and stores the term ─▶ everything before the term is committed
  *     LEADER_REPLAY            the services apply what they have not applied yet
@@ -84,7 +84,7 @@ export const LEADER_READY: StateRules = {
   termEventAppended: (member) => member.completeElection(),
 };
 
-/** Heartbeats go on while the leader waits, or the others would elect again. @returns whether it still leads. */
+/** Sends heartbeats while the leader waits, or the others would start an election. @returns whether it still leads. */
 function keepLeading(member: Member): boolean {
   if (!checkQuorum(member, member.settings.leaderHeartbeatTimeoutMs)) {
     return false;
@@ -111,8 +111,8 @@ function replay(member: Member): void {
 }
 
 /**
- * Who joins a log after its first entry has to catch up by a replay. So the leader waits for its followers, but not for long: the slow ones must not
- * hold up the cluster.
+ * A follower that joins after the first entry must catch up by a replay. So the leader waits for its followers, but
+ * briefly: slow ones must not delay the cluster.
  */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;

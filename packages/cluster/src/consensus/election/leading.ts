@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a leader does from its election to the end of its term, also while it waits for its archive or its services: it tells the others where to
- * follow, counts what they have, and steps down when a later term appears or a quorum is silent.
+ * The rules for all leader states, including those that wait for the archive or the services. The leader announces its
+ * term and counts the positions of its followers. It steps down when it sees a later term or loses contact with the
+ * quorum.
  */
 
 import type { Member } from '../member.ts';
@@ -50,7 +51,8 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // A leader is more patient than its followers: they replace it without its help, unless they still hear it.
+    // A leader's timeout is longer than that of its followers: they can replace it without its help, unless they still
+    // hear it.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
@@ -70,7 +72,7 @@ export const LEADING: StateRules = {
   },
 };
 
-/** "Here is my term, and how you get there." Until the log publication is open nobody could follow. */
+/** Tells each peer the new term, and how to reach it from its log. Does nothing until the log publication is open. */
 export function announceTerm(member: Member): void {
   for (const peer of member.peers.all) {
     sendNewLeadershipTerm(member, peer);
@@ -165,14 +167,16 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
   }
 }
 
-/** Counts the log that a member has named in the election. What it confirmed before may be gone with its disk. */
+/**
+ * Counts the log position that a member reported in the election. Its earlier confirmations may be lost with its disk.
+ */
 export function countLog(member: Member, follower: Progress): void {
   const peer = member.peers.get(follower.memberId);
   const { log } = peer;
   follower.confirmedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
 }
 
-/** A position counts only in the term for which it was reported: only then it is about the leader's own log. */
+/** A position counts only in the term for which it was reported: in another term it may refer to another log. */
 function onAppendPosition(member: Member, { flags, followerMemberId, leadershipTermId, logPosition }: AppendPosition) {
   const follower = member.asLeader.follower(followerMemberId);
   if (follower === undefined) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member without a leader hears of one: whether it may follow, and what its log needs first. */
+/**
+ * A member without a leader hears from one. These rules decide whether it may follow, and how its log must change
+ * first.
+ */
 import { type ConflictingSuffix, compareWithLeader } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from '../messages.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where the rules differ for peers that run the reference implementation. Those store a term only after they have
- * joined its log, and can't tell an empty term from a filler. docs/interop.md says which guarantees that weakens.
+ * The special rules for peers that run the reference implementation. Those store a term only after they have joined its
+ * log, and can't tell an empty term from a filler. docs/interop.md says which guarantees that weakens.
  */
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { Input } from '../inputs.ts';
@@ -24,14 +24,16 @@ export function identifyPeer({ peers }: Member, input: Input): void {
   }
 }
 
-/** Our members stay with a live leader whoever campaigns. The reference leaves it, so a mixed cluster does too. */
+/** Our members stay with a live leader whoever campaigns. Reference members leave it, so all of a mixed cluster do. */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasReference) {
     leaveForLaterTerm(member, candidateTermId, `member ${candidateMemberId} campaigns in`);
   }
 }
 
-/** Our members count once they have stored the leader's term. Of the reference, any prefix of the log must count. */
+/**
+ * Our members count once they have stored the leader's term. For a reference member, any prefix of the log must count.
+ */
 export function countsForQuorum({ leadershipTermId, log }: Member, peer: Peer, end: LogEnd): boolean {
   const { logLeadershipTermId, logPosition } = end;
   if (!peer.isReference) {
@@ -54,8 +56,8 @@ export function termsToName(terms: ReadonlyLogTerms, peer: Peer, peerTermId: num
 }
 
 /**
- * A leader of the reference appends its first entry when a quorum has reported a position in its term. Whoever has not
- * joined the log by then misses it. Until it has joined, a member therefore reports in an earlier term.
+ * A leader of the reference appends its first entry when a quorum has reported a position in its term. A member that
+ * has not joined the log by then misses it. Until it has joined, a member therefore reports in an earlier term.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
   const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isReference;
@@ -81,7 +83,7 @@ export function skipFiller(member: Member, message: NewLeadershipTerm): boolean 
   return true;
 }
 
-/** An answer about a skipped term is one about the member's last term. */
+/** Treats an answer about a skipped term as an answer about the member's last term. */
 export function withoutSkipped({ asElector: { skipped }, log }: Member, message: NewLeadershipTerm): NewLeadershipTerm {
   return skipped?.leadershipTermId === message.leadershipTermId && skipped.termId === message.logLeadershipTermId
     ? { ...message, logLeadershipTermId: log.terms.lastTermId }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a member leaves its term: by losing its leader, its followers or its log. */
+/** A member leaves its term when it loses its leader, its followers or its log. */
 import type { ConflictingSuffix } from '../compare-with-leader.ts';
 import type { Member } from '../member.ts';
 
@@ -16,7 +16,7 @@ export function startElection(member: Member, reason: string, suffix?: Conflicti
   member.enter('INIT', reason);
 }
 
-/** As `startElection`, after an error. The member pauses, and a leader lets the others campaign first. */
+/** Like `startElection`, after an error. The member pauses, and a leader lets the others campaign first. */
 export function failElection(member: Member, reason: string): void {
   const { backoff, nowMs, settings } = member;
   if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {

@@ -18,7 +18,8 @@ export function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverC
     stream(config.controlChannel) +
     partCount * stream(config.archiveControlChannel);
   const needed = cncFileLength(driver) + stream(config.logChannel) + 2 * control;
-  // After an election the old log lingers, the member replays its own, and the leader replays to each follower. Snapshots are read back.
+  // After an election the old log lingers, the member replays its own, and the leader replays to each follower.
+  // Snapshots are read back.
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
   const lengths = { free: freeLength, needed, peak, perClient: 2 * stream(config.ingressChannel) };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);

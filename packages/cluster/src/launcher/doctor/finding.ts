@@ -4,6 +4,6 @@
 export interface Finding {
   readonly level: 'ok' | 'warning' | 'error';
   readonly check: 'settings' | 'names' | 'loopback' | 'ports' | 'security' | 'shared memory';
-  /** What was found, and what to do about it. */
+  /** The finding, and what to do about it. */
   readonly text: string;
 }

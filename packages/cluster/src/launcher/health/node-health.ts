@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Whether a node lives and whether it takes part in the cluster, read from the counters of its media driver. */
+/** Reads the liveness and the readiness of a node from the counters of its media driver. */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
@@ -34,7 +34,7 @@ export interface HealthTarget {
 export class NodeHealthReader {
   readonly #platform: Platform;
   readonly #target: HealthTarget;
-  /** Tells when a new driver has deleted the mapped file. */
+  /** Detects that a new driver has deleted the mapped file. */
   #file: OpenFile | undefined;
   #cnc: CncFile | undefined;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is authenticated by itself.
+ * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is
+ * authenticated by itself.
  *
  * @source aeron-cluster/SessionManager
  */
@@ -17,7 +18,9 @@ import { ResponseStream } from '../sessions/response-stream.ts';
 import { type SessionContext, sessionEvent } from '../sessions/session-context.ts';
 import { StandbyNotifications } from './standby-notifications.ts';
 
-/** Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again. */
+/**
+ * Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again.
+ */
 const MAX_PENDING = 16;
 
 interface RequestFields {
@@ -39,7 +42,10 @@ export class BackupRequests {
   readonly #context: SessionContext;
   readonly #standby: StandbyNotifications;
   #pending: PendingRequest[] = [];
-  /** Negative, unlike those of clients. They differ, so that an authenticator can't take one sender for another. */
+  /**
+   * These ids are negative, unlike those of clients. Each is unique, so that an authenticator can't confuse two
+   * senders.
+   */
   #nextSessionId = -2;
 
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {
@@ -74,7 +80,7 @@ export class BackupRequests {
     this.#standby = new StandbyNotifications(context);
   }
 
-  /** Every few milliseconds. */
+  /** Call it every few milliseconds. */
   poll(nowNs: number): void {
     this.#standby.poll(this.#context.view.commitPosition, nowNs);
     if (this.#pending.length === 0) {

@@ -10,7 +10,8 @@ import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /**
- * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that fails is reported and skipped.
+ * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that
+ * fails is reported and skipped.
  *
  * @source aeron-cluster/StandbySnapshotReplicator
  */

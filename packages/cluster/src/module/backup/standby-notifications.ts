@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Snapshots that standby nodes have announced. They enter the recording log once this member has committed their position. */
+/**
+ * Snapshots that standby nodes have announced. They enter the recording log once this member has committed their
+ * position.
+ */
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -24,7 +27,7 @@ export class StandbyNotifications {
     this.#services = services;
   }
 
-  /** @returns why the notification is refused; undefined if it is accepted. */
+  /** @returns the reason for a refusal; undefined if the notification is accepted. */
   add(snapshots: readonly StandbySnapshot[]): string | undefined {
     if (!this.#services.config.acceptStandbySnapshots) {
       return 'Not configured to accept StandbySnapshot';

@@ -11,7 +11,7 @@ export class RuleEvents {
   readonly #context: LogContext;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
-  /** As of the last effect. The view is already at the end of the step. */
+  /** The state as of the last effect. The view already shows the end of the step. */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an application implements to run inside the consensus module, and what it may call there. */
+/** The interface of code that runs inside the consensus module, and the calls that it may make. */
 
 import type { AeronArchive } from '@aeron/archive/low-level';
 import type { Aeron, AuthorisationService, Header } from '@aeron/client';
@@ -9,8 +9,9 @@ import type { SessionCloseReason } from '../../service/clustered-service.ts';
 import type { ClusterRole } from '../../service/log-state.ts';
 
 /**
- * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members apply what is committed.
- * Its messages begin with an SBE message header whose schema id is not the cluster's (111). Buffers are valid only during a call.
+ * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members
+ * apply what is committed. Its messages begin with an SBE message header whose schema id is not the cluster's (111).
+ * Buffers are valid only during a call.
  *
  * No callback may wait. An error ends the member, except in `onIngressMessage` and `onTakeSnapshot`.
  *
@@ -40,9 +41,9 @@ export interface ConsensusModuleExtension {
   onPrepareForNewLeadership?(): void;
   /** Writes a snapshot. @returns the state as messages. The log waits until they are stored. */
   onTakeSnapshot?(): Iterable<Uint8Array>;
-  /** Called in each duty cycle. @returns how much was done. */
+  /** Called in each duty cycle. @returns the work count. */
   doWork?(nowNs: number): number;
-  /** Called in each duty cycle outside elections. @returns how much was done. */
+  /** Called in each duty cycle outside elections. @returns the work count. */
   consensusWork?(nowNs: number): number;
   /** Called about every 10 ms. */
   slowTickWork?(nowNs: number): void;
@@ -60,7 +61,10 @@ export interface ConsensusModuleControl {
   readonly archive: AeronArchive;
   readonly authorisationService: AuthorisationService;
   readonly commitPositionCounterId: number;
-  /** The clock of this member, in the cluster's time unit. Put it into a message before the replicated state depends on it. */
+  /**
+   * The clock of this member, in the cluster's time unit. Put it into a message before the replicated state depends on
+   * it.
+   */
   time(): number;
   /**
    * Appends a message to the log.
@@ -69,9 +73,17 @@ export interface ConsensusModuleControl {
    * @throws AeronError INVALID_ARGUMENT for a message without a header of another schema.
    */
   append(message: Uint8Array): boolean;
-  /** Sends to a client's `onForeignMessage`. @returns false if the client does not take it now, or this member does not lead. @throws as `append`. */
+  /**
+   * Sends to a client's `onForeignMessage`.
+   *
+   * @returns false if the client does not take it now, or this member does not lead.
+   * @throws as `append`.
+   */
   send(clusterSessionId: number, message: Uint8Array): boolean;
-  /** Who the client of an open session is; undefined without such a session. Empty if the session was loaded from a snapshot. */
+  /**
+   * The principal of an open session; undefined without such a session. Empty if the session was loaded from a
+   * snapshot.
+   */
   principalOf(clusterSessionId: number): Uint8Array | undefined;
   /** Closes a session. `onSessionClosed` follows, through the log. */
   closeSession(clusterSessionId: number): void;

@@ -7,7 +7,7 @@ import type { ClientSide } from '../sessions/client-side.ts';
 import type { SessionContext } from '../sessions/session-context.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
 
-/** What an extension may do with its module. */
+/** Creates the calls that an extension may make to its module. */
 export function extensionControl(
   context: SessionContext,
   clients: ClientSide,

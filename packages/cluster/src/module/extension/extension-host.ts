@@ -2,7 +2,8 @@
 /**
  * Runs an extension, and stands in for the services towards the consensus rules.
  *
- * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so there the host subscribes to it.
+ * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so
+ * there the host subscribes to it.
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
@@ -51,14 +52,14 @@ interface HostServices {
 export class ExtensionHost {
   /** Takes each fragment of the committed log once. */
   readonly onLogFragment: FragmentHandler;
-  /** What the member has loaded for `start`. */
+  /** The snapshot that the member has loaded for `start`. */
   loadedSnapshot: readonly Buffer[] | undefined;
   readonly #extension: ConsensusModuleExtension;
   readonly #services: HostServices;
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
   #archive: AeronArchive | undefined;
-  /** Where a snapshot or the termination waits for the services. */
+  /** The position at which a snapshot or the termination waits for the services. */
   #ackPosition: number | undefined;
 
   constructor(extension: ConsensusModuleExtension, services: HostServices) {
@@ -88,7 +89,11 @@ export class ExtensionHost {
     }).onFragment;
   }
 
-  /** Opens the extension's session, on the response stream that a service would have. @param own the module's session. */
+  /**
+   * Opens the extension's session, on the response stream that a service would have.
+   *
+   * @param own the module's session.
+   */
   *connectArchive(own: ArchiveSession): Task<void> {
     const { aeron, config, onError, platform } = this.#services;
     const { clientName, controlResponseStreamId } = own.config.settings;
@@ -161,7 +166,7 @@ export class ExtensionHost {
     }
   }
 
-  /** One duty cycle. @returns how much was done. */
+  /** One duty cycle. @returns the work count. */
   work(nowNs: number, view: ConsensusView, submit: (input: Input) => void): number {
     const fragments = this.#readOwnLog(view.commitPosition);
     const logPosition = this.#ackPosition;

@@ -17,7 +17,7 @@ export class CatchupReplays {
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
 
-  /** @param onFailed told when a replay can't begin yet, or has ended with an error. */
+  /** @param onFailed called when a replay can't begin yet, or has ended with an error. */
   constructor(services: ModuleServices, archive: ArchiveSession, onFailed: (memberId: number) => void) {
     this.#services = services;
     this.#archive = archive;

@@ -4,7 +4,7 @@ import type { CloseLog } from '../../consensus/effects.ts';
 import type { LogClosed } from '../../consensus/inputs.ts';
 import type { LogContext } from './log-context.ts';
 
-/** Afterwards nothing writes to the recording any more, and it has nothing that the next leader lacks. */
+/** Stops all writes to the recording, and truncates what the next leader lacks. */
 export function* closeLog(context: LogContext, effect: CloseLog): Task<LogClosed> {
   const { catchupReplays, publisher, reader, recording, recordingLog, rollBack, streams } = context;
   const { commitPosition, truncatePosition, truncateTermId } = effect;

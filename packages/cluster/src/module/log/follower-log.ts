@@ -39,7 +39,7 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
   return { type: 'replicationEnded', position };
 }
 
-/** Subscribes to the log of the leader, or first to its replay, which looks the same. */
+/** Subscribes to the leader's log, or first to a replay of it with the same session id. */
 export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollower): Task<LogJoined> {
   const { config, platform, reader, recording, streams, submit } = context;
   const { logSessionId, position, isCatchup, isStartup } = effect;

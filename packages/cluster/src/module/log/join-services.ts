@@ -6,7 +6,7 @@ import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
 import type { LogContext } from './log-context.ts';
 import type { ServiceLog } from './service-log.ts';
 
-/** The log has no end that is known. */
+/** The limit for a log whose end is unknown. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 /** @throws AeronError if a service acknowledges another position. */

@@ -35,7 +35,7 @@ export function* openLogPublication(context: LogContext, { position }: OpenLogPu
   }
 }
 
-/** Archive first: the services must find nothing that is not recorded. */
+/** The archive joins first, because the services must not read anything that is not recorded. */
 export function* joinLogAsLeader(context: LogContext, { position, isStartup }: JoinLogAsLeader): Task<LogJoined> {
   const { config, recording, streams } = context;
   const { publication, channelTag } = streams;
@@ -55,7 +55,7 @@ export function* joinLogAsLeader(context: LogContext, { position, isStartup }: J
   return { type: 'logJoined' };
 }
 
-/** The first entry of a term: with it, everything before is committed for good. */
+/** Appends the first entry of a term. It commits all earlier entries for good. */
 export function* appendTermEvent(
   { clusterClock, config, publisher }: LogContext,
   { leadershipTermId, termBaseLogPosition }: AppendTermEvent,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The channels by which a log travels. Archive and services of a member share the socket of the module's own publication or subscription: they name it
+ * The channels of the log. A member's archive and services share the socket of the module's publication or subscription
  * by its tag.
  *
  * @source aeron-cluster/ConsensusModuleAgent, aeron-cluster/Election
@@ -15,17 +15,17 @@ export interface LogFormat {
   readonly mtuLength: number;
 }
 
-/** Where the log of a new cluster begins. */
+/** The initial term of a new cluster's log. */
 const FIRST_TERM = { 'init-term-id': '0', 'term-id': '0', 'term-offset': '0' } as const;
 
-/** Whether the leader sends to each member by itself, and not to a multicast group. */
+/** Whether the leader sends to each member separately, and not to a multicast group. */
 export function hasDestinations({ logChannel }: Pick<ConsensusModuleConfig, 'logChannel'>): boolean {
   const uri = ChannelUri.parse(logChannel);
   return uri.isUdp && !uri.containsKey('endpoint');
 }
 
 /**
- * Where the leader publishes.
+ * The channel on which the leader publishes.
  *
  * @param tags for the channel and the publication.
  * @param format undefined for a new log.
@@ -60,13 +60,13 @@ export function publicationChannel(
   return uri.toString();
 }
 
-/** With this the archive of the leader finds the publication. Services read a spy of it. */
+/** The channel by which the leader's archive finds the publication. Services read a spy of it. */
 export function localLogChannel({ logChannel }: ConsensusModuleConfig, channelTag: number, sessionId: number): string {
   const { media } = ChannelUri.parse(logChannel);
   return `aeron:${media}?tags=${channelTag}|session-id=${sessionId}|alias=log`;
 }
 
-/** Where a follower receives the log of a leader. Its sockets are destinations, which come and go. */
+/** The channel on which a follower receives the log. Its sockets are destinations that are added and removed. */
 export function followerChannel(
   { logChannel }: ConsensusModuleConfig,
   tags: readonly [number, number],
@@ -89,19 +89,19 @@ export function followerChannel(
   return uri.toString();
 }
 
-/** Where the leader's live log arrives. */
+/** The destination for the leader's live log. */
 export function liveDestination(config: ConsensusModuleConfig): string {
   return hasDestinations(config)
     ? ChannelUri.createDestinationUri(config.logChannel, config.member.logEndpoint)
     : config.logChannel;
 }
 
-/** Where the leader's replay arrives. */
+/** The destination for the leader's replay. */
 export function catchupDestination({ logChannel, member }: ConsensusModuleConfig): string {
   return ChannelUri.createDestinationUri(logChannel, member.catchupEndpoint);
 }
 
-/** Where the leader replays the log to. The follower takes it for the log itself. */
+/** The channel to which the leader replays the log. To the follower it looks like the log itself. */
 export function catchupReplayChannel(
   { followerCatchupChannel }: ConsensusModuleConfig,
   target: { readonly memberId: number; readonly catchupEndpoint: string; readonly logSessionId: number },

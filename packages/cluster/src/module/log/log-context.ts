@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What log operations work with. */
+/** The state and the parts that log operations use. */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import type { Input } from '../../consensus/inputs.ts';
@@ -12,7 +12,7 @@ import type { LogPublisher } from './log-publisher.ts';
 import type { LogRecording } from './log-recording.ts';
 import type { ModuleLogReader } from './module-log-reader.ts';
 
-/** How the member takes part in the log of a leader, which may be itself. */
+/** The member's publication or subscription of the current log. */
 export interface LogStreams {
   /** The tag by which archive and services find the leader's publication. */
   channelTag: number;
@@ -30,8 +30,8 @@ export interface LogContext extends ModuleServices {
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
   readonly catchupReplays: CatchupReplays;
-  /** Tells the rules something. */
+  /** Passes an input to the rules. */
   readonly submit: (input: Input) => void;
-  /** Takes back what was appended after the position, and stops serving clients. */
+  /** Rolls back what was appended after the position, and stops serving clients. */
   readonly rollBack: (commitPosition: number) => void;
 }

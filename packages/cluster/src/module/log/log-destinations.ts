@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The sockets at which a follower receives the log: that for the leader's replay, and that for its live log. */
+/** The sockets at which a follower receives the log: one for the leader's replay, and one for its live log. */
 
 import type { Subscription } from '@aeron/client';
 import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 
 const RETRY_DELAY_NS = 20_000_000;
-/** The socket of the last log is closed in the background, and has the same port. */
+/** The socket of the previous log has the same port, and is closed in the background. */
 const RETRY_LIMIT_NS = 1_000_000_000;
 
 export class LogDestinations {
@@ -43,7 +43,9 @@ export class LogDestinations {
     }
   }
 
-  /** To be called before the subscription is closed: archive and services keep its sockets open until they notice. */
+  /**
+   * Call it before the subscription is closed, because archive and services keep its sockets open until they notice.
+   */
   closeAll(): void {
     for (const channel of this.#channels) {
       this.close(channel);

@@ -59,7 +59,8 @@ export class LogOperations {
    * One step.
    *
    * @returns the end of the operation; undefined until then.
-   * @throws AgentTerminationError if the log can't be closed: then it is unknown what is on disk, and the member must end.
+   * @throws AgentTerminationError if the log can't be closed: then it is unknown what is on disk, and the member must
+   * end.
    */
   poll(): Input | undefined {
     const task = this.#task;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Appends entries to the log of a leader. Each method returns where the entry ends, or undefined if there is no room now: then the caller tries again
- * later.
+ * Appends entries to the leader's log. Each method returns the entry's end position. It returns undefined on back
+ * pressure, and the caller tries again later.
  *
  * @source aeron-cluster/LogPublisher
  */
@@ -41,7 +41,7 @@ export class LogPublisher {
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #headerBuffer = AtomicBuffer.allocate(SESSION_HEADER_LENGTH);
 
-  /** A message of a client, or of a service. The payload is copied. */
+  /** Appends a message from a client or a service. The payload is copied. */
   appendMessage(
     ids: { readonly leadershipTermId: number; readonly clusterSessionId: number | bigint; readonly timestamp: number },
     payload: AtomicBuffer,
@@ -71,7 +71,7 @@ export class LogPublisher {
     return this.#offer(this.#writer.encode('SessionCloseEvent', fields));
   }
 
-  /** An entry of an extension. */
+  /** Appends an entry of an extension. */
   appendBytes(bytes: Uint8Array): number | undefined {
     return this.#offer(bytes.length, bytes);
   }
@@ -111,7 +111,7 @@ export class LogPublisher {
     return logPosition;
   }
 
-  /** Claims space, because an entry of fixed length that names its own end can be written only when that is known. */
+  /** Claims space first, because these entries contain their own end position. */
   #tryClaim(length: number): number | undefined {
     let result = ADMIN_ACTION;
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
@@ -128,7 +128,7 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /** A closed publication takes nothing, either: the log watch notices it, and the leadership ends. */
+  /** A closed publication counts as back pressure. The log watch notices it, and ends the leadership. */
   #onResult(result: number): number | undefined {
     if (result === MAX_POSITION_EXCEEDED) {
       throwUnusable();

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The recording of the log in the archive of this member. There is one for the life of the member, and each leader's log extends it. */
+/**
+ * The recording of the log in the archive of this member. There is one for the life of the member, and each leader's
+ * log extends it.
+ */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
@@ -23,7 +26,7 @@ export class LogRecording {
     this.#position = position;
   }
 
-  /** How far the archive has recorded the log. */
+  /** The position up to which the archive has recorded the log. */
   get position(): number {
     this.#position = Math.max(this.#position, this.#extension?.position ?? 0);
     return this.#position;
@@ -34,13 +37,13 @@ export class LogRecording {
     return this.#extension?.counterId;
   }
 
-  /** Why the recording has stopped although nobody asked for it; undefined if it has not. */
+  /** The reason why the recording stopped unexpectedly; undefined if it has not. */
   get failure(): string | undefined {
     const failure = this.#extension?.failure;
     return failure && `the log can't be recorded: ${failure.message}`;
   }
 
-  /** Goes on recording. Ends when the archive receives the log. */
+  /** Extends the recording. Ends when the archive receives the log. */
   *start(source: RecordingSource): Task<void> {
     this.#extension = new Recording(this.#archive, source, this.recordingId);
     yield* this.#extension.started();
@@ -55,13 +58,13 @@ export class LogRecording {
     this.#extension = undefined;
   }
 
-  /** Cuts off the end, which no leader has. Only while nothing is recorded. */
+  /** Removes a suffix that the leader lacks. Call it only while nothing is recorded. */
   *truncate(position: number): Task<void> {
     yield* truncateRecording(this.#archive, this.recordingId, position);
     this.#position = position;
   }
 
-  /** Another recording request, such as a replication, has written up to there. */
+  /** Updates the position after another request, such as a replication, has extended the recording. */
   *refresh(): Task<number> {
     this.#position = yield* stoppedPosition(this.#archive, this.recordingId);
     return this.#position;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The positions of the log: how far it is recorded and read, whether that still works, and how far the services may apply it. */
+/** Watches the recorded and the polled position of the log, and its failures. Publishes the commit position. */
 
 import { NS_PER_MS, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -12,7 +12,7 @@ export class LogWatch {
   #polledPosition: number;
   #statusAtNs: number | undefined;
 
-  /** @param polledPosition up to which the module has applied the log. */
+  /** @param polledPosition the position up to which the module has applied the log. */
   constructor(context: LogContext, polledPosition: number) {
     this.#context = context;
     this.#polledPosition = polledPosition;
@@ -46,12 +46,12 @@ export class LogWatch {
     };
   }
 
-  /** Reports the positions again: the rules have ignored them while they waited for something else. */
+  /** Makes `poll` report the positions again, because the rules ignored them during a log operation. */
   repeat(): void {
     this.#recordedPosition = -1;
   }
 
-  /** Why the member can't go on with this log; undefined if it can. */
+  /** The reason why the member can't continue with this log; undefined if it can. */
   get failure(): LogFailed | undefined {
     const { reader, recording, streams } = this.#context;
     if (recording.failure !== undefined) {

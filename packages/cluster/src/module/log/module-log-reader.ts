@@ -28,13 +28,14 @@ import { isForeignMessage } from '../extension/foreign-message.ts';
 export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
 
 export class ModuleLogReader {
-  /** What is read. Its position tells how far the log was applied. */
+  /** The image of the log. Its position shows how far the log is applied. */
   image: Image | undefined;
   readonly #fragmentLimit: number;
   readonly #onFragment: ControlledFragmentHandler;
 
   /**
-   * @param onRest gets the end of an entry whose first fragments were not read, because this member was the leader that appended them.
+   * @param onRest gets the end of an entry whose first fragments were not read, because this member was the leader that
+   * appended them.
    * @param toExtension gets each fragment, too. Entries of other schemas are left to it.
    */
   constructor(
@@ -45,7 +46,8 @@ export class ModuleLogReader {
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     let isWhole = false;
-    // One for all images: the commit position, where the next image begins, may lie between the fragments of an entry.
+    // All images share one assembler. The next image begins at the commit position, which may lie between two
+    // fragments.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       isWhole = true;
       return toExtension !== undefined && isForeignMessage(buffer, offset, length)
@@ -64,7 +66,7 @@ export class ModuleLogReader {
     };
   }
 
-  /** Reads no entry that begins at `limitPosition` or later. @returns how many fragments were read. */
+  /** Reads no entry that begins at `limitPosition` or later. @returns the number of fragments read. */
   poll(limitPosition: number): number {
     return this.image === undefined || this.image.position >= limitPosition
       ? 0
@@ -81,7 +83,7 @@ export interface LogEntryTargets extends EventOrigin {
   readonly clusterClock: ClusterClock;
   readonly config: ConsensusModuleConfig;
   readonly view: ConsensusView;
-  /** Monotonic. */
+  /** The time of the monotonic clock. */
   readonly nowMs: () => number;
   readonly submit: (input: Input) => void;
 }

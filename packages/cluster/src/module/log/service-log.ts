@@ -6,7 +6,7 @@ export interface ServiceLog {
   readonly channel: string;
   readonly streamId: number;
   readonly sessionId: number;
-  /** Where the services begin. They have applied everything before. */
+  /** The position at which the services begin. They have applied everything before it. */
   readonly position: number;
   readonly maxPosition: number;
   readonly isStartup: boolean;

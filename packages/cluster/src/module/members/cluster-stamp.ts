@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the stamp follows each message between members.
- * The reference neither reads nor sends it. See ADR 55.
+ * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the stamp
+ * follows each message between members. The reference neither reads nor sends it. See ADR 55.
  */
 import { ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
@@ -27,7 +27,7 @@ const OFFSETS = {
 } as const;
 const STAMP_LENGTH = 28;
 const MARKER = -0x2c51a3e7;
-/** In place of the hash of the endpoints: the sender accepts any. */
+/** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -49,7 +49,7 @@ export class ClusterStamp {
     this.buffer.putInt32(OFFSETS.markerEnd, MARKER);
   }
 
-  /** @returns in what the sender of a message differs from this member. Undefined if in nothing, or if the message has no stamp. */
+  /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no stamp. */
   difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
     const start = offset + length - STAMP_LENGTH;
     if (!hasStamp(buffer, offset, length)) {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Joins the commit positions for one follower that come in quick succession (ADR 133). No answer waits for them, and each
- * wakes the follower and its services. To the consensus rules this is a network that delays or drops a message.
+ * Coalesces the commit positions for one follower (ADR 133). No answer waits for them, and each wakes the follower and
+ * its services. To the consensus rules this is a network that delays or drops a message.
  */
 import type { CommitPosition } from '../../consensus/messages.ts';
 
 /** The longest time for which a position is held. */
 const INTERVAL_NS = 10_000_000;
-/** A longer advance is sent at once, because entries that a follower has not applied fill its receiver window. Bytes. */
+/** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
 const MAX_HELD_LENGTH = 4096;
 
 export class CommitPacer {
-  /** When `flush` must be called; Infinity while nothing is held. */
+  /** The time at which `flush` must be called; Infinity while nothing is held. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
   #held: CommitPosition | undefined;

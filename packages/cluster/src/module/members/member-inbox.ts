@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Receives what other members send. Messages of strangers are dropped. */
+/** Receives the messages of other members. Messages from non-members are dropped. */
 import { type Aeron, FragmentAssembler, type Header, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -13,7 +13,7 @@ import { PeerGate, type PeerSettings } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
-/** Which field says who has sent a message. */
+/** The field that names the sender of each message. */
 const SENDERS = {
   CanvassPosition: 'followerMemberId',
   RequestVote: 'candidateMemberId',
@@ -83,7 +83,7 @@ export class MemberInbox {
     return aeron.addSubscription(uri.toString(), consensusStreamId);
   }
 
-  /** @returns how many fragments were read. */
+  /** @returns the number of fragments read. */
   poll(): number {
     return this.#subscription.poll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }

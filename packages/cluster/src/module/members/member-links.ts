@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publications to the other members. A member that can't be reached, or whose name is unknown, is tried again and again. */
+/**
+ * Publications to the other members. A member that can't be reached, or whose name is unknown, is retried without a
+ * limit.
+ */
 
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
@@ -38,7 +41,7 @@ export class MemberLinks {
     return this.#dueNs === Number.POSITIVE_INFINITY ? this.#dueNs : this.#dueNs - this.#clock.nanoTime();
   }
 
-  /** Opens what is not open. Call it every few milliseconds. */
+  /** Opens the missing publications. Call it every few milliseconds. */
   poll(nowNs: number): void {
     for (const link of this.#links.values()) {
       link.poll(nowNs);
@@ -61,7 +64,7 @@ export class MemberLinks {
     this.#updateDue();
   }
 
-  /** Sends the commit positions that were held long enough. @returns how much was done. */
+  /** Sends the commit positions that were held long enough. @returns the work count. */
   sendDue(nowNs: number): number {
     if (nowNs < this.#dueNs) {
       return 0;
@@ -124,7 +127,7 @@ class MemberLink {
       this.#pending = undefined;
       this.#retryAtNs = nowNs + RETRY_DELAY_NS;
       if (!this.#hasFailed) {
-        this.#hasFailed = true; // said once, not every second
+        this.#hasFailed = true; // reported once, not every second
         onError(toError(error));
       }
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How far the logs of the other members go, as they say. For tools: the rules have their own view. */
+/** The log positions that the other members have reported. Only tools use them: the rules keep their own. */
 import type { MemberMessage } from '../../consensus/messages.ts';
 
 export interface MemberProgress {
   readonly leadershipTermId: number;
   readonly logPosition: number;
-  /** Monotonic. */
+  /** The time of the monotonic clock. */
   readonly timeNs: number;
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps the messages of peers that do not fit this cluster away from the consensus rules, and tells the operator why. */
+/**
+ * Keeps the messages of peers that do not fit this cluster away from the consensus rules, and tells the operator why.
+ */
 import type { Header, Image } from '@aeron/client';
 import { ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
@@ -17,7 +19,10 @@ export class PeerGate {
   readonly #stamp: ClusterStamp;
   readonly #otherIds: ReadonlySet<number>;
   readonly #onError: ErrorHandler;
-  /** Only some messages of the reference tell its versions, so a refusal holds for the whole image. A restarted peer has a new one. */
+  /**
+   * Only some messages of the reference carry its versions, so a refusal holds for the whole image. A restarted peer
+   * has a new image.
+   */
   readonly #refused = new WeakSet<Image>();
 
   constructor(config: PeerSettings, onError: ErrorHandler) {
@@ -47,7 +52,7 @@ export class PeerGate {
       return `sent a term or position out of range: message=${message.type}`;
     }
     if (message.type === 'NewLeadershipTerm') {
-      const timeUnit = ClusterTimeUnit[this.#config.timeUnit]; // the message does not tell it
+      const timeUnit = ClusterTimeUnit[this.#config.timeUnit]; // the message does not carry it
       return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
     }
     // Old releases send no version, which reads as 0.

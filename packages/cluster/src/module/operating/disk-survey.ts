@@ -31,7 +31,7 @@ export class DiskSurvey {
     this.#links = links;
   }
 
-  /** One at a time. @returns the answers, when all have come or an election timeout has passed. */
+  /** Runs one survey at a time. @returns the answers, when all have come or an election timeout has passed. */
   *ask(): Task<readonly DiskReport[]> {
     const { config, platform } = this.#services;
     const { clusterMemberId: memberId, electionStatusIntervalNs, electionTimeoutNs } = config;
@@ -59,7 +59,7 @@ export class DiskSurvey {
     if (message.type === 'DiskReport' && message.correlationId === correlationId) {
       this.#reports.set(message.memberId, message);
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
-      // That is all that a member of the reference tells.
+      // A reference member reports nothing more.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       this.#reports.set(memberId, { ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
     }

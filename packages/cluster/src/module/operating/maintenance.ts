@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a running member does beside the consensus rules: it steps down on request, deletes what is old, and answers questions about its disk. */
+/**
+ * The work of a running member beside consensus: it steps down on request, purges old data, and answers disk queries.
+ */
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -88,7 +90,7 @@ export class Maintenance {
     this.#gapCheckAtNs = undefined;
   }
 
-  /** Every few milliseconds. */
+  /** Call it every few milliseconds. */
   poll(nowNs: number): void {
     this.#damageWatch.poll(nowNs);
     this.#stepDowns.poll();

@@ -26,7 +26,7 @@ export class Operator {
     return new Promise((resolve, reject) => this.#started(reject)?.purge(options, { resolve, reject }));
   }
 
-  /** Without promises, because the thread of the module may block its event loop. */
+  /** The handlers use no promises, because the module's thread may block its event loop. */
   toolHandlers(link: ServiceLink): ToolRequestHandlers {
     return {
       StepDownRequest: ({ correlationId, successorMemberId }) => {

@@ -18,7 +18,7 @@ export interface PurgeOptions {
   readonly isDryRun?: boolean | undefined;
 }
 
-/** What a purge has deleted, or would delete in a dry run. */
+/** The data that a purge has deleted, or would delete in a dry run. */
 export interface PurgeResult {
   /** Log positions of the deleted snapshot sets. */
   readonly deletedSnapshotPositions: readonly number[];
@@ -26,7 +26,7 @@ export interface PurgeResult {
   readonly keptSnapshotPositions: readonly number[];
   /** Bytes deleted from the start of the log. Only whole segment files are deleted. */
   readonly deletedLogLength: number;
-  /** Where the log begins afterwards. */
+  /** The position at which the log begins afterwards. */
   readonly logStartPosition: number;
   /** Members for which more of the log stays. They lack a newer snapshot, or have not answered. */
   readonly awaitedMemberIds: readonly number[];
@@ -54,7 +54,7 @@ export function* purge(
   const plan = planRetention(positions, snapshotCount, coveredPosition(disks), log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // While the log begins at 0, only the snapshots that it was seeded with tell that it lacks the history before it.
+  // If the log begins at 0, only its seed snapshots show that it lacks the earlier history.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
@@ -104,7 +104,7 @@ function* usablePositions(
   return [...new Set(completeSets(present, context.config.serviceCount).map(({ logPosition }) => logPosition))];
 }
 
-/** After a crash in between, no valid entry lacks its recording, and the next purge finds the rest. */
+/** The order is safe against a crash: no valid entry lacks its recording, and the next purge deletes the rest. */
 function* deleteSnapshots(context: LogContext, old: readonly RecordingLogEntry[]): Task<void> {
   const { archive, recordingLog } = context;
   if (old.length === 0) {

@@ -4,7 +4,7 @@ import { completeSets } from '../../consensus/plan-recovery.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 
-/** With ten services the report still fits the longest message of the shortest term. */
+/** The limit keeps a report with ten services within one message at the shortest term length. */
 const NEWEST_SETS = 10;
 
 /** Tells another member what this one has. If the archive fails there is no answer, and the other one asks again. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AeronError, isAeronError, type Task, toError } from '@aeron/core/internal';
 
-/** Takes the end of a task. */
+/** Receives the result of a task. */
 export interface Outcome<Result> {
   resolve(result: Result): void;
   reject(error: Error): void;

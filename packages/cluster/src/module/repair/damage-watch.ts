@@ -35,7 +35,7 @@ export class DamageWatch {
     this.survey = survey;
   }
 
-  /** Every few milliseconds. @throws a `restartRequest`. */
+  /** Call it every few milliseconds. @throws a `restartRequest`. */
   poll(nowNs: number): void {
     if (this.#tasks.isEmpty && nowNs >= this.#askAtNs) {
       this.#askAtNs = nowNs + ASK_INTERVAL_NS;
@@ -136,7 +136,7 @@ export class DamageWatch {
     }
   }
 
-  /** A hand-over spares the others the wait for a timeout. */
+  /** A hand-over saves the others from waiting for a timeout. */
   *#giveWay(): Task<void> {
     const { config, platform, streams, submit } = this.#context;
     const { leadershipTermId, role } = this.#view;

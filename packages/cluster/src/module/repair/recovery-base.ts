@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The places from which a member can rebuild the state of its services. */
+/** The starting points from which a member can rebuild the state of its services. */
 
 import type { RecordingDamage } from '@aeron/archive/internal';
 import { AeronError } from '@aeron/core/internal';
@@ -10,11 +10,11 @@ import type { ModuleServices } from '../module-services.ts';
 /** A set of snapshots, or the start of a log that has the whole history. */
 export interface RecoveryBase {
   readonly logPosition: number;
-  /** First that of the consensus module. */
+  /** The recording of the consensus module comes first. */
   readonly recordingIds: readonly number[];
 }
 
-/** From new to old. */
+/** Returns the bases, newest first. */
 export function recoveryBases({ config, recordingLog }: ModuleServices, log: LogExtent): RecoveryBase[] {
   const { entries } = recordingLog;
   const sets = completeSets(

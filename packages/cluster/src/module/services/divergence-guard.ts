@@ -18,7 +18,7 @@ import { requestRepair } from '../repair/request-repair.ts';
 const TOPIC = 'divergence';
 /** How long a snapshot waits for the vote. Other members may need much longer to write theirs. */
 const VOTE_TIMEOUT_NS = 30e9;
-/** The same if some members don't vote, or if the cluster shuts down. */
+/** The timeout if some members don't vote, or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
@@ -37,7 +37,7 @@ interface GuardedMember {
   releaseAnswers(serviceId: number, logPosition: number): void;
 }
 
-/** The first step of a start. A member that is outvoted again and again waits longer each time. */
+/** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
 export function* pauseAfterDivergence({ config, platform, readiness }: ModuleServices): Task<void> {
   const { count } = new DivergedFile(platform.files, config.clusterDirectoryName);
   if (count > 0) {
@@ -51,9 +51,12 @@ export class DivergenceGuard {
   readonly #services: ModuleServices;
   readonly #member: GuardedMember;
   readonly #file: DivergedFile;
-  /** By service and member: start of the hashes for which a difference was reported. It lasts until a snapshot. */
+  /**
+   * The start position of the hashes for which a difference was reported, by service and member. It lasts until a
+   * snapshot.
+   */
   readonly #reported = new Map<string, number>();
-  /** By service id. */
+  /** Indexed by service id. */
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
@@ -90,7 +93,7 @@ export class DivergenceGuard {
     }
   }
 
-  /** In each duty cycle, because answers may wait for the vote on a new digest. */
+  /** Call it in each duty cycle, because answers may wait for the vote on a new digest. */
   sendNews(nowNs: number): void {
     const { digests } = this.#member;
     if (digests.hasNews && nowNs >= this.#newsAtNs) {
@@ -100,7 +103,7 @@ export class DivergenceGuard {
     }
   }
 
-  /** Every few milliseconds. @throws as `onMessage`. */
+  /** Call it every few milliseconds. @throws as `onMessage`. */
   poll(nowNs: number): void {
     if (this.#termination !== undefined) {
       throw this.#termination;
@@ -122,7 +125,7 @@ export class DivergenceGuard {
       digests.isRebuilding = false;
       this.#services.readiness.clear(TOPIC);
     }
-    // No majority is there to decide, but this member was wrong last time.
+    // There is no majority to decide, but this member was wrong last time.
     if (digests.isRebuilding && view.isAppending && !this.#hasSteppedDown && current.some((each) => each.isDisputed)) {
       this.#hasSteppedDown = true;
       this.#member.stepDown();

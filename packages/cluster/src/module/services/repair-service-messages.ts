@@ -4,8 +4,9 @@ import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /**
- * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped as duplicates.
- * Call it only when the services have applied the whole log: at a snapshot, and when the member begins to lead.
+ * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped
+ * as duplicates. Call it only when the services have applied the whole log: at a snapshot, and when the member begins
+ * to lead.
  */
 export function repairServiceMessages(
   { counters, onError }: ModuleServices,

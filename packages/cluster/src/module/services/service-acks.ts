@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Acknowledgements of the services. Each service counts its own, and they belong together by this number: they come when the services have loaded their
- * state, when they read a new log, after a snapshot, and at the end.
+ * The acknowledgements of the services. Each service numbers its own, and those with the same number belong together. A
+ * service acknowledges when it has loaded its state, joined a log, taken a snapshot, and terminated.
  *
  * @source aeron-cluster/ServiceAck
  */
@@ -15,10 +15,10 @@ export interface ServiceAck {
   readonly relevantId: number;
 }
 
-/** What all services have acknowledged. */
+/** An acknowledgement that all services have given. */
 export interface CommonAck {
   readonly logPosition: number;
-  /** By service id. */
+  /** Indexed by service id. */
   readonly relevantIds: readonly number[];
 }
 
@@ -27,7 +27,7 @@ export class ServiceAcks {
   readonly backgroundSnapshots = new Map<number, { readonly hasEnded: boolean; readonly hasFailed: boolean }>();
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
-  /** What was asked for, and is not of interest any more. */
+  /** The number of expected acknowledgements that nobody waits for any more. */
   #abandonedCount = 0;
   /** Whether a task takes the next one. */
   isAwaited = false;
@@ -49,12 +49,16 @@ export class ServiceAcks {
     queue.push(ack);
   }
 
-  /** Whoever has asked for the next acknowledgement has given up. It still comes, and is dropped. */
+  /** Gives up waiting for the next acknowledgement. It still arrives, and is dropped. */
   abandon(): void {
     this.#abandonedCount++;
   }
 
-  /** The next acknowledgement that all services have given; undefined until then. @throws AgentTerminationError if their positions differ. */
+  /**
+   * The next acknowledgement that all services have given; undefined until then.
+   *
+   * @throws AgentTerminationError if their positions differ.
+   */
   take(): CommonAck | undefined {
     let ack = this.#takeNext();
     while (ack !== undefined && this.#abandonedCount > 0) {
@@ -83,7 +87,7 @@ export class ServiceAcks {
   }
 }
 
-/** Nobody knows any more what the services have done. */
+/** The state of the services is unknown now, so the member must end. */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: string): AgentTerminationError {
   const facts = `serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
   return new AgentTerminationError(`unexpected acknowledgement of a service: ${facts}: ${problem}`);

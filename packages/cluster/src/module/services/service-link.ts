@@ -69,7 +69,7 @@ export class ServiceLink {
     return new ServiceLink(publication, subscription);
   }
 
-  /** Whoever handles the requests. Set once, before the first `poll`. */
+  /** The handlers of the requests. Set them once, before the first `poll`. */
   set handlers({ onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers) {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
       CLUSTER_SCHEMA,
@@ -84,7 +84,7 @@ export class ServiceLink {
         },
         ServiceAck: (ack) => {
           handlers.ServiceAck?.(ack);
-          return ControlledAction.BREAK; // the module acts on it before it hears more
+          return ControlledAction.BREAK; // the module acts on it before it reads further
         },
       },
     );
@@ -109,7 +109,7 @@ export class ServiceLink {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
 
-  /** Sends what waits, and reads requests. @returns how many fragments were read. */
+  /** Sends what waits, and reads requests. @returns the number of fragments read. */
   poll(): number {
     while (this.#unsent[0]?.() === true) {
       this.#unsent.shift();
@@ -130,7 +130,7 @@ export class ServiceLink {
   }
 }
 
-/** A table whose handlers go on with the next message. */
+/** Wraps the handlers so that the poll continues after each of them. */
 function asControlled(
   handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
 ): SbeHandlers<typeof CLUSTER_SCHEMA.messages, unknown, ControlledAction> {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Notices a service of the leader that is alive but does not read the log any more. It holds back the log publication, and with that the whole
- * cluster. Its position comes from the counters of the media driver, so this also works for services of the reference.
+ * Notices a service of the leader that is alive but does not read the log any more. It holds back the log publication,
+ * and with that the whole cluster. Its position comes from the counters of the media driver, so this also works for
+ * services of the reference.
  */
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the services of this member ask for. All members hear the same from their services, because these apply the same log. */
+/**
+ * Handles the requests of this member's services. All members get the same requests, because the services apply the
+ * same log.
+ */
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { DigestExchange } from '../../divergence/digest-exchange.ts';

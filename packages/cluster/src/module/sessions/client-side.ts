@@ -28,7 +28,7 @@ export class ClientSide {
     return this.connecting.isIdle && this.#open.isIdle;
   }
 
-  /** There is a leader: this member, or another one to which clients are sent. */
+  /** Opens ingress after an election. A follower only redirects clients to the leader. */
   open({
     isLeader,
     isStartup,
@@ -45,7 +45,7 @@ export class ClientSide {
     this.ingress.open(isLeader);
   }
 
-  /** Only on a leader that may append to the log; every few milliseconds. */
+  /** Call it every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
     return this.#open.poll(nowNs);
   }
@@ -63,7 +63,7 @@ export class ClientSide {
   close(): void {
     this.connecting.clear();
     this.#open.clear();
-    // Last: closing it reports its images as lost, which would end their sessions when this member leads again.
+    // Close ingress last: that reports its images as lost, which would end their sessions when this member leads again.
     this.ingress.close();
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client that asks for a session: it is answered, authenticated, and then gets one; or it is told why not. */
+/** A client that asks for a session. It is authenticated, and then gets a session or a refusal. */
 
 import type { SessionProxy } from '@aeron/client';
 import { Authentication, type AuthenticationContext } from '@aeron/client/internal';
@@ -10,7 +10,7 @@ import type { ResponseStream } from './response-stream.ts';
 /** Longest principal that fits into the log and the snapshots of both implementations. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
-/** The last word to a client that gets no session. */
+/** The final event for a client that gets no session. */
 export interface Refusal {
   readonly code: EventCode;
   readonly detail: string;
@@ -21,9 +21,12 @@ export interface ConnectRequest {
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** Correlation id of the image that has brought the request. It tells the client's messages from those of others. */
+  /** Correlation id of the image on which the request arrived. It distinguishes this client's messages from others. */
   readonly imageId: number;
-  /** Session id of that image. It names no sender: a publication may choose it, and UDP and IPC may have the same. */
+  /**
+   * Session id of that image. It does not identify the sender: a publication may choose it, and UDP and IPC may have
+   * the same.
+   */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;
   /** The address from which the client sends. */
@@ -38,10 +41,10 @@ export class ConnectingClient implements SessionProxy {
   /** Changes with each challenge. */
   correlationId: number | bigint;
   refusal: Refusal | undefined;
-  /** Who the client is, once it is authenticated. */
+  /** The client's principal, once it is authenticated. */
   principal: Uint8Array | undefined;
   isChallenged = false;
-  /** For the event log. */
+  /** The state for the event log. */
   loggedState: SessionState = 'CONNECTING';
 
   constructor(context: AuthenticationContext, request: ConnectRequest, stream: ResponseStream, deadlineMs: number) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clients that are connecting. The leader opens sessions; others say who leads.
+ * Clients that are connecting. The leader opens sessions, and followers redirect to it.
  *
  * @source aeron-cluster/SessionManager
  */
@@ -87,7 +87,7 @@ export class ConnectingClients {
     }
   }
 
-  /** @returns whether the client is done with. */
+  /** @returns whether the client has got its final answer. */
   #advance(client: ConnectingClient, nowNs: number): boolean {
     const { counters } = this.#context;
     const { stream } = client;
@@ -115,7 +115,7 @@ export class ConnectingClients {
     try {
       return client.principal !== undefined && this.#open(client, client.principal, nowMs);
     } catch (error) {
-      // For example a principal that is too long. It would fail again in each duty cycle.
+      // Refuse the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
       this.#context.onError(toError(error));
       client.refusal = NOT_LOGGABLE;
       return false;
@@ -176,7 +176,11 @@ export class ConnectingClients {
     return true;
   }
 
-  /** Closes the session that the client had before. It must not close that of somebody else. @returns whether it has a place. */
+  /**
+   * Closes the client's previous session, but never that of another client.
+   *
+   * @returns whether there is room for the client.
+   */
   #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#context.state;
     const old = replacedSession(clientInfo, sessions);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Receives what clients send. The leader appends messages to the log; others only say who leads.
+ * Receives the messages of clients. The leader appends them to the log, and followers redirect to it.
  *
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
@@ -87,7 +87,7 @@ export class Ingress {
     }
   }
 
-  /** @returns how many fragments were read. */
+  /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#services.config;
     let count = 0;
@@ -280,8 +280,9 @@ export class ClientRequests {
   }
 
   /**
-   * Session ids are easy to guess. So with an authenticator, a session is bound to one publication for each term. After an
-   * election that is the one which shows the session's secret. A client of the reference has none, so there it is the first.
+   * Session ids are easy to guess. So with an authenticator, a session is bound to one publication in each term. After
+   * an election, that is the publication that sends the session's secret. A reference client has no secret, so its
+   * session is bound to the first publication that uses it.
    */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
     const { authenticator, onError, state } = this.#context;

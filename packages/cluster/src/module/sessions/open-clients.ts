@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The leader's connections to clients with an open session: tells them what happens to their session, and closes sessions of which nothing is heard.
+ * The leader's connections to clients with an open session. It sends them session events, and closes sessions that time
+ * out.
  *
  * @source aeron-cluster/SessionManager
  */
@@ -16,7 +17,7 @@ import { ResponseStream } from './response-stream.ts';
 import { type SessionContext, sessionEvent } from './session-context.ts';
 import { SessionCounter } from './session-counter.ts';
 
-/** How long the leader tries to send a close notice. */
+/** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;
 
 /** Bounds the memory for clients that ask and never read. */
@@ -89,7 +90,7 @@ export class OpenClients {
     }
   }
 
-  /** A client has sent something by this stream. When the stream ends, so does the session. */
+  /** Binds the session to the image on which the client has sent. The session ends when that image does. */
   onHeard(clusterSessionId: number, imageId: number): void {
     const client = this.#clients.get(clusterSessionId);
     if (client !== undefined && client.imageId === undefined) {
@@ -97,7 +98,7 @@ export class OpenClients {
     }
   }
 
-  /** A stream of ingress has ended: what its clients send from now on would have a gap. */
+  /** An ingress image has ended. Further messages of its clients would follow a gap. */
   onIngressLost(imageId: number): void {
     for (const [clusterSessionId, client] of this.#clients) {
       if (client.imageId === imageId) {
@@ -106,7 +107,7 @@ export class OpenClients {
     }
   }
 
-  /** A client goes on with a session that has ended: it is told so again. */
+  /** A client still uses a closed session, so the close notice is sent again. */
   onHeardOfFormer(clusterSessionId: number, nowMs: number): void {
     const session = this.#context.state.sessions.former(clusterSessionId);
     const hasNotice = this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
@@ -133,7 +134,11 @@ export class OpenClients {
     }
   }
 
-  /** Sends pending events, and closes sessions. Only while the leader may append to the log. @returns how much was done. */
+  /**
+   * Sends pending events, and closes sessions. Only while the leader may append to the log.
+   *
+   * @returns the work count.
+   */
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
     for (const { counter, stream } of this.#clients.values()) {
@@ -152,7 +157,10 @@ export class OpenClients {
     return workCount;
   }
 
-  /** A client ignores all that comes before the event of its session. So call this before the services see a new commit position. */
+  /**
+   * Sends the pending session events. A client ignores all messages before that event, so call this before the services
+   * see a new commit position.
+   */
   sendNews(): void {
     if (this.#pendingEvents.size === 0) {
       return;
@@ -164,7 +172,7 @@ export class OpenClients {
     }
   }
 
-  /** The member does not lead any more. Clients hear of the new leader from that one. */
+  /** Drops all clients, because the member no longer leads. The new leader announces itself to them. */
   clear(): void {
     for (const { counter, stream } of this.#clients.values()) {
       counter.close();

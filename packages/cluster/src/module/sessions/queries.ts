@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes queries past the log, and acknowledges the heartbeats of a leader that does so. It only reads the state of the
- * consensus rules. See ADR 125.
+ * Serves queries without appending them to the log. On a follower it acknowledges the leader's read heartbeats. It only
+ * reads the state of the consensus rules. See ADR 125.
  *
  *     ingress ─▶ a quorum acknowledges the next heartbeat ─▶ the log is committed to its end at arrival ─▶ services
  */
@@ -53,7 +53,7 @@ export class Queries {
     return this.#waiting.length === 0;
   }
 
-  /** Whether a query with this many bytes can pass the log. Otherwise it is appended like any message. */
+  /** Whether a query with this many bytes can bypass the log. Otherwise it is appended like any message. */
   accepts(length: number): boolean {
     const { serviceLink, hasReferencePeer } = this.#links;
     return (
@@ -85,7 +85,10 @@ export class Queries {
     return true;
   }
 
-  /** A member votes only while it has no leader, and then follows no earlier term. So a follower has elected nobody else. */
+  /**
+   * A member votes only while it has no leader, and then follows no earlier term. So a follower has elected nobody
+   * else.
+   */
   onHeartbeat({ leadershipTermId, round, memberId }: ReadHeartbeatFields): void {
     const { config, view } = this.#context;
     if (view.role === 'FOLLOWER' && view.leaderMemberId === memberId && view.leadershipTermId === leadershipTermId) {
@@ -100,7 +103,7 @@ export class Queries {
     }
   }
 
-  /** Call it after the services were told the commit position. @returns how much was done. */
+  /** Call it after the services were told the commit position. @returns the work count. */
   poll(nowNs: number): number {
     if (this.isIdle) {
       return 0;

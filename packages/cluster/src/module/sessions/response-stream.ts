@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication by which the leader answers a client. It is added without waiting, because clients may give names that do not resolve.
+ * The publication by which the leader answers a client. It is added without waiting, because clients may give names
+ * that do not resolve.
  *
- * The services share it, and so do all sessions with the same channel. So a client has one image: it gets events and messages in order, and notices any loss.
+ * The services share it, and so do all sessions with the same channel. So a client has one image: it gets events and
+ * messages in order, and notices any loss.
  */
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
@@ -15,13 +17,19 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import type { ModuleServices } from '../module-services.ts';
 
-/** An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat, and misses what is sent before. */
+/**
+ * An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat,
+ * and misses what is sent before.
+ */
 const JOIN_DELAY_NS = 250_000_000;
 
-/** Who has named the channel. A member asks by the consensus channel. */
+/** The party that named the channel. A member asks on the consensus channel. */
 type Asker = 'client' | 'new-remote-client' | 'member';
 
-/** What a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a port or a socket of the member. */
+/**
+ * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
+ * port or a socket of the member.
+ */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'sparse', 'session-id', 'alias'];
 
 const writer = new MessageWriter();
@@ -48,7 +56,7 @@ export class ResponseStream {
       const secured = asker === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
     } catch (error) {
-      this.#fail(error); // a channel that is no URI
+      this.#fail(error); // the channel is not a valid URI
     }
   }
 
@@ -112,7 +120,10 @@ export class ResponseStream {
   }
 }
 
-/** The channel without what the asker must not decide. That is always the security of the replies. */
+/**
+ * The channel without the parameters that the requester must not choose. These always include the security of the
+ * replies.
+ */
 function requestedChannel(channel: string, isRestricted: boolean): string {
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
@@ -138,7 +149,8 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
       `a client that has connected over UDP asks for replies over IPC: ${facts}. ${advice}`,
     );
   }
-  // A reply has the header of a request. It could circle with the key of this member, also after that of the client is revoked.
+  // A reply has the header of a request. It could circle with the key of this member, also after that of the client is
+  // revoked.
   if (streamId === ingressStreamId) {
     throw new AeronError('SECURITY', `a client asks for replies on the stream of ingress: streamId=${streamId}`);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What serving clients takes. */
+/** The dependencies of the parts that serve clients. */
 import type { Authenticator, AuthorisationService } from '@aeron/client';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -18,7 +18,7 @@ export interface SessionContext extends ModuleServices {
 
 type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
 
-/** A SessionEvent with what is the same in all of them. */
+/** Builds a SessionEvent, with the fields that all of them share. */
 export function sessionEvent(
   { config, view }: Pick<SessionContext, 'config' | 'view'>,
   fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,

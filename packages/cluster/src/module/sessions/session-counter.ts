@@ -37,7 +37,7 @@ export class SessionCounter {
     });
   }
 
-  /** Names the publication to the client, as soon as both are there. */
+  /** Links the counter to the client's publication, as soon as both exist. */
   link(publicationId: number | undefined): void {
     const counter = this.#isLinked || publicationId === undefined ? null : this.#aeron.getCounter(this.#registrationId);
     if (counter !== null && publicationId !== undefined) {

@@ -24,9 +24,9 @@ import type { WriteMessage } from './record-snapshot.ts';
 
 export const SNAPSHOT_TYPE_ID = 1;
 const FRAGMENT_LIMIT = 10;
-/** In place of a close reason: the session is open. */
+/** The close reason of an open session. */
 const NO_REASON = -(2 ** 31);
-/** Messages of services that are not in the log. */
+/** The timestamp of service messages that are not in the log. */
 const NO_TIMESTAMP = 2n ** 63n - 1n;
 const CLOSE_REASON_NAMES = new Map<number, SessionCloseReason>(
   Object.entries(CloseReason).map(([name, value]) => [value, name as SessionCloseReason]),
@@ -67,7 +67,12 @@ export function* writeModuleSnapshot(state: ReplicatedState, facts: SnapshotFact
   yield* write('SnapshotMarker', marker(facts, SnapshotMark.END));
 }
 
-/** Loads the snapshot into a new state. @returns the messages of an extension. @throws AeronError if it is incomplete, or of another kind. */
+/**
+ * Loads the snapshot into a new state.
+ *
+ * @returns the messages of an extension.
+ * @throws AeronError if it is incomplete, or of another kind.
+ */
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
   recordingId: number,

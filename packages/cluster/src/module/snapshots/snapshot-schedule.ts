@@ -29,7 +29,7 @@ export class SnapshotSchedule {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
-    // From the recording log, so that elections and restarts do not postpone a snapshot.
+    // Read from the recording log, so that elections and restarts do not postpone a snapshot.
     const last = recordingLog.entries.findLast(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
     const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);

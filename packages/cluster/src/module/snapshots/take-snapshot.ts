@@ -16,7 +16,8 @@ import { recordSnapshot, type WriteMessage } from './record-snapshot.ts';
 type Contents = (write: WriteMessage) => Task<void>;
 
 /**
- * Writes the snapshot of the module, and makes it and those of the services known. They only count together, and only if all can be read.
+ * Writes the snapshot of the module, and adds it and those of the services to recording.log. They count only as a set,
+ * and only if all can be read.
  *
  * @param onBackground called while the set waits for services or other members. The log can go on then.
  */

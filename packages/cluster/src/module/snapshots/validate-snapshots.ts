@@ -7,7 +7,8 @@ import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 /**
- * Marks snapshots as invalid whose recordings the archive does not have any more. An operator asks for it after deleting recordings.
+ * Marks snapshots as invalid whose recordings the archive does not have any more. An operator asks for it after
+ * deleting recordings.
  *
  * @source aeron-cluster/RecordingLogValidator
  */

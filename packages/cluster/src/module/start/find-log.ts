@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the recording of the log, or creates an empty one: a term can only be stored with a recording, and that happens before its log begins. */
+/**
+ * Finds the recording of the log, or creates an empty one: a term can only be stored with a recording, and that happens
+ * before its log begins.
+ */
 
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** From what is on the disk to a member that can take part in elections: log, snapshots, services. */
+/** Starts a member from its disk: it finds the log, loads the snapshots and waits for the services. */
 
 import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -113,7 +113,7 @@ export function* startMember(
   }
 }
 
-/** The log may go on with other entries than those that such a snapshot holds. */
+/** Invalidates snapshots beyond the end of the log, which may continue with other entries than they hold. */
 function invalidateLostSnapshots({ notice, recordingLog }: ModuleServices, stopPosition: number): void {
   const lost = recordingLog.entries.filter(
     ({ type, isValid, logPosition }) => type === 'SNAPSHOT' && isValid && logPosition > stopPosition,

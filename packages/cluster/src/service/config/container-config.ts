@@ -11,7 +11,10 @@ import {
 import type { AppVersionValidator } from '../../config/app-version.ts';
 import { type ContainerSettings, containerSettings } from './container-settings.ts';
 
-/** What a user may set. Each setting has the property and the environment variable of the reference as well. */
+/**
+ * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * well.
+ */
 export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;
 
 /** Settings that are unset in the table and follow from others. */
@@ -19,7 +22,7 @@ export interface DerivedContainerSettings {
   /** Undefined if major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
   readonly serviceName: string;
-  /** Absolute path, as the next two. */
+  /** An absolute path, as are the next two. */
   readonly aeronDirectoryName: string;
   readonly clusterDirectoryName: string;
   readonly markFileDirectoryName: string;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives the entries of the log to the service, and keeps what they say about the cluster.
+ * Passes the entries of the log to the service, and tracks the cluster state that they carry.
  *
  * @source aeron-cluster/BoundedLogAdapter
  */
@@ -58,7 +58,7 @@ export interface LogEntriesParts {
 }
 
 export class LogEntries {
-  /** Set by an entry. Whoever reads the log takes the snapshot before the next entry. */
+  /** Set by an entry. The caller must take the snapshot before it reads the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
   readonly versions: VersionWatch;
   readonly #parts: LogEntriesParts;
@@ -87,7 +87,8 @@ export class LogEntries {
   /**
    * Handles one entry.
    *
-   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the service throws it.
+   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the
+   * service throws it.
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     const { header: sbe, id } = CLUSTER_SCHEMA;
@@ -189,12 +190,14 @@ export class LogEntries {
   }
 }
 
-/** A slow service must return to its duty cycle between entries, or the media driver takes it for dead. */
+/** A slow service must return to its duty cycle between entries, or the media driver times its client out. */
 const LONGEST_POLL_NS = 10_000_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
-  /** One for all images: the commit position, where the next image begins, may lie between the fragments of an entry. */
+  /**
+   * All images share one assembler. The next image begins at the commit position, which may lie between two fragments.
+   */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
   readonly #clock: Clock;
@@ -217,7 +220,10 @@ export class LogReader {
     });
   }
 
-  /** @returns how many fragments were read. @throws AgentTerminationError if an entry fails: no later one may be applied. */
+  /**
+   * @returns the number of fragments read.
+   * @throws AgentTerminationError if an entry fails: no later one may be applied.
+   */
   poll(image: Image, limitPosition: number): number {
     this.#endNs = this.#clock.nanoTime() + LONGEST_POLL_NS;
     const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service that applies what was logged under another version can change past results. So it refuses, or at least warns. */
+/**
+ * A service that applies entries logged under another version can change past results. So it refuses them, or warns.
+ */
 import { formatVersion } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type ErrorHandler } from '@aeron/core/internal';
 import { type AppVersionRule, hasOtherRules } from '../../config/app-version.ts';

@@ -29,7 +29,7 @@ export class ServiceTap {
     this.#observer?.onStart(logPosition);
   }
 
-  /** The service learns something by which its answers may differ between the members. */
+  /** Notes that the service has read a local value, by which its answers may differ between the members. */
   onLocalFact(fact: 'knowsRole' | 'knowsMemberId' | 'knowsLeaderId'): void {
     if (this.digests !== undefined) {
       this.digests[fact] = true;
@@ -44,7 +44,7 @@ export class ServiceTap {
   }
 
   /**
-   * The service acts. What it sends outside of an entry is not replicated, so that may differ between members.
+   * The service acts. What it sends outside an entry is not replicated, so that may differ between members.
    *
    * @throws AeronError INVALID_ARGUMENT for a bad range. It is checked here, because only the leader goes on to send.
    */

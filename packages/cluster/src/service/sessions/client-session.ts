@@ -20,12 +20,12 @@ import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../log-state.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
 
-/** What the log says about a client. */
+/** The properties of a session, as logged when it opened. */
 export interface ClientSessionFacts {
   readonly clusterSessionId: number;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** Who the client is, from the authenticator. */
+  /** The client's principal, from the authenticator. */
   readonly encodedPrincipal: Uint8Array;
 }
 
@@ -34,7 +34,7 @@ export class ClientSession {
   readonly id: number;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** Who the client is, from the authenticator of the cluster. */
+  /** The client's principal, from the cluster's authenticator. */
   readonly encodedPrincipal: Uint8Array;
   /** Whether the service has asked for the end of the session. */
   isClosing = false;
@@ -50,10 +50,12 @@ export class ClientSession {
   }
 
   /**
-   * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it in the same way everywhere. Nothing has
-   * to be tried again: messages wait while the client is slow. If too many wait, the client has fallen behind for good, and its session is closed.
+   * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it
+   * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
+   * client has fallen behind for good, and its session is closed.
    *
-   * Call it in any callback. What is sent outside of the log, as in `doBackgroundWork`, is not sent again by the next leader.
+   * Call it in any callback. What is sent outside the log, as in `doBackgroundWork`, is not sent again by the next
+   * leader.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
    */
@@ -62,8 +64,9 @@ export class ClientSession {
   }
 
   /**
-   * As `send`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and it never has to be tried again.
-   * `write` is called once on every member. The message is copied only if it has to wait, or is longer than a frame.
+   * Like `send`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
+   * it never needs a retry. `write` is called once on every member. The message is copied only if it has to wait, or is
+   * longer than a frame.
    */
   claim(length: number, write: ClaimWriter): void {
     this.#egress.claim(length, write);
@@ -84,7 +87,7 @@ export class ClientSession {
 /** A session that the service closes waits this long for a client that reads nothing. */
 const CLOSE_TIMEOUT_NS = 10e9;
 
-/** What all sessions of a service share. */
+/** The dependencies that all sessions of a service share. */
 export interface EgressServices {
   readonly aeron: Aeron;
   readonly state: LogState;
@@ -126,7 +129,7 @@ export class SessionEgress {
     this.#header.clusterSessionId = facts.clusterSessionId;
   }
 
-  /** This member leads now. */
+  /** Opens the egress publication, because this member leads now. */
   connect(): void {
     const { responseChannel, responseStreamId } = this.#facts;
     const { aeron } = this.#services;
@@ -138,7 +141,7 @@ export class SessionEgress {
     this.#services.busy.add(this);
   }
 
-  /** This member does not lead, or the client has gone. */
+  /** Closes the egress publication, because this member no longer leads or the client has gone. */
   disconnect(): void {
     this.#pending?.cancel();
     this.#pending = undefined;
@@ -151,7 +154,7 @@ export class SessionEgress {
     }
   }
 
-  /** Ends the session behind the messages that wait. The module tells the client through the same stream. */
+  /** Closes the session after the queued messages. The module notifies the client on the same stream. */
   close(): void {
     if (this.#waiting.length === 0) {
       this.#postClose();
@@ -200,7 +203,7 @@ export class SessionEgress {
     }
   }
 
-  /** Sends what waits, as far as the client takes it. @returns how much was done. */
+  /** Sends queued messages until the client applies back pressure. @returns the work count. */
   poll(nowNs: number): number {
     const sent = this.#sendWaiting(nowNs);
     const closing = this.#closing;
@@ -235,7 +238,7 @@ export class SessionEgress {
         break;
       }
       if (this.#publication === undefined) {
-        return sent; // the client was given up
+        return sent; // the session was closed
       }
       this.#waitingLength -= bytes.length;
       sent++;
@@ -269,7 +272,8 @@ export class SessionEgress {
     try {
       return this.#isDone(offerBehind(this.#header, publication, message, offset, length));
     } catch (error) {
-      // The client chooses the channel, and with it the longest message. An error would interrupt the service on the leader alone.
+      // The client chooses the channel, and with it the longest message. An error would interrupt the service on the
+      // leader alone.
       this.#giveUp("a message can't be sent to a client", toError(error).message);
       return true;
     }

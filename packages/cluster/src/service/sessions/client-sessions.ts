@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The clients of the cluster, as the log says. */
+/** The open sessions, according to the log. */
 
 import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
@@ -13,7 +13,7 @@ interface Entry {
 
 export class ClientSessions {
   readonly #egressServices: EgressServices;
-  /** In the order of the ids. */
+  /** Sorted by id. */
   #entries = new Map<number, Entry>();
   #highestId = -1;
   /** The sessions that have work. */
@@ -79,7 +79,7 @@ export class ClientSessions {
     }
   }
 
-  /** This member leads now. Requests of an earlier leader may be lost. */
+  /** Repeats the close requests on a new leader, because those of an earlier leader may be lost. */
   repeatClosing(): void {
     for (const { session, egress } of this.#entries.values()) {
       if (session.isClosing) {
@@ -104,7 +104,7 @@ export class ClientSessions {
     }
   }
 
-  /** Sends what waits. @returns how much was done. */
+  /** Sends queued messages. @returns the work count. */
   poll(nowNs: number): number {
     let workCount = 0;
     for (const egress of this.#busy) {

@@ -30,7 +30,7 @@ import { SERVICE_SNAPSHOT_TYPE_ID } from './take-snapshot.ts';
 const FRAGMENT_LIMIT = 10;
 const timeUnitName = enumNames(ClusterTimeUnit);
 
-/** Where a snapshot is, and what it must be. */
+/** The recording of a snapshot, and the values that it must match. */
 export interface SnapshotPlace extends AppVersionRule {
   readonly recordingId: number;
   readonly replayChannel: string;
@@ -48,7 +48,11 @@ export interface LoadedSnapshot {
   close(): void;
 }
 
-/** Reads up to the messages of the service. @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use. */
+/**
+ * Reads up to the messages of the service.
+ *
+ * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use.
+ */
 export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Task<LoadedSnapshot> {
   const { recordingId, replayChannel, replayStreamId, appVersion } = place;
   const stopPosition = yield* stoppedPosition(archive, recordingId);
@@ -96,7 +100,7 @@ export function* loadSnapshot(archive: ArchiveSession, place: SnapshotPlace): Ta
   }
 }
 
-/** What the container has written in front of the messages of the service. */
+/** The part of a snapshot that the container writes before the service's messages. */
 class SnapshotHead {
   readonly sessions: ClientSessionFacts[] = [];
   readonly router: SbeRouter<typeof CLUSTER_SCHEMA.messages>;

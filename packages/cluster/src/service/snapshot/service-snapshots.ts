@@ -9,7 +9,7 @@ import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snaps
 import { takeSnapshot } from './take-snapshot.ts';
 
 const FAILED = -1;
-/** In the background, a snapshot rests this many times as long as it works. Answers need the processor too. */
+/** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
 const REST_FACTOR = 2;
 /** A step also takes long if the thread has lost the processor. That must not slow the snapshot twice. */
 const LONGEST_REST_NS = 1_000_000;
@@ -47,7 +47,7 @@ export class ServiceSnapshots {
     yield* until('AWAIT_SNAPSHOT', () => this.#acknowledgedId !== undefined || undefined);
   }
 
-  /** In each duty cycle. @returns how many messages were written. */
+  /** Call it in each duty cycle. @returns the number of messages written. */
   poll(): number {
     if (this.#task === undefined) {
       return 0;
@@ -131,7 +131,7 @@ export class ServiceSnapshots {
     if (!isBackgroundSnapshot(snapshot)) {
       return sequenceOf(snapshot);
     }
-    // The reference takes an acknowledged snapshot for complete.
+    // The reference treats an acknowledged snapshot as complete.
     if (link.isGreeted) {
       link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
       this.#acknowledge(recordingId);

@@ -27,12 +27,12 @@ import type { SnapshotSequence } from './snapshot-contents.ts';
 export const SERVICE_SNAPSHOT_TYPE_ID = 2;
 /** Messages that are written in a duty cycle. */
 const MESSAGES_PER_STEP = 64;
-/** Bytes of them. During a snapshot in the background, entries of the log wait for that long. */
+/** The bytes that are written in a duty cycle. During a background snapshot, log entries wait for that long. */
 const LENGTH_PER_STEP = 256 * 1024;
 /** Ends the step earlier if the service is slow to produce them, as it is until V8 has compiled that code. */
 const STEP_NS = 500_000;
 
-/** What goes into the snapshot, and where it goes. */
+/** The content of a snapshot, and its destination. */
 export interface SnapshotSource {
   readonly channel: string;
   readonly streamId: number;
@@ -125,7 +125,11 @@ class SnapshotWriter {
     }
   }
 
-  /** Each wait of the task costs a turn of the event loop, which is too much for a single message. @returns the first result that is not written. */
+  /**
+   * Each wait of the task costs a turn of the event loop, which is too much for a single message.
+   *
+   * @returns the first result that is not written.
+   */
   async #writeSome<Part extends MessageBytes | MessageParts>(
     iterator: AsyncIterator<Part>,
     onMessage: SnapshotSource['onMessage'],
@@ -148,7 +152,7 @@ class SnapshotWriter {
       ++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP;
     if (isFull || this.#clock.nanoTime() >= this.#stepEndNs) {
       this.#stepPosition = this.#publication.position;
-      yield 'WRITE'; // lets the member send its signs of life
+      yield 'WRITE'; // lets the member send its heartbeats
       this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
     }
     yield* until('WRITE', () => {

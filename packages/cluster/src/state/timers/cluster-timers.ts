@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is gone on all members. If the entry is never
- * committed, the timer comes back.
+ * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is gone on all
+ * members. If the entry is never committed, the timer comes back.
  */
 
 import { Expiries, type Expiry, ends } from './expiries.ts';
@@ -9,16 +9,16 @@ import { compareTimers } from './timer-heap.ts';
 import type { Timer, TimerService } from './timer-service.ts';
 
 interface UncommittedExpiry extends Expiry {
-  /** What comes back if the entry is lost. */
+  /** The timer to restore if the entry is lost. */
   timer: Timer | undefined;
 }
 
 export class ClusterTimers {
   readonly expiries: Expiries;
   readonly #service: TimerService;
-  /** By the id of the timer, from old to new. */
+  /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
-  /** For services of the reference: timers that have expired in the log before the service has scheduled them, and how often. */
+  /** Counts the timers that expired in the log before the service scheduled them. Only reference services need it. */
   readonly #expiredEarly = new Map<bigint, number>();
 
   constructor(service: TimerService, serviceCount = 1) {
@@ -75,7 +75,7 @@ export class ClusterTimers {
    * On the leader: appends the timers that are due.
    *
    * @param append writes `now` into the entry. It returns the end of the entry, or undefined if there is no room now.
-   * @returns how many.
+   * @returns their number.
    */
   poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
     return this.#service.poll(now, (timer) => {
@@ -127,7 +127,7 @@ export class ClusterTimers {
     this.#uncommitted.clear();
   }
 
-  /** For a snapshot; in an order that is the same on all members. */
+  /** Returns the timers for a snapshot, in an order that is the same on all members. */
   snapshot(): readonly Timer[] {
     return [...this.#service.timers()].sort(compareTimers);
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The module reads the log ahead of its services. So a timer can expire in the log before the service of this member schedules it. See ADR 85. */
+/**
+ * The module reads the log ahead of its services. So a timer can expire in the log before the service of this member
+ * schedules it. See ADR 85.
+ */
 import type { Timer } from './timer-service.ts';
 
 /** A TimerEvent in the log. */
@@ -9,7 +12,10 @@ export interface Expiry {
   readonly timestamp: number;
 }
 
-/** Whether the event ends a timer with its id that was scheduled at this position. Time stamps are rounded, so the deadline is, too. */
+/**
+ * Whether the event ends a timer with its id that was scheduled at this position. Timestamps are rounded, so the
+ * deadline is, too.
+ */
 export function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
   return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;
 }

@@ -10,7 +10,7 @@ import { TIMER_POLL_LIMIT, type Timer, type TimerHandler, type TimerService } fr
 const STALE_MIN = 64;
 
 export class TimerHeap implements TimerService {
-  /** Also has timers that were cancelled or moved since; `#byId` tells. */
+  /** Also holds timers that were cancelled or moved. Only those in `#byId` are current. */
   #heap: Timer[] = [];
   readonly #byId = new Map<bigint, Timer>();
 
@@ -98,7 +98,7 @@ export class TimerHeap implements TimerService {
   }
 }
 
-/** By deadline; equal ones by id, so that the order is the same everywhere. */
+/** Orders by deadline, then by id, so that the order is the same on all members. */
 export function compareTimers(left: Timer, right: Timer): number {
   if (left.deadline !== right.deadline) {
     return left.deadline < right.deadline ? -1 : 1;

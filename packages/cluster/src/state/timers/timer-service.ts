@@ -24,8 +24,8 @@ export interface TimerService {
   schedule(timer: Timer): void;
   /** @returns whether there was such a timer. */
   cancel(correlationId: bigint): boolean;
-  /** Hands over timers whose deadline is not after `now`, the earliest first. @returns how many. */
+  /** Hands over timers whose deadline is not after `now`, the earliest first. @returns their number. */
   poll(now: number, onExpired: TimerHandler): number;
-  /** In no particular order. */
+  /** Returns all timers, in no particular order. */
   timers(): Iterable<Timer>;
 }

@@ -14,7 +14,7 @@ export class TimerWheel implements TimerService {
   readonly #spokes: readonly Map<bigint, Timer>[];
   readonly #spokeById = new Map<bigint, Map<bigint, Timer>>();
   readonly #due = new TimerHeap();
-  /** Everything before it is due. */
+  /** The current tick. All timers before it are due. */
   #tick = 0;
   /** No timer in a spoke is due before this time. Undefined if it has passed. */
   #earliest: number | undefined;

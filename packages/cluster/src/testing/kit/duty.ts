@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An agent on the timeline. It sleeps longer and longer while it has no work, because idle cycles would be most of a run's cost. */
+/**
+ * An agent on the timeline. It sleeps longer and longer while it has no work, because idle cycles would be most of a
+ * run's cost.
+ */
 
-/** As long as a dormant driver or archive parks. */
+/** The longest park period of a dormant driver or archive. */
 const MAX_SLEEP_MS = 20;
 const SLEEP_FACTOR = 4;
 
 export interface DutyParts {
-  /** One duty cycle. @returns how much was done. */
+  /** One duty cycle. @returns the work count. */
   readonly work: () => number;
   /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
   readonly news: () => number;
@@ -26,7 +29,7 @@ export class Duty {
     return nowMs >= this.#dueMs || this.#parts.news() !== this.#seenNews;
   }
 
-  /** @returns how much was done. */
+  /** @returns the work count. */
   run(nowMs: number, stepMs: number): number {
     const workCount = this.#parts.work();
     const news = this.#parts.news();

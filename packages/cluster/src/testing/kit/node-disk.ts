@@ -6,7 +6,7 @@ export const DATA_DIRECTORY = '/data';
 
 /** A file as it once was. */
 export interface FileCopy {
-  /** Where the file was. */
+  /** The path of the original file. */
   readonly path: string;
   /** The content without the hole at its end. */
   readonly data: Uint8Array;
@@ -82,13 +82,18 @@ export class NodeDisk {
     this.#disk.loseFile(path);
   }
 
-  /** Lets the next syncs fail. As on Linux, their data stays readable until the power fails, and no later sync stores it. */
+  /**
+   * Lets the next syncs fail. As on Linux, their data stays readable until the power fails, and no later sync stores
+   * it.
+   */
   failSyncs(count = 1, pathIncludes = DATA_DIRECTORY): void {
     this.#note(`has failing syncs: count=${count} path=${pathIncludes}`);
     this.#disk.faults.failNext({ operation: 'sync', pathIncludes, count }, 'EIO');
   }
 
-  /** Lets each sync take this long; Infinity stalls them. A blocking sync holds driver, archive and consensus module. */
+  /**
+   * Lets each sync take this long; Infinity stalls them. A blocking sync holds driver, archive and consensus module.
+   */
   slowSyncs(durationMs: number): void {
     this.#note(`has slow syncs: durationMs=${durationMs}`);
     this.#disk.faults.syncMs = durationMs;

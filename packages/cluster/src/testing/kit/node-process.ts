@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a simulated process. */
+/**
+ * One run of a node, from its start to its end: the real driver, archive, consensus module and containers in a
+ * simulated process.
+ */
 import { Archive } from '@aeron/archive';
 import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
@@ -59,7 +62,7 @@ export class NodeProcess {
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
   #isEnding = false;
-  /** When the blocking sync began that holds the main thread. */
+  /** The start time of the blocking sync that holds the main thread. */
   #heldSinceMs: number | undefined;
 
   constructor(timeline: Timeline, plan: NodeProcessPlan) {
@@ -97,7 +100,7 @@ export class NodeProcess {
     this.#platform.crash();
   }
 
-  /** Closes the parts in order. */
+  /** Closes the parts cleanly. */
   async stop(): Promise<void> {
     if (!this.#isEnding && this.isAlive) {
       this.#isEnding = true;

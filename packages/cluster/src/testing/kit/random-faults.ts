@@ -25,7 +25,7 @@ interface FaultedCluster {
   recover(): Promise<void>;
 }
 
-/** What can go wrong at random. */
+/** The faults that a random run can inject. */
 export type FaultName =
   | 'kill'
   | 'stop'

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What one service has done with each entry of the log. The first member that gets there sets the record. All others, and all restarts, must match it. */
+/**
+ * Records what one service does with each log entry. The first member that gets there sets the record. All others, and
+ * all restarts, must match it.
+ */
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/observe/service-observer.ts';
 
 const SHOWN_LENGTH = 160;
 const CONTEXT_LENGTH = 60;
 
-/** What a member has done, as one text for each call or snapshot message. */
+/** A member's actions, as one text for each call or snapshot message. */
 interface Account {
   readonly author: string;
   readonly lines: readonly string[];
@@ -32,9 +35,9 @@ export class ServiceHistory {
   /** The newest record. At first it stands for the empty log. */
   #last: EntryRecord = { author: '', lines: [], logPosition: 0, entry: '', count: 0, previous: undefined, next: [] };
   readonly #termEntries = new Set<string>();
-  /** By log position. */
+  /** Keyed by log position. */
   readonly #snapshots = new Map<number, Account & { readonly after: EntryRecord }>();
-  /** By member id: the last entry that its state covers. */
+  /** The last entry that each member's state covers, by member id. */
   readonly #applied = new Map<number, EntryRecord>();
 
   constructor(serviceId: number, checksDeterminism: boolean, fail: (error: Error) => void) {
@@ -51,7 +54,7 @@ export class ServiceHistory {
     return this.#applied.get(memberId)?.count ?? 0;
   }
 
-  /** For one start of the service on a member. */
+  /** Creates the observer for one start of the service on a member. */
   observer(memberId: number): ServiceObserver {
     let author = `member ${memberId}`;
     let logPosition = 0;
@@ -174,7 +177,9 @@ function describeOutput(kind: OutputKind, id: number | bigint, payload: Uint8Arr
   return `${kind}${kind === 'offer' ? '' : ` id=${id}`}${payload.length > 0 ? ` ${describeBytes(payload)}` : ''}`;
 }
 
-/** As text if it is printable, otherwise in hexadecimal. Different bytes always give different results. */
+/**
+ * Formats bytes as text if they are printable, otherwise in hexadecimal. Different bytes always give different results.
+ */
 function describeBytes(payload: Uint8Array): string {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const text = bytes.toString();

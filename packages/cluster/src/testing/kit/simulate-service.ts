@@ -29,7 +29,9 @@ export interface ServiceSimulationOptions<S extends Shape>
   readonly service: Definition<S>;
   /** An earlier release. The members start with it, and are upgraded to `service` one by one during the faults. */
   readonly upgradeFrom?: Definition | undefined;
-  /** What each client does, again and again. A `CallError` ends only that step. `index` counts the steps of all clients. */
+  /**
+   * The action that each client repeats. A `CallError` ends only that step. `index` counts the steps of all clients.
+   */
   readonly step?: (client: ServiceClient<S>, random: SeededRandom, index: number) => Promise<unknown>;
   /** Throws if the state is wrong. It runs on each member after each command, timer and migration. */
   readonly invariant?: (state: ReadonlyTables<S['state']>, version: number) => void;
@@ -37,7 +39,7 @@ export interface ServiceSimulationOptions<S extends Shape>
   readonly verify?: (client: ServiceClient<S>) => Promise<unknown>;
 }
 
-/** What a script of {@link simulateService} works with. */
+/** The argument of a script of {@link simulateService}. */
 export interface ServiceSimulation<S extends Shape> {
   /** Nodes, network and time. */
   readonly cluster: SimulatedCluster;

@@ -11,7 +11,7 @@ const MAX_NODES = 9;
 const DEFAULT_TIME_LIMIT_MS = 600_000;
 const SHOWN_TRACE_LINES = 12;
 
-/** What has happened in a simulation. The same seed gives the same report. */
+/** The course of a simulation. The same seed gives the same report. */
 export interface SimulationReport {
   /** The seed of the run. */
   readonly seed: number;
@@ -26,7 +26,7 @@ export interface SimulationReport {
 /** A simulation has found a fault. `cause` is the original error. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
-  /** What has happened up to the failure. */
+  /** The course of the simulation up to the failure. */
   readonly report: SimulationReport;
 
   /** @internal */
@@ -39,11 +39,13 @@ export class SimulationFailure extends Error {
 }
 
 /**
- * Runs a service on a cluster with virtual time, network and disks, under random faults. Drivers, archives, consensus modules and clients are the real ones.
+ * Runs a service on a cluster with virtual time, network and disks, under random faults. Drivers, archives, consensus
+ * modules and clients are the real ones.
  *
  *     await simulate({ service: createService, nodes: 3, seed, message: (random) => `add ${random.nextInt(10)}` });
  *
- * @throws SimulationFailure if the service throws or acts differently on two members, or if the cluster does not recover; ConfigurationError.
+ * @throws SimulationFailure if the service throws or acts differently on two members, or if the cluster does not
+ * recover; ConfigurationError.
  */
 export function simulate(options: SimulationOptions & FaultOptions): Promise<SimulationReport>;
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a script of a simulation works with: nodes, network, clients and time. */
+/** The interface of a simulation for its script: nodes, network, clients and time. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
@@ -19,23 +19,37 @@ import type { Timeline } from './timeline.ts';
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> {
   /** The service, or up to 10 of them in the order of their ids. */
   readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
-  /** Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty list. The validator also holds for the services. */
+  /**
+   * Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty
+   * list. The validator also holds for the services.
+   */
   readonly module?: ModuleFactory | undefined;
   /** Number of members, from 1 to 9; default 3. */
   readonly nodes?: number;
   /** Decides everything that is random; default 1. */
   readonly seed?: number;
-  /** Settings for drivers, archives, consensus modules and services, by their property names. Undefined stands for the default of a real node. */
+  /**
+   * Settings for drivers, archives, consensus modules and services, by their property names. Undefined stands for the
+   * default of a real node.
+   */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
   readonly allowsNodeFailures?: boolean;
-  /** Whether a callback may throw without failing the simulation. A real cluster goes on. Default: `allowsNodeFailures`. */
+  /**
+   * Whether a callback may throw without failing the simulation. A real cluster goes on. Default: `allowsNodeFailures`.
+   */
   readonly allowsServiceErrors?: boolean;
-  /** Whether the simulation fails if services act differently on two members; default true. Their entries are always compared. */
+  /**
+   * Whether the simulation fails if services act differently on two members; default true. Their entries are always
+   * compared.
+   */
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */
   readonly timeLimitMs?: number;
-  /** Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load cheaper. */
+  /**
+   * Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load
+   * cheaper.
+   */
   readonly stepMs?: number;
   /** Called before the nodes start, for example to put key files on their hosts. */
   readonly prepare?: ((cluster: SimulatedCluster) => void) | undefined;
@@ -104,7 +118,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.#setup.services[0]?.history.entryCount ?? 0;
   }
 
-  /** The member that leads the latest term; undefined if none leads. A leader that is cut off needs some time to notice that. */
+  /**
+   * The member that leads the latest term; undefined if none leads. A leader that is cut off needs some time to notice
+   * that.
+   */
   get leader(): SimulatedNode<Service> | undefined {
     return this.nodes
       .filter(({ role }) => role === 'LEADER')
@@ -158,7 +175,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return ClusterClient.connect({ ...common, ingressEndpoints: this.#ingressEndpoints, egressChannel, ...options });
   }
 
-  /** Asks the leader for a snapshot, without waiting. @returns false if there is no leader, or if it is busy with another request. */
+  /**
+   * Asks the leader for a snapshot, without waiting.
+   *
+   * @returns false if there is no leader, or if it is busy with another request.
+   */
   requestSnapshot(): boolean {
     const toggle = this.leader?.counter('CONTROL_TOGGLE');
     const isRequested = toggle !== undefined && new ControlToggle(toggle).tryRequest('SNAPSHOT');
@@ -254,7 +275,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     await FAULTS[fault](this, victim);
   }
 
-  /** Whether a new term may replace entries that were applied, as after a power failure at sync level 0. Members must still agree. */
+  /**
+   * Whether a new term may replace entries that were applied, as after a power failure at sync level 0. Members must
+   * still agree.
+   */
   permitLoss(isPermitted = true): void {
     for (const { history } of this.#setup.services) {
       history.permitsLoss = isPermitted;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A machine of a simulated cluster, and what can happen to it. */
+/** A machine of a simulated cluster, and its faults. */
 import type { Aeron } from '@aeron/client';
 import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
@@ -19,7 +19,7 @@ export type CrashKind = 'kill' | 'power';
 
 const electionStateName = enumNames(ELECTION_STATES);
 
-/** What all nodes of a cluster share. */
+/** The setup that all nodes of a cluster share. */
 export interface NodeSetup<Service extends ClusteredService> {
   readonly timeline: Timeline;
   readonly properties: Readonly<Record<string, string>>;
@@ -72,7 +72,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.counter('CLUSTER_NODE_ROLE')?.get() === ROLES.LEADER ? 'LEADER' : 'FOLLOWER';
   }
 
-  /** What the node would answer to a readiness probe. */
+  /** The node's answer to a readiness probe. */
   get isReady(): boolean {
     const counters = this.role && this.aeron?.countersReader;
     return counters !== undefined && healthOf(counters, Number(this.properties['aeron.cluster.id'] ?? 0)).isReady;
@@ -137,7 +137,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     });
   }
 
-  /** Closes all parts of the node in order. */
+  /** Closes all parts of the node cleanly. */
   async stop(): Promise<void> {
     this.#note('is stopped');
     await this.#process?.stop();
@@ -155,7 +155,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.losePower(unsynced);
   }
 
-  /** Crashes in place of the n-th call from now on, counted from 1, that changes or syncs a file. It outlasts restarts. */
+  /**
+   * Crashes in place of the n-th call from now on, counted from 1, that changes or syncs a file. It outlasts restarts.
+   */
   crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
     const { disk } = this.host;
     let count = 0;

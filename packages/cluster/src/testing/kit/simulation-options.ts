@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a simulated cluster consists of. */
+/** The components and settings of a simulated cluster. */
 
 import type { ConsensusModuleWiring } from '../../module/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
@@ -12,7 +12,10 @@ export type ModuleFactory = (
 /** Creates a service with its initial state. It is called for each start of each node. */
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;
 
-/** Only paths and lengths differ from a real node. Short terms and segments make a run cheap, and let it cross their borders. */
+/**
+ * Only paths and lengths differ from a real node. Short terms and segments make a run cheap, and let it cross their
+ * borders.
+ */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.dir': '/dev/shm/aeron',
   'aeron.term.buffer.length': '64k',

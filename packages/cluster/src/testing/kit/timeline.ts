@@ -17,7 +17,7 @@ export class Timeline {
   readonly world: SimulatedWorld;
   readonly trace: string[] = [];
   readonly duties = new Set<Duty>();
-  /** How often a script was resumed. */
+  /** The number of times that a script was resumed. */
   resumeCount = 0;
   /** Shortest step while the cluster is calm. Heartbeats are most of the work then, and long steps bundle them. */
   calmStepMs = 1;
@@ -42,7 +42,7 @@ export class Timeline {
     return this.world.nowNs / NS_PER_MS;
   }
 
-  /** Something happens whose timing matters. */
+  /** Marks an event whose timing matters, which keeps the next steps short. */
   stir(): void {
     this.#stirredMs = this.nowMs;
   }

@@ -15,9 +15,9 @@ export interface BackupContents {
   readonly logRecordingId: number;
   /** End of the last whole message. The copy may have stopped between the fragments of the next one. */
   readonly logPosition: number;
-  /** From old to new; a term may be there more than once. */
+  /** Oldest first. A term may appear more than once. */
   readonly terms: readonly NewTerm[];
-  /** All from which the log goes on. */
+  /** All snapshots from which the log continues. */
   readonly snapshots: readonly RecordingLogEntry[];
   /** The snapshots that a member loads. */
   readonly latest: SnapshotEntries | undefined;

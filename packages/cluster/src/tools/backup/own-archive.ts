@@ -13,7 +13,7 @@ const DEFAULTS = {
   'aeron.publication.unblock.timeout': '700s',
 };
 
-/** Where the recordings of the backup are. */
+/** Returns the directory of the backup's recordings. */
 export function backupArchiveDirectory({ directory, platform, settings }: ClusterToolCall): string {
   return platform.files.canonical(settings.archiveDirectoryName ?? `${directory}/archive`);
 }

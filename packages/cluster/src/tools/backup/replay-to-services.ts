@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real module would elect itself, and would then tell
- * the clients of the live cluster that their sessions are closed.
+ * Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real module
+ * would elect itself, and would then tell the clients of the live cluster that their sessions are closed.
  */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';

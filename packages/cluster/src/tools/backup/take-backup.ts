@@ -17,7 +17,7 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
   const defaults = {
     'aeron.cluster.backup.cool.down.interval': '2s',
     'aeron.cluster.backup.interval': '60s',
-    // Only the leader is sure to have all that clients were told.
+    // Only the leader is sure to have every entry that was answered.
     'aeron.cluster.backup.source.type': settings.follow ? 'ANY' : 'LEADER',
   };
   const logPosition = await withOwnArchive(call, backupArchiveDirectory(call), async (archive, aeronDirectoryName) => {

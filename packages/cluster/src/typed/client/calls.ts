@@ -29,10 +29,10 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
 const sealer = new Sealer();
-/** By the bytes of a single answer, so that it is decoded once. */
+/** Keyed by the bytes of a single answer, so that it is decoded only once. */
 const decodedAnswers = new WeakMap<Buffer, unknown>();
 
-/** How long to wait for an answer. */
+/** The timeout and the abort signal of a call. */
 export interface CallOptions {
   /** Default 30 s. */
   readonly timeoutMs?: number | undefined;
@@ -73,7 +73,7 @@ export class Calls {
       return this.#batches.onAnswers(message);
     }
     decodedAnswers.set(data, message);
-    // Another kind of service shows in the answer to the first request.
+    // A service that is not typed is detected by its answer to the first request.
     return isAnswer(message) ? message[0] : 0;
   }
 

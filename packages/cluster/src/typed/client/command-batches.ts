@@ -19,7 +19,7 @@ interface Batch {
   unansweredCount: number;
 }
 
-/** How a command has ended: with an answer, or else with the error of its request. */
+/** The end of a command: its answer, or the error of its request. */
 export interface Ending {
   readonly sendCount: number;
   readonly answer?: Answer;
@@ -28,7 +28,7 @@ export interface Ending {
 
 export class CommandBatches {
   readonly #client: ClusterClient;
-  /** By id. */
+  /** Keyed by id. */
   readonly #pending = new Map<number, { readonly batch: Batch; readonly settle: (ending: Ending) => void }>();
   #oldestPendingId = 0;
   #open: Batch | undefined;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads events in batches. The client names the position each time, so a failover can cause neither gaps nor repeats. */
+/**
+ * Reads events in batches. The client names the position each time, so a failover can cause neither gaps nor repeats.
+ */
 import { CallError } from '../wire/call-error.ts';
 import {
   CURSOR,
@@ -15,10 +17,10 @@ import { type Calls, invalid } from './calls.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 
-/** Where a loop over events begins. */
+/** The start position of a loop over events. */
 export interface EventOptions {
   /**
-   * The cluster stores the position of this consumer, behind the events whose loop body has ended. The next loop with
+   * The cluster stores the position of this consumer, after the events whose loop body has ended. The next loop with
    * the name goes on there. After a crash, events of the last two batches can come again.
    */
   readonly name?: string | undefined;
@@ -51,7 +53,7 @@ interface SharedRead {
 export class EventReader {
   readonly #calls: Calls;
   readonly #batchLength: number;
-  /** By position. */
+  /** Keyed by position. */
   readonly #reads = new Map<number, SharedRead>();
 
   constructor(calls: Calls, batchLength: number) {

@@ -28,7 +28,7 @@ export type ServiceEvent<Events> = {
   };
 }[keyof Events];
 
-/** What the client of every service has. */
+/** The members that the client of every service has. */
 export interface ClientBase<S extends Shape> extends AsyncDisposable {
   /** The connection, for its events such as `leaderChanged`. */
   readonly cluster: ClusterClient;

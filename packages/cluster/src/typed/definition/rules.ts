@@ -97,7 +97,7 @@ export function withHandler(rules: Rules, kind: HandlerKind, name: string, handl
   return { ...rules, [kind]: new Map(rules[kind]).set(name, handler) };
 }
 
-/** The versions that this code has, from old to new. */
+/** The versions that this code has, oldest first. */
 export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }

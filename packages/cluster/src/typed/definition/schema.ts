@@ -4,13 +4,13 @@ import { AeronError } from '@aeron/core';
 
 const SHOWN_ISSUES = 3;
 
-/** Why a schema rejects a value. */
+/** The reason why a schema rejects a value. */
 export interface SchemaIssue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** What a schema says about a value. */
+/** The result of a validation. */
 export type SchemaResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] };
@@ -25,9 +25,9 @@ export interface Schema<Input = unknown, Output = Input> {
   };
 }
 
-/** What a schema accepts. */
+/** The input type of a schema. */
 export type InputOf<S> = S extends Schema ? NonNullable<S['~standard']['types']>['input'] : never;
-/** What a schema makes of its input. */
+/** The output type of a schema. */
 export type OutputOf<S> = S extends Schema ? NonNullable<S['~standard']['types']>['output'] : never;
 
 export function isSchema(value: unknown): value is Schema {

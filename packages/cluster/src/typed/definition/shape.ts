@@ -2,7 +2,7 @@
 /** The types that follow from a definition: what handlers get, and what clients can call. */
 import type { InputOf, Schema } from './schema.ts';
 
-/** What a table can have as keys. */
+/** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
 
 /** A row as a table hands it out. */
@@ -34,7 +34,7 @@ export interface Table<Row, Key extends TableKey = string> extends ReadonlyTable
   delete(key: Key): boolean;
 }
 
-/** What `table()` returns. It carries only types. */
+/** The result of `table()`. It carries only types. */
 export interface TableType<Row = unknown, Key extends TableKey = TableKey> {
   readonly types?: { readonly row: Row; readonly key: Key };
 }
@@ -85,14 +85,14 @@ export type Argument<S> = undefined extends InputOf<S> ? [value?: InputOf<S>] : 
 /** One of the names, and a value of its schema. */
 export type Named<Schemas> = { [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>] }[keyof Schemas];
 
-/** What a query works with. */
+/** The context of a query. */
 export interface QueryContext<S extends Shape> {
   readonly state: ReadonlyTables<S['state']>;
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
 }
 
-/** What a command, a timer or a migration works with. If it throws, nothing that it has done here takes effect. */
+/** The context of a command, a timer or a migration. If it throws, nothing that it has done here takes effect. */
 export interface Context<S extends Shape> {
   readonly state: Tables<S['state']>;
   /** The cluster's time, in ms since 1970. */
@@ -111,30 +111,36 @@ export interface Context<S extends Shape> {
 
 /** Bounds for the memory that the layer itself uses. They are rules, so a change needs a new version. */
 export interface ServiceLimits {
-  /** How long an idempotency key holds; default 1 hour. */
+  /** The lifetime of an idempotency key; default 1 hour. */
   readonly keyTtlMs: number;
   /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
   readonly keyMemoryLength: number;
   /** Bytes for events; default 64 MiB. Beyond that, the oldest are dropped. */
   readonly eventMemoryLength: number;
-  /** Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client is forgotten. */
+  /**
+   * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client is
+   * forgotten.
+   */
   readonly answerMemoryLength: number;
 }
 
 /** Schemas by name. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
-/** What a version declares besides its handlers. */
+/** The declarations of a version, besides its handlers. */
 export interface VersionOptions<State, Events, Errors> {
   /** A whole number from 1 on. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
   readonly version: number;
   /** The tables. */
   readonly state?: State;
-  /** What `emit` takes. */
+  /** The schemas of the events that `emit` takes. */
   readonly events?: Events;
-  /** What `fail` takes. */
+  /** The schemas of the errors that `fail` takes. */
   readonly errors?: Errors;
   readonly limits?: Partial<ServiceLimits>;
-  /** Fingerprints of other code of this version that behaves the same, such as that of another compiler. A refusal prints them. */
+  /**
+   * Fingerprints of other code of this version that behaves the same, such as that of another compiler. A refusal
+   * prints them.
+   */
   readonly sameRulesAs?: readonly string[];
 }

@@ -20,9 +20,12 @@ const RETRY_DELAY_NS = 1e9;
 /** An election can make this many attempts time out. */
 const QUIET_TIMEOUTS = 3;
 
-/** For a cluster with an authenticator. */
+/** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
-  /** With these a member connects to announce its version. The authenticator must give it the principal `member`. */
+  /**
+   * The credentials with which a member connects to announce its version. The authenticator must give it the principal
+   * `member`.
+   */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 
@@ -35,7 +38,7 @@ export class Announcer {
   #membership: Member | undefined;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
-  /** What the current leader has got. */
+  /** The announcement that was sent to the current leader. */
   #sent: NextVersion | undefined;
   #dueNs = Number.NEGATIVE_INFINITY;
   #failureCount = 0;
@@ -47,7 +50,7 @@ export class Announcer {
     this.#credentials = credentials;
   }
 
-  /** @returns how much was done. */
+  /** @returns the work count. */
   poll(next: NextVersion, nowNs: number): number {
     try {
       this.#membership ??= nowNs < this.#dueNs ? undefined : this.#resolve();

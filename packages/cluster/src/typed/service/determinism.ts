@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While a handler runs, the usual globals for time and chance give the cluster's values, and others throw. Handlers are
- * synchronous, so no other code of the process sees that.
+ * While a handler runs, the usual globals for time and randomness give the cluster's values, and others throw. Handlers
+ * are synchronous, so no other code of the process sees that.
  */
 import { AeronError } from '@aeron/core';
 
@@ -15,7 +15,7 @@ const refuse = (name: string, advice: string) => (): never => {
 };
 const IN_COMMAND = 'pass the value as input, or use a command';
 
-/** A query may run outside of the log, where the cluster has neither time nor random numbers. */
+/** A query may run outside the log, where the cluster has neither time nor random numbers. */
 export const QUERY_VALUES: ClusterValues = {
   nowMs: refuse('reading the time in a query', IN_COMMAND),
   random: refuse('Math.random() in a query', IN_COMMAND),

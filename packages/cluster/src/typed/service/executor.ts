@@ -24,7 +24,7 @@ export interface Execution extends StoredOutcome {
   readonly defect?: { readonly thrown: unknown };
 }
 
-/** What `fail` throws. It has no stack, because a refusal is an ordinary result. */
+/** The value that `fail` throws. It has no stack, because a refusal is an ordinary result. */
 class Rejection {
   readonly execution: Execution;
   readonly hash: number;
@@ -35,7 +35,7 @@ class Rejection {
   }
 }
 
-/** What a handler has asked for. */
+/** The effects that a handler has requested. */
 interface Effects {
   readonly events: StoredEvent[];
   readonly timers: { readonly timer: StoredTimer; readonly deadlineMs: number }[];

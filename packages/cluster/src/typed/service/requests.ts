@@ -106,7 +106,7 @@ export class Requests {
     }
   }
 
-  /** A message that must change nothing. It may have come through the log, or past it. */
+  /** A message that must change nothing. It may have come through the log, or bypassed it. */
   onQuery(session: ClientSession, message: unknown): void {
     if (isRequest(message) && message[0] === QUERY) {
       const [, id, name, input] = message;
@@ -304,7 +304,7 @@ export class Requests {
     return execution;
   }
 
-  /** For handlers whose errors have no caller to go to. */
+  /** Checks the outcome of a handler that has no caller to receive its errors. */
   #requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
     if (code !== null) {
       const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;

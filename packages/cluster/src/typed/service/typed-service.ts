@@ -14,13 +14,13 @@ import { ResultRecord } from './result-record.ts';
 import { type NextVersion, nextVersion } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
-/** Of 32 bits each. */
+/** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
   readonly rules: (cluster: Cluster) => Rules;
-  /** For simulations: sees the tables after each command, timer and migration. */
+  /** Only simulations set it. It sees the tables after each command, timer and migration. */
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
 }
 
@@ -63,7 +63,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
 class Member {
   readonly state: ServiceState;
   readonly requests: Requests;
-  /** After an upgrade. The snapshot lets the next release drop the old rules. */
+  /** True after an upgrade. The snapshot lets the next release drop the old rules. */
   isSnapshotDue = false;
   readonly #service: ClusteredService;
   readonly #cluster: Cluster;

@@ -4,7 +4,7 @@ import { AgentTerminationError } from '@aeron/core';
 import { fingerprintOf, migrationFingerprintOf, type Rules, versionsOf } from '../definition/rules.ts';
 import type { Announce } from '../wire/envelope.ts';
 
-/** What a member announces. */
+/** The version that a member announces. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;

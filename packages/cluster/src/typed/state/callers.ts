@@ -26,7 +26,7 @@ export interface Caller {
 }
 
 export class Callers {
-  /** From the longest silent one on. */
+  /** Ordered by last activity, the longest silent caller first. */
   readonly #callers = new Map<number, Caller>();
   #newestId = -1;
   #length = 0;

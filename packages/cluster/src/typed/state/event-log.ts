@@ -13,7 +13,7 @@ export type StoredEvent = readonly [length: number, name: string, timeMs: number
 
 export class EventLog {
   firstPosition: number;
-  /** By session id: a request for the event that comes next. All members keep it, so all give the same answers. */
+  /** The pending request for the next event, by session id. All members keep it, so all give the same answers. */
   readonly waiting: Map<number, ReadEvents>;
   readonly #events: PagedMap<number, StoredEvent>;
   readonly #cursors: PagedMap<string, number>;
@@ -51,7 +51,10 @@ export class EventLog {
     }
   }
 
-  /** The events from a position or the oldest one on: at least one if there is any, and otherwise at most `maxLength` bytes. */
+  /**
+   * The events from a position or the oldest one on: at least one if there is any, and otherwise at most `maxLength`
+   * bytes.
+   */
   read(wanted: number | null, maxLength: number): Outcome {
     const { firstPosition, nextPosition } = this;
     const from = wanted ?? firstPosition;

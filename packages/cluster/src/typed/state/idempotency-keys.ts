@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The first result for each idempotency key. A key is never dropped early: when memory is used up, new ones are refused. */
+/**
+ * The first result for each idempotency key. A key is never dropped early: when memory is used up, new ones are
+ * refused.
+ */
 import { ENTRY_LENGTH, type StoredOutcome } from './callers.ts';
 import type { PagedMap } from './paged-map.ts';
 import type { LoadedSections, Section } from './sections.ts';
@@ -10,7 +13,7 @@ const MAX_DROPS_PER_SWEEP = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
 export interface KeyRecord extends StoredOutcome {
-  /** Of the name and the input of the command. */
+  /** The hash of the command's name and input. */
   readonly callHash: number;
   readonly timeMs: number;
 }
@@ -18,7 +21,7 @@ export interface KeyRecord extends StoredOutcome {
 export class IdempotencyKeys {
   /** Bytes in use. */
   length = 0;
-  /** From old to new. */
+  /** Oldest first. */
   readonly #records: PagedMap<string, KeyRecord>;
   #nextSweepMs: number;
 

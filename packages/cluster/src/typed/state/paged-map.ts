@@ -36,7 +36,7 @@ export class PagedMap<Key, Value> {
     return this.#pageByKey.delete(key);
   }
 
-  /** As that of a `Map`, it sees the changes that are made meanwhile. */
+  /** Like the iterator of a `Map`, it sees the changes that are made meanwhile. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
     for (const [key, { rows }] of this.#pageByKey) {
       yield [key, rows.get(key) as Value];

@@ -28,8 +28,8 @@ export class LoadedSections {
 }
 
 /**
- * Keeps the rows as they are now, and encodes them as the result is read. The values are: the format, for each section its
- * name and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
+ * Keeps the rows as they are now, and encodes them as the result is read. The values are: the format, for each section
+ * its name and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
  */
 export function writeSections(sections: Iterable<Section>): Iterable<Uint8Array> {
   const copies = Array.from(sections)

@@ -17,7 +17,7 @@ interface Scalars {
   code: string;
   /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
   memberSecret: string;
-  /** Of the changes, results, events and timers of all handlers so far. */
+  /** The hash of the changes, results, events and timers of all handlers so far. */
   resultHash: number;
   lastCallerId: number;
   lastTimerId: number;
@@ -29,11 +29,11 @@ export class ServiceState {
   readonly callers: Callers;
   readonly keys: IdempotencyKeys;
   readonly events: EventLog;
-  /** By id. An id is never used again, so a late event of a cancelled timer finds nothing. */
+  /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers: PagedMap<number, StoredTimer>;
-  /** By member id. An announcement ends with its session, so a member that was rolled back does not count. */
+  /** Keyed by member id. An announcement ends with its session, so a member that was rolled back does not count. */
   readonly announcements: Map<number, readonly [sessionId: number, announcement: Announce]>;
-  /** By session id: a HELLO that waits for the first version. */
+  /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos: PagedMap<number, Hello>;
 
   constructor(loaded = new LoadedSections()) {

@@ -22,7 +22,7 @@ interface Change {
 }
 
 export class TableStore {
-  /** Of all changes since `begin`. */
+  /** The hash of all changes since `begin`. */
   hash = 0;
   /** The end of the undo log. */
   lastChange: Change | undefined;
@@ -58,7 +58,7 @@ export class TableStore {
     this.hash = 0;
   }
 
-  /** @throws AeronError CLUSTER outside of a transaction. */
+  /** @throws AeronError CLUSTER outside a transaction. */
   requireOpen(operation: string): void {
     if (!this.#isOpen) {
       throw new AeronError('CLUSTER', `${operation} is possible only while a command, a timer or a migration runs`);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a call of a typed service fails. */
+/** The errors of a call to a typed service. */
 import type { Outcome } from './envelope.ts';
 
 const LONGEST_MESSAGE = 500;
@@ -28,9 +28,11 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   override readonly name = 'CallError';
   /** One of {@link CALL_ERRORS}, or an error that the service has declared. */
   readonly code: Code;
-  /** `not-applied`: this call has changed nothing, and never will. `unknown`: it may have been applied, or may still be. */
+  /**
+   * `not-applied`: this call has changed nothing, and never will. `unknown`: it may have been applied, or may still be.
+   */
   readonly outcome: 'not-applied' | 'unknown';
-  /** What the handler has passed to `fail`. */
+  /** The data that the handler passed to `fail`. */
   readonly data: Data;
 
   /** @internal */

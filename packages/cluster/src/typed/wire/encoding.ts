@@ -43,9 +43,9 @@ export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
   return decoder.decodeMulti(bytes);
 }
 
-/** Bytes behind the marker, for the markers from 0xc0 to 0xdf. */
+/** Bytes after the marker, for the markers from 0xc0 to 0xdf. */
 const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
-/** How many of those hold a length or a count. */
+/** The number of those bytes that hold a length or a count. */
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
 /**

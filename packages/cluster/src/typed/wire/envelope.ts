@@ -5,9 +5,9 @@
  */
 
 export const PROTOCOL_VERSION = 1;
-/** Of an input, a result or an event. It fits the 512 KiB messages of a development cluster. */
+/** The longest input, result or event. It fits the 512 KiB messages of a development cluster. */
 export const MAX_VALUE_LENGTH = 500_000;
-/** Of a list of several commands or answers. It fits a message of the shortest term. */
+/** The longest list of commands or answers. It fits one message at the shortest term length. */
 export const MAX_LIST_LENGTH = 8000;
 /** Upper bound for the fields of a command or an answer besides its texts and its value. */
 export const FIELDS_LENGTH = 64;
@@ -59,7 +59,7 @@ export type Outcome =
 export type Answer = readonly [id: number, code: string | null, value?: unknown, data?: unknown];
 export type EncodedEvent = readonly [position: number, name: string, timeMs: number, data?: unknown];
 
-/** What a typed service says about itself. */
+/** The status that a typed service reports. */
 export interface ServiceStatus {
   /** The version whose rules apply. */
   readonly version: number;
@@ -80,7 +80,7 @@ export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
-/** The fields behind the type, by type. Further fields are ignored. */
+/** The fields after the type, by type. Further fields are ignored. */
 const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount, isCount],
   [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isName],
