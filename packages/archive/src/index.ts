@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Aeron Archive for Node: it records streams and replays them. The classes in the style of the reference are in `./low-level`.
+ * Aeron Archive for Node: it records streams and replays them. The classes in the style of the reference are in
+ * `./low-level`.
  *
  * @packageDocumentation
  */

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The archive as a program: with a media driver in the same process, or beside one that is running. It runs until a signal, or until a
- * permitted request ends the driver.
+ * The archive as a program: with a media driver in the same process, or beside one that is running. It runs until a
+ * signal, or until a permitted request ends the driver.
  *
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
@@ -16,7 +16,7 @@ import { archiveSettings } from '../server/config/archive-config.ts';
 
 const settings = joinSettings(launcherSettings, archiveSettings);
 
-/** What runs, with or without a media driver. */
+/** The running archive, with or without a media driver. */
 interface Launched {
   readonly archive: Archive;
   readonly closed: Promise<void>;

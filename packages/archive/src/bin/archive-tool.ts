@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program archive-tool. What its commands do is in tools/archive-tool.ts. */
+/** The program archive-tool. Its commands are in tools/archive-tool.ts. */
 import { createInterface, type Interface } from 'node:readline';
 import { boolean, duration, integer, NS_PER_MS, nodePlatform, settingsTable, size, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
 import { COMMANDS, findCommand, parseChecksumName } from '../tools/archive-tool.ts';
 import type { ArchiveToolCall } from '../tools/tool-call.ts';
 
-/** As the reference, which exits with -1. */
+/** The reference exits with -1 too. */
 const EXIT_USAGE = 255;
 
 const USAGE = [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checksums that protect recorded frames and catalog entries. Long ranges go to native code (ADR 41), short ones and machines
- * without it to a table.
+ * The checksums that protect recorded frames and catalog entries. Long ranges go to native code (ADR 41), short ones
+ * and machines without it to a table.
  *
  * @source aeron-archive/Checksums
  */
@@ -11,10 +11,10 @@ import { computeCrc, createCrcTable } from './crc-table.ts';
 /** Computes the checksum of a range of bytes as a signed 32-bit value. */
 export type Checksum = (buffer: AtomicBuffer, offset: number, length: number) => number;
 
-/** As settings and tools know them. */
+/** The name of a checksum in settings and tools. */
 export type ChecksumName = 'CRC-32' | 'CRC-32C';
 
-/** Class names by which the reference's settings and tools know them. */
+/** The class names that the reference's settings and tools use. */
 export const CHECKSUM_ALIASES = {
   'io.aeron.archive.checksum.Crc32': 'CRC-32',
   'org.agrona.checksum.Crc32': 'CRC-32',
@@ -24,7 +24,7 @@ export const CHECKSUM_ALIASES = {
 
 type NativeCrc = (bytes: Uint8Array) => number;
 
-/** Below it a table is faster than a call, bytes. */
+/** Below this length in bytes, a table is faster than a native call. */
 const NATIVE_MIN_LENGTH = 384;
 
 const POLYNOMIALS: Readonly<Record<ChecksumName, number>> = { 'CRC-32': 0xedb88320, 'CRC-32C': 0x82f63b78 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Which epochs the frames of a recording were sealed in. Pure functions. */
+/** Maps the frames of a recording to the epochs in which they were sealed. Pure functions. */
 
 /** Applies from its position up to the next span. Frames before the first span are not sealed. */
 export interface EpochSpan {

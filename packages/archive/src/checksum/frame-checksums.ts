@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checksums of recorded frames. The checksum of a data frame covers its payload up to the aligned end of the frame, and is stored in
- * place of the session id, which a replay replaces anyway. Padding has none.
+ * Checksums of recorded frames. The checksum of a data frame covers its payload up to the aligned end of the frame, and
+ * is stored in place of the session id, which a replay replaces anyway. Padding has none.
  *
  * @source aeron-archive/RecordingWriter, aeron-archive/ReplaySession
  */

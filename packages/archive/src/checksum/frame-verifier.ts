@@ -81,8 +81,8 @@ export class FrameVerifier {
   }
 
   /**
-   * @param firstFrameLength of the frame at `offset`, whatever the buffer says.
-   * @returns the offset behind the whole, intact data frames from `offset` on.
+   * @param firstFrameLength the length of the frame at `offset`. It overrides the value in the buffer.
+   * @returns the end offset of the whole, intact data frames from `offset` on.
    */
   intactEnd(buffer: AtomicBuffer, offset: number, firstFrameLength: number, end: number, position: number): number {
     let at = offset;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of one archive, with one control session. It reads what the archive sends from the event loop, so the session lives as long
- * as the process, however seldom the application uses it. Once the archive has gone, the client is of no more use: connect another
- * one, or use {@link ArchiveClient}, which does so by itself.
+ * A client of one archive, with one control session. It reads what the archive sends from the event loop, so the
+ * session lives as long as the process, even if the application rarely uses it. Once the archive has gone, the client
+ * is unusable: connect another one, or use {@link ArchiveClient}, which does so by itself.
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
@@ -28,18 +28,25 @@ import { type ReplayParams, replayFields, replayRequestName } from './replay/rep
 import { requestOf } from './request-of.ts';
 import type { StorageSpace } from './storage-space.ts';
 
-/** What an {@link AeronArchive} emits, with the arguments of its listeners. */
+/** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
   /** The disk of the archive is almost full, has ended a recording, or has space again. */
   storageSpace: [space: StorageSpace];
-  /** A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error handler is told. */
+  /**
+   * A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error
+   * handler is told.
+   */
   requestError: [error: ArchiveError];
   /** The archive has gone. All further operations fail. */
   disconnected: [];
 }
 
-/** A client with one control session, as in the reference. It does not reconnect; {@link ArchiveClient} does. @source aeron-archive/AeronArchive */
+/**
+ * A client with one control session, as in the reference. It does not reconnect; {@link ArchiveClient} does.
+ *
+ * @source aeron-archive/AeronArchive
+ */
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   readonly #session: ArchiveSession;
   readonly #polling: Polling;
@@ -64,8 +71,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with wrong credentials;
-   * ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with
+   * wrong credentials; ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
     const { signal, ...others } = options;
@@ -113,7 +120,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#session.aeron;
   }
 
-  /** Identifies the archive among all archives; -1 if it is too old to tell. */
+  /** Identifies the archive among all archives; -1 if it is too old to report it. */
   get archiveId(): bigint {
     return this.#session.archiveId;
   }
@@ -137,7 +144,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * Makes the archive record a channel and stream from now on, whenever somebody publishes to it.
    *
    * @param sourceLocation LOCAL if the publisher uses the archive's media driver, else REMOTE.
-   * @returns the id of the archive's subscription, for `stopRecording`. The recording itself begins when there is a publisher.
+   * @returns the id of the archive's subscription, for `stopRecording`. The recording itself begins when there is a
+   * publisher.
    */
   async startRecording(
     channel: string,
@@ -150,8 +158,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * As `startRecording`, and appends to a recording that has stopped. The publication must continue it: same stream id, term length,
-   * MTU and initial term id, and the stop position of the recording as initial position. If it does not, `requestError` is emitted.
+   * Like `startRecording`, and appends to a recording that has stopped. The publication must continue it: same stream
+   * id, term length, MTU and initial term id, and the stop position of the recording as initial position. If it does
+   * not, `requestError` is emitted.
    */
   async extendRecording(
     recordingId: number,
@@ -164,7 +173,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return (await this.request('ExtendRecordingRequest2', fields, options)).relevantId;
   }
 
-  /** Adds a publication and makes the archive record it. @throws AeronError AERON if this client publishes to the stream already. */
+  /**
+   * Adds a publication and makes the archive record it.
+   *
+   * @throws AeronError AERON if this client publishes to the stream already.
+   */
   async addRecordedPublication(
     channel: string,
     streamId: number,
@@ -206,8 +219,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Replays a recording to a new subscription.
    *
-   * @param replayChannel where this client receives: `aeron:ipc`, `aeron:udp?endpoint=<own address>:0` with a free port, or a channel
-   * with `control-mode=response`.
+   * @param replayChannel where this client receives: `aeron:ipc`, `aeron:udp?endpoint=<own address>:0` with a free
+   * port, or a channel with `control-mode=response`.
    * @returns the replay, as soon as its image is there.
    */
   async replay(
@@ -231,7 +244,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     }
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

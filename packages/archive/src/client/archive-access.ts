@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An `ArchiveClient` as its parts see it: the operations of the archive, and the connection of the moment. */
+/** The interface of an `ArchiveClient` for its parts: the operations of the archive, and the current connection. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron } from '@aeron/client';
 import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations.ts';
@@ -8,7 +8,7 @@ import type { ArchiveSession } from './control/archive-session.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { WaitLimits } from './waiters.ts';
 
-/** Which recordings to find. What is left out does not matter. */
+/** Selects recordings. A field that is left out matches all of them. */
 export interface RecordingFilter extends ArchiveWaitOptions {
   readonly fromRecordingId?: number | undefined;
   readonly streamId?: number | undefined;
@@ -19,7 +19,7 @@ export interface RecordingFilter extends ArchiveWaitOptions {
 
 export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof EventEmitter> {
   readonly config: ArchiveClientConfig;
-  /** It is another one after the media driver was restarted. */
+  /** It is replaced when the media driver restarts. */
   readonly aeron: Aeron;
   /** Undefined while there is no connection. */
   readonly session: ArchiveSession | undefined;

@@ -2,8 +2,8 @@
 /**
  * The operations of an archive that need nothing but a session. Every client of this package has them.
  *
- * All of them reject with ArchiveError if the archive refuses, AeronError TIMEOUT, ARCHIVE_DISCONNECTED or CLOSED, and the reason of
- * the signal.
+ * All of them reject with ArchiveError if the archive refuses, AeronError TIMEOUT, ARCHIVE_DISCONNECTED or CLOSED, and
+ * the reason of the signal.
  *
  * @source aeron-archive/AeronArchive
  */
@@ -20,7 +20,7 @@ import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './rec
 import { type ReplicationParams, replicationFields } from './replay/replay-params.ts';
 import { type RetentionOptions, type RetentionResult, retentionFields } from './retention.ts';
 
-/** How long and how firmly to wait for the archive. */
+/** The timeout and the abort signal of a call that waits for the archive. */
 export interface ArchiveWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -44,7 +44,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
   /** Stops recording a publication. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
-  /** Stops recording a channel and stream. Endpoint, interface, control, session id and tags must be those of the start. */
+  /**
+   * Stops recording a channel and stream. Endpoint, interface, control, session id and tags must be those of the start.
+   */
   stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
   async stopRecording(...given: StopRecordingArguments): Promise<void> {
     await this.#stopRecording(given);
@@ -85,7 +87,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsRequest', { fromRecordingId, recordCount }, options)).descriptors;
   }
 
-  /** As `listRecordings`, only of one stream, and of channels that contain a text. */
+  /** Like `listRecordings`, but only for one stream, and for channels that contain a text. */
   async listRecordingsForUri(
     fromRecordingId: number,
     recordCount: number,
@@ -105,7 +107,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The subscriptions by which the archive records at the moment.
    *
-   * @param pseudoIndex how many matches to leave out.
+   * @param pseudoIndex the number of matches to skip.
    * @param streamId undefined for all streams.
    */
   async listRecordingSubscriptions(
@@ -125,7 +127,11 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingSubscriptionsRequest', fields, options)).descriptors;
   }
 
-  /** The newest recording of a session on a stream, and of channels that contain a text. @returns -1 if there is none. */
+  /**
+   * The newest recording of a session on a stream, and of channels that contain a text.
+   *
+   * @returns -1 if there is none.
+   */
   async findLastMatchingRecording(
     minRecordingId: number,
     channelFragment: string,
@@ -142,23 +148,23 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('StartPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** Where a recording ends; -1 while it is active. */
+  /** The stop position of a recording; -1 while it is active. */
   async getStopPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StopPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** How far an active recording has got; -1 if it is not active. */
+  /** The position of an active recording; -1 if it is not active. */
   async getRecordingPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('RecordingPositionRequest', { recordingId }, options)).relevantId;
   }
 
-  /** How far a recording has got, whether it is active or not. */
+  /** The recorded position, whether the recording is active or not. */
   async getMaxRecordedPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MaxRecordedPositionRequest', { recordingId }, options)).relevantId;
   }
 
   /**
-   * How much of a recording would survive a power failure of the archive's machine.
+   * The position up to which a recording would survive a power failure of the archive's machine.
    *
    * @throws AeronError ARCHIVE if the archive can't tell: the reference's can't.
    */
@@ -167,8 +173,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * How far a recording had got at a point in time. Everything that was recorded after that lies behind this position, and before it
-   * possibly some older messages, mostly of less than a second.
+   * The position that a recording had at a point in time. Everything recorded later follows this position. Some older
+   * messages may follow it too, usually less than a second's worth.
    *
    * @throws as `getDurablePosition`.
    */
@@ -176,12 +182,12 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
   }
 
-  /** Cuts off the end of a stopped recording. @returns how many segment files the archive deletes. */
+  /** Truncates a stopped recording. @returns the number of segment files that the archive deletes. */
   async truncateRecording(recordingId: number, position: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('TruncateRecordingRequest', { recordingId, position }, options)).relevantId;
   }
 
-  /** Deletes a stopped recording. @returns how many segment files the archive deletes. */
+  /** Deletes a stopped recording. @returns the number of segment files that the archive deletes. */
   async purgeRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeRecordingRequest', { recordingId }, options)).relevantId;
   }
@@ -200,27 +206,40 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('RetentionRequest', fields, options)).descriptors;
   }
 
-  /** Takes segments off the start of a recording. Their files stay. @param newStartPosition start of a segment. */
+  /**
+   * Detaches segments from the start of a recording. Their files stay.
+   *
+   * @param newStartPosition the start of a segment.
+   */
   async detachSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
   }
 
-  /** Deletes the files of detached segments. @returns how many. */
+  /** Deletes the files of detached segments. @returns their number. */
   async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('DeleteDetachedSegmentsRequest', { recordingId }, options)).relevantId;
   }
 
-  /** Deletes segments at the start of a recording. @param newStartPosition start of a segment. @returns how many. */
+  /**
+   * Deletes segments at the start of a recording.
+   *
+   * @param newStartPosition start of a segment.
+   * @returns their number.
+   */
   async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, options)).relevantId;
   }
 
-  /** Adds detached segments to the recording again. @returns how many. */
+  /** Adds detached segments to the recording again. @returns their number. */
   async attachSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('AttachSegmentsRequest', { recordingId }, options)).relevantId;
   }
 
-  /** Moves all segments of a recording to the start or the end of another one that it continues. @returns how many. */
+  /**
+   * Moves all segments of a recording to the start or the end of another one that it continues.
+   *
+   * @returns their number.
+   */
   async migrateSegments(srcRecordingId: number, dstRecordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
   }
@@ -233,7 +252,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Makes this archive copy a recording from another archive.
    *
-   * @param srcControlChannel on which the source archive accepts clients.
+   * @param srcControlChannel the channel on which the source archive accepts clients.
    * @returns the replication id, for `stopReplication` and recording signals.
    */
   async replicate(
@@ -260,7 +279,9 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }
 
-  /** Makes a request that not all archives know. Those that don't ignore it, and answer the next one. */
+  /**
+   * Makes a request that not all archives know. An archive that does not know it ignores it, and answers the next one.
+   */
   async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,

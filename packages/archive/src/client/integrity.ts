@@ -17,7 +17,7 @@ export function* protectRecordings(session: ArchiveSession): Task<void> {
   yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
 }
 
-/** What the start of the archive, replays, verifications and the scrub have found; the newest recordings first. */
+/** Lists the damage that the archive's start, replays, verifications and scrub have found, newest recordings first. */
 export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
   return (yield* isSupported(session))
     ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors

@@ -37,7 +37,9 @@ interface Connecting<Session> {
   poll(): Session | undefined;
 }
 
-/** Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal. */
+/**
+ * Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal.
+ */
 export async function untilConnected<Session>(
   aeron: Aeron,
   config: PollingConfig,

@@ -14,10 +14,10 @@ const RETRY_INTERVAL_NS = 20_000_000;
 /** The application can make requests on a session directly. Their deadlines are found this late. */
 const LONGEST_PAUSE_NS = 1_000_000_000;
 
-/** A `nextPollNs` for something that has failed, and whose cause can end without a signal. */
+/** A `nextPollNs` for a retry whose obstacle can disappear without a wake-up. */
 export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
-/** What a client needs to run in the event loop. */
+/** The dependencies that a client needs to run in the event loop. */
 export interface PollingConfig {
   readonly platform: Platform;
   /** Invoked while something is awaited. */
@@ -26,13 +26,13 @@ export interface PollingConfig {
 
 export interface Polled {
   readonly aeron: Aeron;
-  /** @returns how much there was to do. */
+  /** @returns the work count. */
   poll(): number;
   /** Whether somebody waits for a result. Only then the process stays alive. */
   readonly isAwaited: boolean;
-  /** When `poll` has work that nobody signals. A time in the past is treated as `RETRY_SOON`. */
+  /** The time at which `poll` has work that no wake-up announces. A time in the past is treated as `RETRY_SOON`. */
   readonly nextPollNs: number;
-  /** Where it receives what it has not asked for. Undefined while it is not connected. */
+  /** The subscription for unsolicited messages. Undefined while the client is not connected. */
   readonly subscription: Subscription | undefined;
 }
 
@@ -81,7 +81,7 @@ export class Polling {
   #poll(): void {
     try {
       while (this.#pollOnce()) {
-        // the pace wants another poll before it sleeps
+        // the polling pace needs another poll before it sleeps
       }
     } catch (error) {
       this.wake(); // a listener of the application has thrown
@@ -103,7 +103,7 @@ export class Polling {
     if (this.#isStopped || pace.isScheduled) {
       return false;
     }
-    pace.interest = polled.aeron.poller.anything; // another one after the media driver was restarted
+    pace.interest = polled.aeron.poller.anything; // it is replaced when the media driver restarts
     if (workCount > 0) {
       pace.yieldTurn(this.#run);
       return false;
@@ -137,17 +137,19 @@ export class Polling {
   }
 }
 
-/** When to poll next if no signal comes. */
+/** The time of the next poll if no wake-up comes. */
 export function pollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_NS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
 }
 
-/** Nobody signals when these have work. */
+/** Whether agents must be invoked. No wake-up announces their work. */
 export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: PollingConfig): boolean {
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
 
-/** Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive. */
+/**
+ * Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive.
+ */
 export function invokeAgents(aeron: Aeron, { agentInvoker }: PollingConfig): void {
   agentInvoker?.invoke();
   aeron.conductorAgentInvoker?.invoke();

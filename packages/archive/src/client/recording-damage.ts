@@ -10,7 +10,7 @@ export interface RecordingDamage {
   readonly intactPosition: number;
   /** Nothing beyond it was ever confirmed. -1 if that is unknown. */
   readonly confirmedPosition: number;
-  /** What is wrong, for people. */
+  /** A description of the damage for the operator. */
   readonly reason: string;
 }
 

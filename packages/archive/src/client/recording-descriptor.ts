@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Descriptions of recordings and recording subscriptions, as a client gets them. The catalog's own RecordingDescriptor also has the state. */
+/**
+ * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog's own RecordingDescriptor
+ * also has the state.
+ */
 import type {
   RecordingDescriptorFields,
   RecordingDescriptorFlyweight,
@@ -11,7 +14,8 @@ import type {
 type RequestFields = 'controlSessionId' | 'correlationId';
 
 /**
- * A recording. Stop position and stop timestamp are -1 while it is active. Lengths are in bytes, timestamps in ms since 1970.
+ * A recording. Stop position and stop timestamp are -1 while it is active. Lengths are in bytes, timestamps in ms since
+ * 1970.
  *
  * @source aeron-archive/RecordingDescriptorConsumer
  */

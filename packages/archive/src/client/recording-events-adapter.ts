@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the events that an archive publishes about its recordings. An archive drops events that it can't send, so they are news, not
- * proof: ask for the position of a recording to be sure that something is stored.
+ * Reads the events that an archive publishes about its recordings. An archive drops events that it can't send, so they
+ * are only hints: ask for the position of a recording to be sure that something is stored.
  */
 import type { Subscription } from '@aeron/client';
 import type { RecordingProgressFields, RecordingStartedFields, RecordingStoppedFields } from '@aeron/codecs/archive';
 import { ControlStream } from './control/control-stream.ts';
 
-/** Receives the events that an archive publishes about all of its recordings. @source aeron-archive/RecordingEventsListener */
+/**
+ * Receives the events that an archive publishes about all of its recordings.
+ *
+ * @source aeron-archive/RecordingEventsListener
+ */
 export interface RecordingEventsListener {
   /** A recording has begun, or was extended. */
   onStart?(event: RecordingStartedFields): void;

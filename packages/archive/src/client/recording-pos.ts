@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the counter that shows how far an active recording has got. Only clients that use the archive's media driver can see it. It is
- * the quickest way to follow a recording, and always up to date.
+ * Finds the counter with the position of an active recording. Only clients that use the archive's media driver can see
+ * it. It is the quickest way to follow a recording, and always up to date.
  */
 
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
 import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
 
-/** Ids that look for a recording of any archive take this in place of an archive id. */
+/** Pass it as the archive id to find a recording of any archive. */
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
 
-/** Finds the position counter of an active recording, and reads what its key says. @source aeron-archive/RecordingPos */
+/**
+ * Finds the position counter of an active recording, and reads what its key says.
+ *
+ * @source aeron-archive/RecordingPos
+ */
 export const RecordingPos = Object.freeze({
   /** @returns the id of the counter, or NULL_COUNTER_ID if the recording is not active. */
   findCounterIdByRecording(counters: CountersReader, recordingId: number, archiveId: bigint = ANY_ARCHIVE): number {
@@ -28,7 +32,7 @@ export const RecordingPos = Object.freeze({
     return readKey(counters, counterId)?.recordingId ?? NULL_VALUE;
   },
 
-  /** @returns where the publisher is; undefined if the counter is not that of a recording. */
+  /** @returns the publisher's address; undefined if the counter is not that of a recording. */
   getSourceIdentity(counters: CountersReader, counterId: number): string | undefined {
     return readKey(counters, counterId)?.sourceIdentity;
   },

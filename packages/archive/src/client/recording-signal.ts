@@ -5,7 +5,7 @@ import { RecordingSignal, type RecordingSignalEventFlyweight } from '@aeron/code
 /** Name of a signal, such as `START`. */
 export type RecordingSignalName = keyof typeof RecordingSignal;
 
-/** What has happened to a recording or a replication that this client has asked for. */
+/** A change of a recording or a replication that this client has requested. */
 export interface RecordingSignalEvent {
   /** UNKNOWN for a signal that only newer versions know. */
   readonly signal: RecordingSignalName | 'UNKNOWN';

@@ -5,7 +5,7 @@ import type { RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { AeronError } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './control/archive-proxy.ts';
 
-/** What an archive keeps. Give at least one limit. */
+/** The limits of an archive's data. Give at least one. */
 export interface RetentionOptions {
   /** Segments that were last written longer ago are deleted. */
   readonly maxAgeMs?: number | undefined;
@@ -22,7 +22,7 @@ export interface RetentionOptions {
 /** The part of one recording that is beyond the limits. */
 export interface RetentionResult {
   readonly recordingId: number;
-  /** Where the part ends. Undefined: it is the whole recording. */
+  /** The position at which the part ends. Undefined if it is the whole recording. */
   readonly newStartPosition: number | undefined;
   /** Recorded bytes in the part. */
   readonly length: number;

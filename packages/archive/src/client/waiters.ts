@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Promises that settle when a condition of a polled object holds. The owner calls `check` after each poll, so they settle without delay. */
+/**
+ * Promises that settle when a condition of a polled object holds. The owner calls `check` after each poll, so they
+ * settle without delay.
+ */
 import { onAbort } from '@aeron/client/internal';
 import { type Clock, NS_PER_MS } from '@aeron/core/internal';
 
-/** What ends a wait early. */
+/** The limits that end a wait early. */
 export interface WaitLimits {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs: number;
@@ -12,7 +15,7 @@ export interface WaitLimits {
 /** Conditions that are awaited. */
 export class Waiters {
   readonly #clock: Clock;
-  /** With their deadlines. */
+  /** The conditions with their deadlines. */
   readonly #checks = new Map<() => void, number>();
 
   constructor(clock: Clock) {
@@ -32,7 +35,10 @@ export class Waiters {
     return nextNs;
   }
 
-  /** @returns what `probe` returns, as soon as that is not undefined. Rejects with what it throws, the reason of the signal, or `timeoutError`. */
+  /**
+   * @returns what `probe` returns, as soon as that is not undefined. Rejects with what it throws, the reason of the
+   * signal, or `timeoutError`.
+   */
   until<T>(probe: () => T | undefined, { signal, timeoutMs }: WaitLimits, timeoutError: () => Error): Promise<T> {
     const deadlineNs = this.#clock.nanoTime() + timeoutMs * NS_PER_MS;
     return new Promise((resolve, reject) => {

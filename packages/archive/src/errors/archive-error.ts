@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Why an archive refuses or fails a request. The server throws these errors, and its clients get them back. */
+/**
+ * The reasons why an archive refuses or fails a request. The server throws these errors, and its clients get them back.
+ */
 import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
-  /** As in the responses of the archive. */
+  /** The number in the responses of the archive. */
   readonly value: number;
-  /** When it is sent. */
+  /** The situation in which it is sent. */
   readonly doc: string;
-  /** What to do next. The client adds it to the message of the archive. */
+  /** Advice for the user. The client adds it to the message of the archive. */
   readonly advice?: string;
 }
 
-/** Reasons for which an archive refuses a request, with their numbers in the protocol. @source aeron-archive/ArchiveException */
+/**
+ * Reasons for which an archive refuses a request, with their numbers in the protocol.
+ *
+ * @source aeron-archive/ArchiveException
+ */
 export const ARCHIVE_ERROR_CODES = {
   GENERIC: { value: 0, doc: 'Everything that has no code of its own. The message says what.' },
   ACTIVE_LISTING: {
@@ -107,7 +113,7 @@ export function archiveErrorCode(value: number): ArchiveErrorCode {
   return NAMES.get(value) ?? 'GENERIC';
 }
 
-/** What an {@link ArchiveError} may carry besides its code and message. */
+/** The details of an {@link ArchiveError} besides its code and message. */
 export interface ArchiveErrorOptions extends AeronErrorOptions {
   /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId?: number | bigint;

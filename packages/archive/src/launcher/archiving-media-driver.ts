@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A media driver and an archive that are launched and closed together. The archive ends first: it is a client of the driver.
+ * A media driver and an archive that are launched and closed together. The archive ends first: it is a client of the
+ * driver.
  *
  * @source aeron-archive/ArchivingMediaDriver
  */
@@ -9,17 +10,17 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions, ArchiveWiring } from '../server/archive-options.ts';
 
 /**
- * The reference's default is false. Without it a publication over UDP is not connected as long as only the archive reads it, and nothing
- * gets recorded.
+ * The reference's default is false. Without it a publication over UDP is not connected as long as only the archive
+ * reads it, and nothing gets recorded.
  */
 const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** Settings and code for each of the two, and what concerns both. */
 export interface ArchivingMediaDriverOptions
   extends Pick<ArchiveWiring, 'errorHandler' | 'properties' | 'environment' | 'signal'> {
-  /** As for `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
+  /** The options of `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
   readonly driver?: MediaDriverOptions;
-  /** As for `Archive.launch`. */
+  /** The options of `Archive.launch`. */
   readonly archive?: Omit<ArchiveOptions, 'aeronDirectoryName' | 'driverAgentInvoker'>;
 }
 
@@ -28,8 +29,8 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   readonly driver: MediaDriver;
   readonly archive: Archive;
   /**
-   * Resolves when both have closed. If one of them closes, the other one is closed, too. Rejects if one of them has failed. A rejection needs
-   * no handler, because the error also goes to `errorHandler`.
+   * Resolves when both have closed. If one of them closes, the other one is closed, too. Rejects if one of them has
+   * failed. A rejection needs no handler, because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
 
@@ -51,8 +52,8 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches both for this application alone: the driver as `MediaDriver.launchEmbedded` does, and the archive without a UDP channel for
-   * clients, unless `archive.controlChannel` names one. The recordings stay when it closes.
+   * Launches both for this application alone: the driver as `MediaDriver.launchEmbedded` does, and the archive without
+   * a UDP channel for clients, unless `archive.controlChannel` names one. The recordings stay when it closes.
    *
    * @throws AeronError as `launch`.
    */
@@ -80,12 +81,12 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     }
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** The facts that tell one from another. */
+  /** A short description for logs. */
   toString(): string {
     return `ArchivingMediaDriver{${this.driver} ${this.archive}}`;
   }

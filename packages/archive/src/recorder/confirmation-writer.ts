@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Notes in the seal file how far a recording is on the disk. Nobody is told before this note is on the disk too.
- * Otherwise a start could not tell a confirmed end that the disk has lost from one that was never written.
+ * Writes the durable position of a recording to its seal file. No client learns the position before that is on the disk
+ * too. Otherwise a start could not tell confirmed data that the disk has lost from data that was never written.
  */
 import { AtomicBuffer, type FileSync, type Files, type OpenFile } from '@aeron/core/internal';
 import { type Confirmation, putConfirmation } from '../storage/seal-file.ts';
@@ -18,7 +18,7 @@ export class ConfirmationWriter {
   readonly #files: Files;
   readonly #path: string;
   readonly #origin: Omit<Confirmation, 'position'>;
-  /** What the seal file begins with. */
+  /** The first bytes of the seal file. */
   readonly #head = AtomicBuffer.allocate(SLOTS_END);
   readonly #frames = new Uint8Array(MAX_COPY_LENGTH);
   /** Undefined until the first confirmation has formatted the slots. */
@@ -41,7 +41,8 @@ export class ConfirmationWriter {
   }
 
   /**
-   * Confirms frames whose sync still runs, together with a copy of them. All before `from` must be synced and confirmed.
+   * Confirms frames whose sync still runs, together with a copy of them. All before `from` must be synced and
+   * confirmed.
    *
    * @param offset of `from` in the segment.
    * @returns undefined if they can't be copied.
@@ -58,7 +59,7 @@ export class ConfirmationWriter {
     return this.#write(putCopy(this.#head, { slot, epoch, from, to }, this.#frames), (file) => file.startSync());
   }
 
-  /** @returns how much of the head is to be written. */
+  /** @returns the length of the head that must be written. */
   #prepare(position: number): number {
     const { epoch, boot } = this.#origin;
     putConfirmation(this.#head.bytes, { position, epoch, boot });

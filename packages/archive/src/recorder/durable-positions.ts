@@ -7,7 +7,7 @@ import { RecordingSync, type SyncServices } from './recording-sync.ts';
 /** Receives the results of the syncs. */
 export interface DurabilityListener {
   onDurable(reply: RecordingDurableReply): void;
-  /** Data behind the durable position may be lost. Another sync could succeed all the same, so none is tried. */
+  /** Data after the durable position may be lost. Another sync could succeed nevertheless, so none is tried. */
   onSyncFailed(recordingId: number, error: Error): void;
 }
 
@@ -25,7 +25,7 @@ export class DurablePositions {
     return this.#syncs.size === 0;
   }
 
-  /** The earliest of all recordings. */
+  /** The earliest deadline of all recordings. */
   get nextDeadlineNs(): number {
     let nextNs = Number.POSITIVE_INFINITY;
     for (const sync of this.#syncs.values()) {
@@ -34,7 +34,11 @@ export class DurablePositions {
     return nextNs;
   }
 
-  /** The sync of a recording, which is created if there is none. @param position how far it was written, at least. */
+  /**
+   * Returns the sync of a recording, and creates it if needed.
+   *
+   * @param position a lower bound of the written position.
+   */
   track(recording: SyncedRecording, position: number): RecordingSync {
     const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#services, recording);
     this.#syncs.set(recording.recordingId, sync);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed counter, but not
- * within the first second. A check shortly before each write is therefore enough to never overwrite another counter.
+ * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed
+ * counter, but not within the first second. A check shortly before each write is therefore enough to never overwrite
+ * another counter.
  */
 import {
   AtomicCounter,
@@ -11,7 +12,10 @@ import {
   storeInt32Release,
 } from '@aeron/core/internal';
 
-/** The registration id shares its cache line with the value. Reading it before each store is slow while others poll the value. */
+/**
+ * The registration id shares its cache line with the value. Reading it before each store is slow while others poll the
+ * value.
+ */
 const ID_CHECK_INTERVAL_NS = 100_000;
 
 /** Identifies a counter for another agent. The id alone is not enough, because ids are reused. */
@@ -50,7 +54,10 @@ export class GuardedCounter {
     );
   }
 
-  /** The value with acquire order. After the counter was freed: its last value, or undefined once the id belongs to another counter. */
+  /**
+   * The value with acquire order. After the counter was freed: its last value, or undefined once the id belongs to
+   * another counter.
+   */
   get(): number | undefined {
     const value = this.#counter.get();
     // Checked after the read: when an id is reused, its registration id changes before its value.
@@ -59,7 +66,11 @@ export class GuardedCounter {
       : undefined;
   }
 
-  /** Stores with release order. There must be no other writer. @returns false, without storing, if the counter is gone. */
+  /**
+   * Stores with release order. There must be no other writer.
+   *
+   * @returns false, without storing, if the counter is gone.
+   */
   set(value: number, nowNs: number): boolean {
     const isDue = nowNs >= this.#nextIdCheckNs;
     const isOurs = isDue
@@ -72,7 +83,7 @@ export class GuardedCounter {
     return isOurs;
   }
 
-  /** Mostly the low word is enough. `AtomicCounter.set` would wait for the cache line, which readers hold. */
+  /** Usually only the low word changes. `AtomicCounter.set` would wait for the cache line, which readers hold. */
   #store(value: number): void {
     const highWord = Math.floor(value / 2 ** 32);
     if (highWord === this.#highWord) {

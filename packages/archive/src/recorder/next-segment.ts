@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Prepares the next segment file while the current one fills up, and reserves its disk space step by step. A disk that is almost full is
- * therefore noticed half a segment before data would be lost. Until the file is used, its name does not match that of a segment, so that no
- * archive reads it.
+ * Prepares the next segment file while the current one fills up, and reserves its disk space step by step. A disk that
+ * is almost full is therefore noticed half a segment before data would be lost. Until the file is used, its name does
+ * not match that of a segment, so that no archive reads it.
  */
 import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
 import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../storage/segment-files.ts';
@@ -10,7 +10,10 @@ import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../storage/segment-file
 const STEP_LENGTH = 1024 * 1024;
 /** A recording that joins a long segment near its end must not wait for the whole next one. */
 const STEPS_PER_CALL = 8;
-/** A disk reserves a step in microseconds. A file system in memory takes as long as for writing it, and longer with each step (ADR 43). */
+/**
+ * A disk reserves a step in microseconds. A file system in memory takes as long as for writing it, and longer with each
+ * step (ADR 43).
+ */
 const STEP_MAX_NS = 150_000;
 /** One slow step may only mean that the thread was interrupted. */
 const MAX_SLOW_STEPS_IN_A_ROW = 3;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Commands of the archive's conductor to the recorder, and the recorder's replies. They are plain data, because the recorder may run in
- * another thread. The recorder maps the log of the image itself. The conductor keeps the Image open until it gets `recordingStopped`.
+ * Commands of the archive's conductor to the recorder, and the recorder's replies. They are plain data, because the
+ * recorder may run in another thread. The recorder maps the log of the image itself. The conductor keeps the Image open
+ * until it gets `recordingStopped`.
  */
 
 import type { ArchiveErrorCode } from '../errors/archive-error.ts';
@@ -9,16 +10,19 @@ import type { Confirmation } from '../storage/seal-file.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import type { CounterReference } from './guarded-counter.ts';
 
-/** What the conductor knows about the durability of a recording. */
+/** The conductor's knowledge about the durability of a recording. */
 export interface SyncedRecording extends RecordingGeometry {
   /** Everything before it is on the disk already. */
   readonly durablePosition: number;
-  /** Counts the truncations. The result of a sync from before one says nothing about the data that is there now. */
+  /** Counts the truncations. A sync that began before a truncation says nothing about the current data. */
   readonly revision: number;
 }
 
 export interface SyncPolicy {
-  /** As `fileSyncLevel`. Above 0, the catalog entry and all data before the join position must be durable. */
+  /**
+   * The same values as `fileSyncLevel`. Above 0, the catalog entry and all data before the join position must be
+   * durable.
+   */
   readonly syncLevel: number;
   /** Given for a protected recording. */
   readonly seal?: Omit<Confirmation, 'position'> | undefined;
@@ -29,15 +33,17 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly type: 'startRecording';
   /** Path of the image's log. */
   readonly logFile: string;
-  /** Where the image was joined. It must be the stop position if the recording is extended. */
+  /** The join position of the image. It must equal the stop position if the recording is extended. */
   readonly joinPosition: number;
   /** The subscriber position of the image. The recorder moves it in place of the Image. */
   readonly subscriberPosition: CounterReference;
-  /** The counter `rec-pos`: how far the recording was written, and above level 0 synced. It starts at the join position. */
+  /** The counter `rec-pos`: the written position, or above level 0 the synced one. It starts at the join position. */
   readonly recordingPosition: CounterReference;
 }
 
-/** Stops at the position that has been written. The recorder replies `recordingStopped`. No-op for an unknown recording. */
+/**
+ * Stops at the position that has been written. The recorder replies `recordingStopped`. No-op for an unknown recording.
+ */
 export interface StopRecordingCommand {
   readonly type: 'stopRecording';
   readonly recordingId: number;
@@ -46,21 +52,21 @@ export interface StopRecordingCommand {
 /** Forces all that was written of a recording to disk now. The recorder replies `recordingDurable`. */
 export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
-  /** How far it was written, at least. */
+  /** A lower bound of the written position. */
   readonly position: number;
 }
 
 export type RecorderCommand = StartRecordingCommand | StopRecordingCommand | SyncRecordingCommand;
 
-/** Why a recording or replay ended early. The client that requested it gets this error. */
+/** The reason why a recording or replay ended early. The client that requested it gets this error. */
 export interface ArchiveFailure {
   readonly code: ArchiveErrorCode;
   readonly message: string;
 }
 
 /**
- * The recorder has finished with the recording, its log and its counters: after `stopRecording`, at the end of the stream, or
- * because of an error.
+ * The recorder has finished with the recording, its log and its counters: after `stopRecording`, at the end of the
+ * stream, or because of an error.
  */
 export interface RecordingStoppedReply {
   readonly type: 'recordingStopped';
@@ -71,8 +77,8 @@ export interface RecordingStoppedReply {
 }
 
 /**
- * Everything before the position survives a power failure. The conductor updates the catalog first, then the clients. This reply may also
- * follow `recordingStopped`. With a `fileSyncLevel` above 0, `rec-pos` tells the same sooner.
+ * Everything before the position survives a power failure. The conductor updates the catalog first, then the clients.
+ * This reply may also follow `recordingStopped`. With a `fileSyncLevel` above 0, `rec-pos` tells the same sooner.
  */
 export interface RecordingDurableReply {
   readonly type: 'recordingDurable';
@@ -81,7 +87,7 @@ export interface RecordingDurableReply {
   readonly revision: number;
 }
 
-/** Data behind the last durable position may be lost, although it can still be read. */
+/** Data after the last durable position may be lost, although it can still be read. */
 export interface SyncFailedReply {
   readonly type: 'syncFailed';
   readonly recordingId: number;

@@ -29,16 +29,22 @@ import type { SyncServices } from './recording-sync.ts';
 import { SpaceWatch } from './space-watch.ts';
 
 const COMMANDS_PER_CYCLE = 10;
-/** How often to check the disk space and the segment files. Short, since a fast recording can fill a gigabyte in a second. */
+/**
+ * The interval for checking disk space and segment files. It is short, since a fast recording can write a gigabyte in a
+ * second.
+ */
 const WATCH_INTERVAL_NS = 100_000_000;
-/** The same while nothing is written. */
+/** The interval while nothing is written. */
 const QUIET_WATCH_INTERVAL_NS = 500_000_000;
-/** How long a duty cycle goes on while frames keep coming. The rest of a cycle takes half as long as a short write, and would delay each. */
+/**
+ * The length of a duty cycle while frames keep coming. The rest of a cycle takes half as long as a short write, and
+ * would delay each write.
+ */
 const BUSY_CYCLE_NS = 500_000;
 /** The cycle ends after this many polls in a row without a frame: about two microseconds. */
 const EMPTY_POLLS_MAX = 100;
 
-/** What the thread of the recorder provides. */
+/** The dependencies that the recorder's thread provides. */
 export interface RecorderServices extends Omit<RecordingServices, 'store' | 'checksum' | 'copyBuffer'> {
   readonly config: RecordingServices['config'] &
     SyncServices['config'] &
@@ -47,7 +53,7 @@ export interface RecorderServices extends Omit<RecordingServices, 'store' | 'che
   readonly hasThreadToItself?: () => boolean;
 }
 
-/** How the recorder is connected to the conductor. */
+/** The queues between the recorder and the conductor. */
 export interface RecorderQueues {
   readonly commands: AgentInbox<RecorderCommand>;
   readonly replies: AgentOutbox<RecorderReply>;
@@ -214,7 +220,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Removes what a failed write or sync has left behind the end. */
+  /** Removes what a failed write or sync has left after the end. */
   #discardTail({ sync, position }: RecordingSession): void {
     try {
       if (sync.writtenPosition > position) {
@@ -239,7 +245,9 @@ export class Recorder implements Agent {
     this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
-  /** After a failed sync the operating system may drop the unwritten data. The recording ends, so that it has no gap. */
+  /**
+   * After a failed sync the operating system may drop the unwritten data. The recording ends, so that it has no gap.
+   */
   #onSyncFailed(recordingId: number, error: Error): void {
     this.#queues.replies.send({ type: 'syncFailed', recordingId });
     const session = this.#find(recordingId);
@@ -264,7 +272,10 @@ export class Recorder implements Agent {
     }
   }
 
-  /** The disk may have filled up since the last look. The next look waits, or it could take the warning back before it is sent. */
+  /**
+   * The disk may have filled up since the last check. The next check is delayed, or it could withdraw the warning
+   * before it is sent.
+   */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
       this.#watchSpace(true);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The recorder's half of an active recording: writes one image into segment files. It maps the log by itself, since the Image belongs to
- * another thread. It publishes its position only after a block is written, so that the publisher can't overwrite data that is being read.
- * The conductor's half is server/recording/active-recording.ts.
+ * The recorder's half of an active recording: writes one image into segment files. It maps the log by itself, since the
+ * Image belongs to another thread. It publishes its position only after a block is written, so that the publisher can't
+ * overwrite data that is being read. The conductor's half is server/recording/active-recording.ts.
  *
  * @source aeron-archive/RecordingSession
  */
@@ -27,10 +27,10 @@ import { type SegmentServices, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
-/** A recording that waits for its syncs holds back the publisher when it is this far ahead of them, bytes. */
+/** A recording that waits for its syncs holds back the publisher when it is this many bytes ahead of them. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
-/** What all recordings share. */
+/** The dependencies that all recordings share. */
 export interface RecordingServices extends SegmentServices, TopicServices {
   readonly mapper: FileMapper;
   readonly fileIo?: FileIoCounters;
@@ -41,9 +41,9 @@ export class RecordingSession {
   readonly sync: RecordingSync;
   /** Whether data counts as recorded only once it is durable. */
   readonly awaitsSync: boolean;
-  /** Why it ends early. */
+  /** The reason why it ends early. */
   failure: ArchiveFailure | undefined;
-  /** When the last block was written. */
+  /** The time at which the last block was written. */
   writtenNs = Number.NEGATIVE_INFINITY;
   readonly #services: RecordingServices;
   readonly #log: LogBuffers;

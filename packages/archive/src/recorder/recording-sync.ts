@@ -18,7 +18,7 @@ import type { SegmentStore } from '../storage/segment-store.ts';
 import { ConfirmationWriter } from './confirmation-writer.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
-/** How often at most the catalog is told while commits follow each other. */
+/** The shortest interval between two updates of the catalog while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
 
 export interface SyncServices {
@@ -31,7 +31,7 @@ export class RecordingSync {
   writtenPosition: number;
   /** Everything before it is on the disk. */
   durablePosition: number;
-  /** The durable position that the conductor is to know. */
+  /** The durable position to report to the conductor. */
   checkpointPosition: number;
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
@@ -71,7 +71,7 @@ export class RecordingSync {
     );
   }
 
-  /** When `doWork` has work that nothing else announces. */
+  /** The time at which `doWork` has work that no wake-up announces. */
   get nextDeadlineNs(): number {
     const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#target);
     return Math.min(
@@ -80,7 +80,7 @@ export class RecordingSync {
     );
   }
 
-  /** Takes over what the conductor knows. After a truncation, a running sync counts only if it fails. */
+  /** Adopts the conductor's state. After a truncation, a running sync counts only if it fails. */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
@@ -117,7 +117,7 @@ export class RecordingSync {
   }
 
   /**
-   * @returns how much was done.
+   * @returns the work count.
    * @throws Error of the file system: what was written since the durable position may be lost.
    */
   doWork(nowNs: number): number {
@@ -142,7 +142,10 @@ export class RecordingSync {
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
-  /** After a failure the recording is cut at its durable position. A later confirmation would make that look like damage. */
+  /**
+   * After a failure the recording is cut at its durable position. A later confirmation would make that look like
+   * damage.
+   */
   retractConfirmation(): void {
     try {
       if (this.#confirmationEnd > this.durablePosition) {
@@ -226,7 +229,7 @@ export class RecordingSync {
     }
   }
 
-  /** @returns how much was done. */
+  /** @returns the work count. */
   #confirm(): number {
     const before = this.durablePosition;
     if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the frames of one recording into its segment files: each block by one system call, straight from the term. Of padding
- * only the header is written; the rest stays a hole in the file.
+ * Writes the frames of one recording into its segment files: each block by one system call, straight from the term. Of
+ * padding only the header is written; the rest stays a hole in the file.
  *
  * @source aeron-archive/RecordingWriter
  */
@@ -16,7 +16,7 @@ import { copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { clearTail, hasDataBehind } from '../storage/segment-tail.ts';
 import { NextSegment } from './next-segment.ts';
 
-/** What all writers share. */
+/** The dependencies that all writers share. */
 export interface SegmentServices {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
@@ -40,8 +40,8 @@ export class SegmentWriter {
    * Opens the segment that holds `position`.
    *
    * @param epoch to seal the frames with, if any.
-   * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend is missing;
-   * or what the file system reports.
+   * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
+   * is missing; or what the file system reports.
    */
   constructor(services: SegmentServices, recording: RecordingGeometry, position: number, epoch?: number) {
     this.#epoch = epoch;
@@ -52,7 +52,7 @@ export class SegmentWriter {
     this.#file = this.#openFirst();
   }
 
-  /** Stream position behind the last frame that was written. */
+  /** The end position of the last frame that was written. */
   get position(): number {
     return this.#position;
   }
@@ -95,8 +95,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Writes the current segment again after its file was deleted. The content can be read as long as the old file is open. The copy is synced,
-   * because a part of it may already count as durable.
+   * Writes the current segment again after its file was deleted. The content can be read as long as the old file is
+   * open. The copy is synced, because a part of it may already count as durable.
    */
   restoreSegment(): void {
     this.#services.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name

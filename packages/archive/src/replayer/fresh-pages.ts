@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Avoids page faults in the log of a new replay. That log is a sparse file, so the first write to each mapped page causes a fault.
- * Writing zeros to the file first creates the pages without faults. Linux then maps sixteen pages at a time.
+ * Avoids page faults in the log of a new replay. That log is a sparse file, so the first write to each mapped page
+ * causes a fault. Writing zeros to the file first creates the pages without faults. Linux then maps sixteen pages at a
+ * time.
  */
 import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import type { AtomicBuffer, Files, OpenFile } from '@aeron/core/internal';
 
-/** What one page fault maps. Shorter ranges are not worth a system call. */
+/** The length that one page fault maps. Shorter ranges are not worth a system call. */
 const FAULT_LENGTH = 64 * 1024;
 const ZEROS = new Uint8Array(2 * FAULT_LENGTH);
 
@@ -22,7 +23,8 @@ export class FreshPages {
     this.#termsLength = PARTITION_COUNT * termLength;
     this.#endPosition = position + this.#termsLength;
     try {
-      this.#file = files.open(logFile, 'read-write'); // now, because a restarted driver may give this name to another log
+      // Now, because a restarted driver may give this name to another log.
+      this.#file = files.open(logFile, 'read-write');
     } catch {
       this.#file = undefined;
     }

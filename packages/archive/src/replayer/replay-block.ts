@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Turns recorded frames into frames of the replaying publication, in place: replaces their session id and stream id, and nothing else.
+ * Turns recorded frames into frames of the replaying publication, in place: replaces their session id and stream id,
+ * and nothing else.
  *
  * @hot
  */
@@ -21,8 +22,8 @@ import type { ReplayPublication } from './replay-publication.ts';
  * @param publication whose current term holds the frames.
  * @param offset of the first frame in the term.
  * @param firstFrameLength length of that frame. The term does not hold it yet, so that subscribers don't see the frame.
- * @param end offset in the term behind the last byte that was read from the recording.
- * @returns offset behind the rewritten frames; `offset` if the first one is not complete.
+ * @param end offset in the term after the last byte that was read from the recording.
+ * @returns the end offset of the rewritten frames; `offset` if the first one is not complete.
  */
 export function rewriteFrames(
   publication: ReplayPublication,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes recorded frames into the log of a publication, block by block. The ExclusivePublication belongs to the conductor, which may run in
- * another thread and never writes to the log itself.
+ * Writes recorded frames into the log of a publication, block by block. The ExclusivePublication belongs to the
+ * conductor, which may run in another thread and never writes to the log itself.
  */
 import {
   appendPaddingExclusive,
@@ -76,7 +76,7 @@ export class ReplayPublication {
     return this.#log.termBuffer;
   }
 
-  /** Goes on to the next term if this one is full. */
+  /** Rotates to the next term if this one is full. */
   prepareBlock(): void {
     prepareBlockExclusive(this.#log);
   }
@@ -91,7 +91,7 @@ export class ReplayPublication {
     this.#dataTopic.signal();
   }
 
-  /** Appends padding of `length` bytes, its header included. Longer padding than a message may be is split. */
+  /** Appends padding of `length` bytes, including its header. Padding beyond the maximum message length is split. */
   appendPadding(length: number): void {
     for (let remaining = length; remaining > 0; ) {
       const frameLength = Math.min(remaining, this.#log.maxFramedLength);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the replays of one replayer share. */
+/** The dependencies that the replays of one replayer share. */
 import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile, WatchSet } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 
-/** What all replays share. */
+/** The dependencies that all replays share. */
 export interface ReplayServices {
   readonly files: Files;
   readonly mapper: FileMapper;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replayer's half of an active replay: finds the first frame, waits for a subscriber, then copies block after block from the segment
- * files into the publication. The conductor's half is server/replay/active-replay.ts.
+ * The replayer's half of an active replay: finds the first frame, waits for a subscriber, then copies block after block
+ * from the segment files into the publication. The conductor's half is server/replay/active-replay.ts.
  *
  * ```
  * startPosition          position        readLimit           replayLimit
@@ -58,7 +58,7 @@ export class ReplaySession {
   /** The replay ends here. */
   #replayLimit: number;
   #position: number;
-  /** When the replay fails unless subscribers make room before; undefined while there is room. */
+  /** The time at which the replay fails unless subscribers make room; undefined while there is room. */
   #stallDeadlineNs: number | undefined;
   #state: ReplayState = 'OPENING';
   #failure: ArchiveFailure | undefined;
@@ -103,7 +103,7 @@ export class ReplaySession {
     return this.#position >= this.#replayLimit;
   }
 
-  /** Why it ended early, if a client must be told. */
+  /** The reason why it ended early, if a client must be told. */
   get failure(): ArchiveFailure | undefined {
     return this.#failure;
   }
@@ -111,7 +111,7 @@ export class ReplaySession {
   /**
    * One step: at most one read from the file.
    *
-   * @returns how much was done; 0 if it waits.
+   * @returns the work count; 0 if it waits.
    * @throws Error of the file system.
    */
   doWork(): number {
@@ -228,7 +228,8 @@ export class ReplaySession {
   }
 
   /**
-   * Reads straight into the term. The length of the first frame comes last, so nobody sees the others before they are complete.
+   * Reads straight into the term. The length of the first frame comes last, so nobody sees the others before they are
+   * complete.
    *
    * @param frameLength of the first frame, whose header was read.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Commands of the archive's conductor to the replayer, and the replayer's replies. They are plain data, because the replayer may run in
- * another thread. The replayer maps the log of the publication itself and is its only writer. The conductor keeps the ExclusivePublication
- * open until it gets `replayEnded`, and never offers to it.
+ * Commands of the archive's conductor to the replayer, and the replayer's replies. They are plain data, because the
+ * replayer may run in another thread. The replayer maps the log of the publication itself and is its only writer. The
+ * conductor keeps the ExclusivePublication open until it gets `replayEnded`, and never offers to it.
  */
 
 import type { EpochSpan } from '../checksum/epoch-spans.ts';
@@ -17,12 +17,13 @@ export interface StartReplayCommand {
   /** First position to send. */
   readonly replayPosition: number;
   /**
-   * Where the replay ends. A frame that begins before it is sent whole. 2^63 to follow a live recording until it stops.
+   * The position at which the replay ends. A frame that begins before it is sent whole. 2^63 to follow a live recording
+   * until it stops.
    */
   readonly replayLimit: number;
   /**
-   * How far the recording may be read: its stop position, or a counter. That is `rec-pos` of a live recording, or the counter of a
-   * bounded replay. When the counter is closed, its last value becomes the end of the replay.
+   * The limit for reading the recording: its stop position, or a counter. That is `rec-pos` of a live recording, or the
+   * counter of a bounded replay. When the counter is closed, its last value becomes the end of the replay.
    */
   readonly readLimit: number | CounterReference;
   /** Path of the publication's log. */
@@ -31,13 +32,13 @@ export interface StartReplayCommand {
   readonly publicationLimitId: number;
   /** Most bytes to read at once. */
   readonly fileIoMaxLength: number;
-  /** From the descriptor of the recording. */
+  /** The start position from the recording's descriptor. */
   readonly startPosition: number;
   /** Stream id in the recorded frames. */
   readonly streamId: number;
-  /** Bytes. */
+  /** The length in bytes. */
   readonly segmentFileLength: number;
-  /** Bytes. */
+  /** The length in bytes. */
   readonly termBufferLength: number;
   readonly initialTermId: number;
   /** Given if each frame is to be verified. */
@@ -58,8 +59,8 @@ export interface StopReplayCommand {
 }
 
 /**
- * A live recording has stopped. Replays whose `readLimit` is its `rec-pos` end there. The conductor sends it before it closes the
- * counter, whose value may be gone when the replayer next looks.
+ * A live recording has stopped. Replays whose `readLimit` is its `rec-pos` end there. The conductor sends it before it
+ * closes the counter, whose value may be gone when the replayer next looks.
  */
 export interface RecordingEndedCommand {
   readonly type: 'recordingEnded';
@@ -75,13 +76,18 @@ export interface ReplayStartedReply {
   readonly replaySessionId: bigint;
 }
 
-/** The replayer has finished with the replay and its log. Always the last reply about a replay; also without `replayStarted`. */
+/**
+ * The replayer has finished with the replay and its log. Always the last reply about a replay; also without
+ * `replayStarted`.
+ */
 export interface ReplayEndedReply {
   readonly type: 'replayEnded';
   readonly replaySessionId: bigint;
   /** Everything before it was sent. */
   readonly position: number;
-  /** True if all was sent: close the publication in order. False after a stop, a lost connection or an error: revoke it. */
+  /**
+   * True if all was sent: close the publication normally. False after a stop, a lost connection or an error: revoke it.
+   */
   readonly isComplete: boolean;
   readonly error?: ArchiveFailure;
 }

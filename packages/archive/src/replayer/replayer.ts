@@ -22,12 +22,12 @@ import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './repla
 
 const COMMANDS_PER_CYCLE = 10;
 
-/** What the thread of the replayer provides. */
+/** The dependencies that the replayer's thread provides. */
 export interface ReplayerServices extends Omit<ReplayServices, 'header' | 'checksum'> {
   readonly config: ReplayServices['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
 }
 
-/** How the replayer is connected to the conductor. */
+/** The queues between the replayer and the conductor. */
 export interface ReplayerQueues {
   readonly commands: AgentInbox<ReplayerCommand>;
   readonly replies: AgentOutbox<ReplayerReply>;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The mark file of an archive: keeps other archives out of the directory, tells tools how to reach this one, and holds its error log.
+ * The mark file of an archive: keeps other archives out of the directory, tells tools how to reach this one, and holds
+ * its error log.
  *
  * @source aeron-archive/ArchiveMarkFile
  */
@@ -28,7 +29,7 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
 const PAGE_LENGTH = 4096;
-/** Behind all fields of the reference. */
+/** The mark follows all fields of the reference. */
 const LOCK_MARK_OFFSET = 120;
 
 /** Releases before 1.48 of the reference have no message header. */
@@ -51,7 +52,7 @@ export function markFileOptions(config: ArchiveConfig, notices: Notices, isOwnVe
   };
 }
 
-/** Writes what tools and clients want to know. */
+/** Writes the fields that tools and clients read. */
 export function writeMarkFileHeader({ buffer }: MarkFile, config: ArchiveConfig, archiveId: bigint): void {
   const header = new MarkFileHeaderFlyweight().wrap(buffer, 0);
   header.controlStreamId = config.controlStreamId;

@@ -10,16 +10,25 @@ import { archiveThreadModule } from './threads/thread-modules.ts';
 
 /** The options that are code, not data. */
 export interface ArchiveWiring extends ServerWiring {
-  /** Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log. */
+  /**
+   * Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log.
+   */
   readonly errorHandler?: ErrorHandler;
   /**
-   * Runs the archive in the calling thread instead of a new one. A `guest` never blocks the event loop; an `owner` blocks it for some
-   * milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still have their own threads.
+   * Runs the archive in the calling thread instead of a new one. A `guest` never blocks the event loop; an `owner`
+   * blocks it for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and replayer still have their
+   * own threads.
    */
   readonly callingThread?: ThreadUse;
-  /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. Needs `callingThread` or INVOKER mode. */
+  /**
+   * Decides which clients may connect. Replaces the setting `authenticatorSupplier`. Needs `callingThread` or INVOKER
+   * mode.
+   */
   readonly authenticator?: Authenticator;
-  /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. Needs `callingThread` or INVOKER mode. */
+  /**
+   * Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. Needs `callingThread` or INVOKER
+   * mode.
+   */
   readonly authorisationService?: AuthorisationService;
   /** The invoker of a media driver in the same thread that is also in INVOKER mode. Needs INVOKER mode. */
   readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];

@@ -22,8 +22,8 @@ export class Archive implements AsyncDisposable {
   /** Identifies the archive to its clients and in its counters. */
   readonly archiveId: bigint;
   /**
-   * Resolves when the archive has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler, because the error also
-   * goes to `errorHandler`.
+   * Resolves when the archive has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler,
+   * because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningArchive;
@@ -43,9 +43,9 @@ export class Archive implements AsyncDisposable {
   /**
    * Launches an archive beside a media driver. It serves clients when the promise resolves.
    *
-   * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_MARK_FILE if another archive uses the directory;
-   * DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver refuses the control channels; ARCHIVE if the directory has an
-   * incompatible version; errors of the file system.
+   * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_MARK_FILE if another archive uses the
+   * directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver refuses the control channels; ARCHIVE
+   * if the directory has an incompatible version; errors of the file system.
    */
   static async launch(options: ArchiveOptions = {}): Promise<Archive> {
     const { config, platform, hooks, wiring } = planArchive(options);
@@ -97,7 +97,10 @@ export class Archive implements AsyncDisposable {
     return this;
   }
 
-  /** Lets the process exit while the archive is open. Close the archive before that; otherwise the next start has to repair its recordings. */
+  /**
+   * Lets the process exit while the archive is open. Close the archive before that; otherwise the next start has to
+   * repair its recordings.
+   */
   unref(): this {
     this.#running.server.holdProcess(false);
     return this;
@@ -108,12 +111,12 @@ export class Archive implements AsyncDisposable {
     return this.#running.server.close();
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** The facts that tell one archive from another. */
+  /** A short description for logs. */
   toString(): string {
     const { archiveDirectoryName, threadingMode } = this.config;
     return `Archive{archiveId=${this.archiveId} directory=${archiveDirectoryName} threadingMode=${threadingMode} isClosed=${this.#isClosed}}`;

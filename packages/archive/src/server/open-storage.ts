@@ -14,7 +14,7 @@ import { finishChange } from './segments/finish-changes.ts';
 import { PendingChanges } from './segments/pending-changes.ts';
 import type { ArchiveHooks } from './threads/archive-setup.ts';
 
-/** Begins the names of the mark file and of the link to it. */
+/** The common prefix of the names of the mark file and of its link. */
 const MARK_FILES_PREFIX = 'archive-mark.';
 
 export interface ArchiveStorage {

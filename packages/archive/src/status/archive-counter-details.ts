@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it, since several
- * archives may use one media driver.
+ * Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it,
+ * since several archives may use one media driver.
  *
  * @source aeron-archive/ArchiveCounters, aeron-archive/RecordingPos, aeron-archive/ControlSessionCounter
  */
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, RECORDING_KEY } from '@aeron/codecs/internal';
 import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
 
-/** What a media driver is asked for: `aeron.asyncAddCounter(typeId, { label, key })`. */
+/** The arguments of `aeron.asyncAddCounter(typeId, { label, key })`. */
 export interface ArchiveCounterDetails {
   readonly typeId: number;
   readonly label: string;
@@ -18,7 +18,7 @@ export interface ArchiveCounterDetails {
 const INT64_LENGTH = 8;
 const MAX_SOURCE_IDENTITY_LENGTH = MAX_COUNTER_KEY_LENGTH - RECORDING_KEY.sourceIdentity - INT64_LENGTH;
 
-/** @param label in place of that of the table, which it then contains. */
+/** @param label replaces the label of the table, and contains it. */
 export function archiveCounter(
   name: ArchiveCounterName,
   archiveId: bigint,
@@ -38,7 +38,7 @@ export interface RecordingCounterFacts {
   readonly sourceIdentity: string;
 }
 
-/** The counter that shows how far a recording has been written. */
+/** The counter with the recorded position. */
 export function recordingCounter(facts: RecordingCounterFacts, archiveId: bigint): ArchiveCounterDetails {
   const { recordingId, sessionId, streamId, strippedChannel } = facts;
   const sourceIdentity = facts.sourceIdentity.slice(0, MAX_SOURCE_IDENTITY_LENGTH);
@@ -54,7 +54,7 @@ export function recordingCounter(facts: RecordingCounterFacts, archiveId: bigint
   return { typeId, label: labelOf(text, archiveId), key: key.bytes };
 }
 
-/** The counter that shows a connected client. @param clientInfo who it is, and where from. */
+/** The counter that shows a connected client. @param clientInfo the client's name and address. */
 export function controlSessionCounter(
   controlSessionId: number,
   clientInfo: string,
@@ -67,7 +67,7 @@ export function controlSessionCounter(
   return { typeId, label: labelOf(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
 }
 
-/** Cuts the text, never the id behind it. */
+/** Shortens the text, but never the id that follows it. */
 function labelOf(text: string, archiveId: bigint): string {
   const suffix = ` - archiveId=${archiveId}`;
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;

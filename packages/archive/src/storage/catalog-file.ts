@@ -12,13 +12,13 @@ import {
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import { CATALOG_FILE_NAME } from './catalog-layout.ts';
 
-/** Where the catalog is, how long it is at first, and when it is forced to disk. */
+/** The location, the initial length and the sync level of the catalog. */
 export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalogCapacity' | 'catalogFileSyncLevel'>;
 
 /** Takes lengths of the file in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
-/** When a change is forced to disk: as the sync level says, at once, by `pollDurable`, or by chance. */
+/** A change is forced to disk as the sync level says, at once, by `pollDurable`, or only along with another change. */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
 /** Offsets are int32 in the reference. */
@@ -46,7 +46,8 @@ export class CatalogFile {
     this.#config = config;
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
-      syncNamesAbove(files, config.archiveDirectoryName); // before the file exists, or a start that fails here would be the last to try
+      // Before the file exists, or a start that fails here would be the last to try.
+      syncNamesAbove(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
     try {
@@ -59,7 +60,7 @@ export class CatalogFile {
     }
   }
 
-  /** As long as the file. Changes go through `change`. */
+  /** A copy of the whole file. Changes go through `change`. */
   get content(): AtomicBuffer {
     return this.#content;
   }
@@ -106,7 +107,12 @@ export class CatalogFile {
     return this.#changeCount;
   }
 
-  /** Syncs in the background. @returns whether the changes up to this one are on the disk. @throws Error of the disk. */
+  /**
+   * Syncs in the background.
+   *
+   * @returns whether the changes up to this one are on the disk.
+   * @throws Error of the disk.
+   */
   pollDurable(changeCount: number): boolean {
     const background = this.#background;
     if (background?.syncs.every(({ state }) => state !== 'pending')) {
@@ -155,7 +161,7 @@ export class CatalogFile {
   }
 
   /**
-   * Length of a file that has room for `length` bytes: as now, or half as much again as often as needed.
+   * The length of a file that has room for `length` bytes: the current one, grown by half as often as needed.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if the longest file has no room.
    */

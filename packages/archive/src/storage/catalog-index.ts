@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the recordings that clients may see. A search for a stream looks at that stream only, and decodes no entry of the catalog. */
+/**
+ * Finds the recordings that clients may see. A search for a stream looks at that stream only, and decodes no entry of
+ * the catalog.
+ */
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
-/** Which recordings are asked for. What is left out matches all. */
+/** Selects recordings. A field that is left out matches all of them. */
 export interface CatalogFilter {
   /** The first id of interest; need not exist. */
   readonly fromRecordingId?: number;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a catalog file: a header, then an entry for each recording, in the order of their ids. Pure functions over the content.
+ * The bytes of a catalog file: a header, then an entry for each recording, in the order of their ids. Pure functions
+ * over the content.
  *
  * ```
  * | catalog header | entry | entry | … | zeros up to the capacity
@@ -31,22 +32,22 @@ export const ARCHIVE_FILES_VERSION: number = composeVersion(3, 1, 0);
 export const CATALOG_HEADER_LENGTH = 32;
 /** Bytes in front of the descriptor of an entry. */
 export const ENTRY_HEADER_LENGTH = 32;
-/** Entries take up a multiple of this, bytes. */
+/** The length of an entry is a multiple of this many bytes. */
 export const ENTRY_ALIGNMENT = 64;
-/** Up to version 2, header and entries took so many bytes each, and the header did not state an alignment. */
+/** Up to version 2, header and entries took this many bytes each, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
 /** Higher ids only come from damage. All that follow them are still exact numbers. */
 export const MAX_RECORDING_ID: number = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
-/** Where a recording is described. */
+/** The place of a recording's description in the file. */
 export interface CatalogEntry {
   readonly recordingId: number;
   /** Offset of the entry header in the file. */
   readonly offset: number;
   /** Bytes with header and padding. */
   readonly length: number;
-  /** What makes the description impossible. Such a recording can't be used. */
+  /** The reason why the description is invalid. Such a recording can't be used. */
   readonly problem: string | undefined;
   /** The number of its last change since the file was opened. */
   readonly changeCount?: number;
@@ -56,12 +57,12 @@ export interface CatalogEntry {
 export interface CatalogProblem {
   /** Undefined if the id is lost with the rest of the entry. */
   readonly recordingId: number | undefined;
-  /** Where the damage starts in the file. */
+  /** The offset in the file at which the damage starts. */
   readonly offset: number;
   readonly reason: string;
 }
 
-/** What a catalog file holds. */
+/** The content of a catalog file. */
 export interface CatalogScan {
   /** The recordings in all states, by id. */
   readonly entries: CatalogEntry[];
@@ -112,13 +113,13 @@ export function entryState(content: AtomicBuffer, offset: number): RecordingStat
   return content.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET) as RecordingState;
 }
 
-/** Where the entry goes that follows these. */
+/** The offset of the entry that would follow these. */
 export function endOfEntries(entries: readonly CatalogEntry[]): number {
   const last = entries.at(-1);
   return last === undefined ? CATALOG_HEADER_LENGTH : last.offset + last.length;
 }
 
-/** Finds all entries. Where one is damaged, the search goes on behind it, so that the others are not lost. */
+/** Finds all entries. Where one is damaged, the search continues after it, so that the others are not lost. */
 export function scanCatalog(content: AtomicBuffer): CatalogScan {
   const ownAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
   const alignment = ownAlignment === 0 ? OLD_ENTRY_LENGTH : ownAlignment;
@@ -162,7 +163,7 @@ function problemsOf(entries: readonly CatalogEntry[]): CatalogProblem[] {
   );
 }
 
-/** Bytes between two entries, and behind the last one, are parts of entries that were damaged or never completed. */
+/** Bytes between two entries, and after the last one, are parts of entries that were damaged or never completed. */
 function findGaps(content: AtomicBuffer, start: number, entries: readonly CatalogEntry[]): CatalogProblem[] {
   const gaps: CatalogProblem[] = [];
   let offset = start;
@@ -179,7 +180,9 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
   return gaps;
 }
 
-/** Leaves out entries with a damaged id: ids must increase, and one that is too high must not push out all that follow. */
+/**
+ * Leaves out entries with a damaged id: ids must increase, and one that is too high must not push out all that follow.
+ */
 function inOrderOfIds(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;
   return entries.filter(({ recordingId }, index) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What follows from a change of a catalog entry. Pure functions. */
+/** The consequences of a change to a catalog entry. Pure functions. */
 import { ArchiveError } from '../errors/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
@@ -7,8 +7,8 @@ import type { RecoveryMark } from './recovery-mark.ts';
 import type { Damage } from './seal-file.ts';
 
 /**
- * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring back a description
- * whose files are gone, and recovery would cut the recording there.
+ * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring
+ * back a description whose files are gone, and recovery would cut the recording there.
  */
 export function syncOf(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
@@ -38,11 +38,11 @@ export function nextMark(
   if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
-  // Active from now on. What the reference recorded before counts as durable, as it does for the reference.
+  // Active from now on. Data that the reference recorded before counts as durable, as it does for the reference.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
 }
 
-/** Damage is gone once the recording is truncated before it, or starts behind it. */
+/** Damage is gone once the recording is truncated before it, or starts after it. */
 export function remainingDamage(
   damage: Damage | undefined,
   { startPosition = 0, stopPosition = NULL_POSITION }: Partial<RecordingDescriptor>,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The list of all recordings, in a file that the reference reads and writes as well. Each change reaches the file before the method
- * returns. If the file system fails, the method throws and nothing has changed. The one exception is `stop`.
- * Starts and stops never wait for the disk: see `pollDurable`.
+ * The list of all recordings, in a file that the reference reads and writes as well. Each change reaches the file
+ * before the method returns. If the file system fails, the method throws and nothing has changed. The one exception is
+ * `stop`. Starts and stops never wait for the disk: see `pollDurable`.
  *
  * Used by the archive's conductor, or by a tool while no archive runs.
  *
@@ -46,7 +46,7 @@ import { Seals } from './seals.ts';
 
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
-/** Number of DELETED entries from which on it is worth rewriting the catalog. */
+/** The number of DELETED entries at which it is worth rewriting the catalog. */
 const MIN_COMPACTED_COUNT = 500;
 
 /** The offset of an entry that is not in the file yet. */
@@ -143,7 +143,7 @@ export class Catalog {
     return this.#index.has(recordingId) ? this.describe(recordingId) : undefined;
   }
 
-  /** As `find`, whatever the state. */
+  /** Like `find`, whatever the state. */
   describe(recordingId: number): RecordingDescriptor | undefined {
     const entry = this.#entryOf(recordingId);
     return entry && this.#read(entry);
@@ -213,8 +213,8 @@ export class Catalog {
   /**
    * Ends an active recording.
    *
-   * @throws Error of the file system. The recording has stopped nevertheless. The file gets its end with the next update, or by the
-   * repair at the next start.
+   * @throws Error of the file system. The recording has stopped nevertheless. The file gets its end with the next
+   * update, or by the repair at the next start.
    */
   stop(recordingId: number, stopPosition: number, stopTimestamp: number): void {
     try {
@@ -278,7 +278,10 @@ export class Catalog {
     }
   }
 
-  /** As `compact`, once at least half of many entries are DELETED. So a catalog does not grow for ever, and the work stays rare. */
+  /**
+   * Like `compact`, once at least half of many entries are DELETED. So a catalog does not grow for ever, and the work
+   * stays rare.
+   */
   compactIfWorthwhile(): void {
     const { content } = this.#file;
     if (this.#entries.length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count)) {
@@ -321,7 +324,7 @@ export class Catalog {
     return Object.assign(readEntry(this.#file.content, offset), this.#unwrittenStops.get(recordingId));
   }
 
-  /** Takes in an entry that is new or has changed. */
+  /** Stores an entry that is new or has changed. */
   #put(entry: CatalogEntry): void {
     const { content } = this.#file;
     const { recordingId, offset, problem } = entry;
@@ -379,7 +382,7 @@ export class Catalog {
     );
   }
 
-  /** Writes these entries one behind the other into a new file that replaces the old one. */
+  /** Writes these entries without gaps into a new file that replaces the old one. */
   #rewrite(entries: readonly CatalogEntry[]): void {
     const old = this.#file.content;
     const length = entries.reduce((sum, entry) => sum + entry.length, CATALOG_HEADER_LENGTH);

@@ -7,8 +7,8 @@ import type { SegmentStore } from './segment-store.ts';
 import { SECTOR_LENGTH } from './tail-copy.ts';
 
 /**
- * Returns when the segment has those frames on the disk, as far as they can be restored. A copy from another extension is
- * never used. Call it before the recording is verified.
+ * Returns when the segment has those frames on the disk, as far as they can be restored. A copy from another extension
+ * is never used. Call it before the recording is verified.
  *
  * @param descriptor as the restored catalog has it.
  * @param found from `restoreCatalog`, which leaves out frames that may have been truncated since.
@@ -36,8 +36,8 @@ export function completeTail(
 }
 
 /**
- * Writes those sectors of a segment that an unfinished or lost write has left incomplete. Other flaws stay, and count as
- * damage.
+ * Writes those sectors of a segment that an unfinished or lost write has left incomplete. Other flaws stay, and count
+ * as damage.
  */
 function completeSegment(store: SegmentStore, recording: RecordingGeometry, from: number, frames: Uint8Array): void {
   const basePosition = segmentBasePosition(recording, from);
@@ -59,7 +59,7 @@ function completeSegment(store: SegmentStore, recording: RecordingGeometry, from
   }
 }
 
-/** Whether it has only the beginning of the expected bytes, and zeros behind that. */
+/** Whether it has only the beginning of the expected bytes, and zeros after that. */
 function isIncomplete(found: Uint8Array, expected: Uint8Array): boolean {
   const index = found.findIndex((byte, each) => byte !== expected[each]);
   return index >= 0 && found.subarray(index).every((byte) => byte === 0);

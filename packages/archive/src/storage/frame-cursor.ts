@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Walks the frames of a recording through its segment files, in order. Stops where data ends or is not what belongs there. For
- * recovery, verification and dumps; replays read blocks.
+ * Walks the frames of a recording through its segment files, in order. Stops where data ends or is not what belongs
+ * there. For recovery, verification and dumps; replays read blocks.
  */
 import {
   alignFrame,
@@ -25,8 +25,8 @@ export type FrameFacts = Pick<
 >;
 
 /**
- * After `next` has returned true, the properties describe a frame. `buffer` holds all that was written of it; of padding, only the
- * header.
+ * After `next` has returned true, the properties describe a frame. `buffer` holds all that was written of it; of
+ * padding, only the header.
  */
 export class FrameCursor {
   /** Stream position of the frame, or where the walk has ended. */
@@ -35,11 +35,11 @@ export class FrameCursor {
   frameLength = 0;
   isPadding = false;
   /**
-   * False if a part of the frame was never written: the write was interrupted, or did not reach the disk. Undefined if the file
-   * system does not tell. Then a part that has only zeros is a hint.
+   * False if a part of the frame was never written: the write was interrupted, or did not reach the disk. Undefined if
+   * the file system does not tell. Then a part that has only zeros is a hint.
    */
   isWritten: boolean | undefined;
-  /** Why the walk ended, if something is there that is not a frame of this recording. */
+  /** The reason why the walk ended, if it found data that is not a frame of this recording. */
   problem: string | undefined;
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
@@ -72,12 +72,12 @@ export class FrameCursor {
     this.#nextPosition = position;
   }
 
-  /** Stream position behind the frame. */
+  /** The stream position at the end of the frame. */
   get endPosition(): number {
     return this.#nextPosition;
   }
 
-  /** Where the frame begins in its segment file. */
+  /** The offset of the frame in its segment file. */
   get fileOffset(): number {
     return this.position - segmentBasePosition(this.#facts, this.position);
   }
@@ -112,7 +112,7 @@ export class FrameCursor {
         return false;
       }
       const hole = this.#reader.nextHole(this.position);
-      // Not beyond: some file systems take a hole for data once it was read.
+      // Read no further: some file systems report a hole as data once it was read.
       const readLength = Math.min(READ_LENGTH, (hole ?? Number.MAX_SAFE_INTEGER) - this.position);
       this.#knowsHoles = hole !== undefined;
       this.#bufferPosition = this.position;

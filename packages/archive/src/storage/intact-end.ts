@@ -2,20 +2,20 @@
 /**
  * Finds where the intact frames of a recording end after a crash.
  *
- * The file system usually tells which blocks were never written. Where it does not, a page of a frame that has only zeros is doubtful,
- * though a message may have zeros, too. A checksum tells for sure.
+ * The file system usually tells which blocks were never written. Where it does not, a page of a frame that has only
+ * zeros is doubtful, though a message may have zeros, too. A checksum tells for sure.
  */
 import { alignFrame } from '@aeron/codecs/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { hasValidChecksum } from '../checksum/frame-checksums.ts';
 import type { FrameCursor } from './frame-cursor.ts';
 
-/** Writes are interrupted between pages, bytes. */
+/** A write can be interrupted only between pages of this many bytes. */
 const PAGE_LENGTH = 4096;
 
 export interface IntactEnd {
   readonly position: number;
-  /** Why the frame there can't be used, if there is one. */
+  /** The reason why the frame at this position can't be used, if there is a frame. */
   readonly damage: string | undefined;
 }
 
@@ -47,7 +47,7 @@ function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean
     : !hasValidChecksum(checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
 }
 
-/** Whether a page behind the one with the header has only zeros of this frame. */
+/** Whether this frame has only zeros in a page after the one with its header. */
 function hasZeroPage({ buffer, offset, frameLength, fileOffset }: FrameCursor): boolean {
   const end = offset + frameLength;
   for (let start = offset + PAGE_LENGTH - (fileOffset % PAGE_LENGTH); start < end; start += PAGE_LENGTH) {

@@ -21,13 +21,13 @@ type LaterFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopP
 export interface NewRecording extends Omit<RecordingDescriptorFields, LaterFields> {
   /** Left out: the recording is active. */
   readonly stopPosition?: number;
-  /** Epoch, ms. Left out: the recording is active. */
+  /** Milliseconds since 1970. Left out if the recording is active. */
   readonly stopTimestamp?: number;
 }
 
 const SEGMENT_MAX_LENGTH = 1024 * 1024 * 1024;
 
-/** @returns what makes the description impossible, or undefined. */
+/** @returns the reason why the description is invalid, or undefined. */
 export function descriptorProblem(descriptor: RecordingDescriptorFields): string | undefined {
   const { startPosition, stopPosition, termBufferLength, segmentFileLength, mtuLength } = descriptor;
   if (!isTermLength(termBufferLength)) {

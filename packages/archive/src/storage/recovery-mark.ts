@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The facts that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the reference leaves unused:
+ * The facts that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the
+ * reference leaves unused:
  *
  * ```
  * 12      16                 24       28           32
  * | check | durable position | boot   | generation |
  * ```
  *
- * The check also covers the ids of the request that extended the recording last. It does not match if the reference has extended the
- * recording since, or if a power failure has left only one half of an entry. Then nothing is known to be on the disk.
- * For a protected recording, which has a generation, the check covers the whole entry.
+ * The check also covers the ids of the request that extended the recording last. It does not match if the reference has
+ * extended the recording since, or if a power failure has left only one half of an entry. Then nothing is known to be
+ * on the disk. For a protected recording, which has a generation, the check covers the whole entry.
  */
 import { RECORDING_DESCRIPTOR_CONTROL_SESSION_ID_OFFSET } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core/internal';

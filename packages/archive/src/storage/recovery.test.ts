@@ -46,7 +46,9 @@ function crossesPage(frame: SentFrame): boolean {
   return Math.floor(frame.position / PAGE_LENGTH) < Math.floor((endOf(frame) - 1) / PAGE_LENGTH);
 }
 
-/** Records at least `length` bytes up to a frame that crosses a page, and leaves the recording as a killed archive does. */
+/**
+ * Records at least `length` bytes up to a frame that crosses a page, and leaves the recording as a killed archive does.
+ */
 function recordAndDie(length: number): SentFrame[] {
   const stage = new StorageStage(platform, DIRECTORY);
   const recording = catalog.add(RECORDING);

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs recordings when an archive starts after a crash: finds the last whole frame, and removes what is behind it. Then each
- * recording is a clean prefix of its stream, and holds at least what was confirmed as durable.
+ * Repairs recordings when an archive starts after a crash: finds the last whole frame, and removes what follows it.
+ * Then each recording is a clean prefix of its stream, and holds at least what was confirmed as durable.
  *
- * - The archive was killed, the machine went on: everything that was written is there. Only the last write may be incomplete.
+ * - The archive was killed, the machine went on: everything that was written is there. Only the last write may be
+ *   incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
  * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see sealed-end.ts.
@@ -32,7 +33,7 @@ import {
 } from './segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
 
-/** How often to try to repair a recording. */
+/** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
 /** A longer unsynced tail is synced later in the background, unless a sync is known to have failed. Bytes. */
 const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
@@ -43,7 +44,7 @@ export interface RecordingRepair {
   /** -1 if the recording was active. */
   readonly oldStopPosition: number;
   readonly stopPosition: number;
-  /** Why the recording ends there. Undefined if no incomplete data was found. */
+  /** The reason why the recording ends there. Undefined if no incomplete data was found. */
   readonly loss: string | undefined;
 }
 
@@ -103,8 +104,8 @@ class Recovery {
   }
 
   /**
-   * If the disk fails twice, the recording can't be used until the archive starts again. Clients that look for recordings would not
-   * see it until then, so an error that passes must not be enough.
+   * If the disk fails twice, the recording can't be used until the archive starts again. Clients that look for
+   * recordings would not see it until then, so a single transient error must not cause that.
    */
   repair(
     descriptor: RecordingDescriptor,
@@ -232,8 +233,8 @@ class Recovery {
   }
 
   /**
-   * Removes what lies behind the end, so that neither archive ever takes it for data. Whole segments behind a recording that had stopped
-   * are renamed only: perhaps the catalog is an old copy, and they are wanted.
+   * Removes what lies after the end, so that neither archive ever reads it as data. Whole segments after a recording
+   * that had stopped are renamed only: perhaps the catalog is an old copy, and they are wanted.
    *
    * @returns whether there was anything.
    */

@@ -64,7 +64,7 @@ function confirmedRecord({ record, confirmation }: SealContent): SealRecord | un
     : record;
 }
 
-/** @returns what was done, for people. */
+/** @returns a description of the action, for the operator. */
 function restoreEntry(
   catalog: Catalog,
   store: SegmentStore,

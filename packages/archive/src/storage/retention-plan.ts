@@ -8,7 +8,7 @@ import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.
 import { segmentBasePosition } from './segment-files.ts';
 
 export interface RetentionLimits {
-  /** Data that was last written before this many ms goes. */
+  /** Data that was last written more than this many ms ago is deleted. */
   readonly maxAgeMs?: number | undefined;
   /** Recorded bytes of all recordings together. */
   readonly maxBytes?: number | undefined;
@@ -19,7 +19,7 @@ export interface RetentionLimits {
 /** A segment file of a recording. */
 export interface RetainedSegment {
   readonly basePosition: number;
-  /** Epoch, ms. */
+  /** Milliseconds since 1970. */
   readonly modifiedMs: number;
 }
 
@@ -48,9 +48,9 @@ export function retainedRecording(
 /** The part of one recording that is deleted. */
 export interface RetentionCut {
   readonly recordingId: number;
-  /** Where the recording starts from now on. Undefined: all of it goes. */
+  /** The new start position of the recording. Undefined if all of it is deleted. */
   readonly newStartPosition: number | undefined;
-  /** The segments that go. */
+  /** The segments that are deleted. */
   readonly basePositions: readonly number[];
   readonly deletedBytes: number;
 }
@@ -72,7 +72,7 @@ export function planRetention(
   const dropped = new Set(beyondCount(recordings, limits.maxCount));
   const pieces = recordings.flatMap(piecesOf).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
   let remainingBytes = pieces.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
-  /** How many segments each recording loses. */
+  /** The number of segments that each recording loses. */
   const cuts = new Map<RetainedRecording, number>();
   for (const { recording, index, modifiedMs, length } of pieces) {
     const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;

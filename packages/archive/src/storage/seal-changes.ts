@@ -15,7 +15,7 @@ export function beginEpoch(
   const seal = sealOf(catalog, descriptor);
   const spans = joinSpans(seal.spans, position, [spanOf(position, seal.generation + 1)]);
   if (seal.generation === 0 && position > descriptor.startPosition) {
-    // Only the seal file tells that the older frames have no seals, so it must not get lost behind the catalog.
+    // Only the seal file shows that the older frames have no seals, so it must reach the disk before the catalog does.
     catalog.seals.store({ ...seal, spans, generation: 1 });
   }
   catalog.putSealed({ ...seal, spans }, 'later');

@@ -25,7 +25,9 @@ const shortText = Buffer.alloc(128);
 const shortBuffer = new AtomicBuffer(shortText);
 const encoder = new TextEncoder();
 
-/** How far the recorder has synced an active recording. It is on the disk before anybody is told. */
+/**
+ * The position up to which the recorder has synced an active recording. It is on the disk before any client learns it.
+ */
 export interface Confirmation {
   readonly position: number;
   readonly epoch: number;

@@ -2,7 +2,7 @@
 /**
  * Finds where a protected recording ends after a restart, and tells a torn tail from damage. It changes nothing.
  *
- * Everything before the durable position was synced, so each flaw there is damage. Behind it, only what an unfinished
+ * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished
  * write leaves is a torn tail. Everything else is damage too, since the seal file may be an older copy.
  */
 import { UNSEALED } from '../checksum/epoch-spans.ts';
@@ -13,7 +13,7 @@ import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** So many epochs behind the last known one are recognised. */
+/** This many epochs after the last known one are recognised. */
 export const LATER_EPOCHS = 4096;
 
 /** The generation of a new recording whose seal file was restored from the catalog. */

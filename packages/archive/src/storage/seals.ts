@@ -4,7 +4,7 @@ import { RecordingState } from '@aeron/codecs/archive';
 import { type FileSync, type Files, replaceFile, startFileSync, syncFile } from '@aeron/core/internal';
 import { encodeSealLine, readSealFile, SEAL_RECORDS_OFFSET, type SealRecord, sealFilePath } from './seal-file.ts';
 
-/** A longer file is replaced when its recording stops, bytes. */
+/** A file of more bytes than this is replaced when its recording stops. */
 const MAX_FILE_LENGTH = 256 * 1024;
 
 export class Seals {
@@ -29,7 +29,7 @@ export class Seals {
     return this.#records.get(recordingId);
   }
 
-  /** Takes in a record that was read from its file. */
+  /** Adds a record that was read from its file. */
   load(record: SealRecord): void {
     this.#records.set(record.descriptor.recordingId, record);
     this.#durable.add(record);

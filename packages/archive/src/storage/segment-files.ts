@@ -2,8 +2,8 @@
 /**
  * Names of segment files, and which part of a recording each of them holds. Pure functions.
  *
- * All segments of a recording have the same length. They are counted from the start of the term in which the recording starts, so
- * the data of the first one may begin somewhere inside it.
+ * All segments of a recording have the same length. They are counted from the start of the term in which the recording
+ * starts, so the data of the first one may begin somewhere inside it.
  *
  * ```
  *   term base    start position                        next segment
@@ -14,21 +14,21 @@
  * @source aeron-archive/Archive, aeron-client/AeronArchive
  */
 
-/** What decides where the segments of a recording lie. A RecordingDescriptor is one. */
+/** The values that determine the segments of a recording. A RecordingDescriptor has them. */
 export interface SegmentGeometry {
   readonly startPosition: number;
-  /** Bytes. */
+  /** The length in bytes. */
   readonly termBufferLength: number;
-  /** Bytes; a multiple of `termBufferLength`. */
+  /** The length in bytes, a multiple of `termBufferLength`. */
   readonly segmentFileLength: number;
 }
 
-/** Which files a recording is written to. */
+/** The values that determine the files of a recording. */
 export interface RecordingGeometry extends SegmentGeometry {
   readonly recordingId: number;
 }
 
-/** A file name taken apart. */
+/** The parts of a segment's file name. */
 export interface SegmentName {
   readonly recordingId: number;
   /** Stream position at which the file begins. */

@@ -38,8 +38,8 @@ export class SegmentReader {
   }
 
   /**
-   * Stream position of the next part of the open segment that was never written, at or behind `position`; of the end of the segment
-   * if there is none. Undefined if the file system does not tell.
+   * Stream position of the next part of the open segment that was never written, at or after `position`; of the end of
+   * the segment if there is none. Undefined if the file system does not tell.
    */
   nextHole(position: number): number | undefined {
     const offset = this.#file?.nextHole(position - this.#basePosition);

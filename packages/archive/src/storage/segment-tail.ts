@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds and removes data behind the end of a recording in its last segment file. Such remains come from an interrupted write, a power failure or
- * a truncation. They must be removed before the recording is extended. Otherwise a later recovery could mistake them for new frames.
+ * Finds and removes data after the end of a recording in its last segment file. Such remains come from an interrupted
+ * write, a power failure or a truncation. They must be removed before the recording is extended. Otherwise a later
+ * recovery could mistake them for new frames.
  */
 import type { Files, OpenFile } from '@aeron/core/internal';
 
@@ -24,8 +25,8 @@ export function hasDataBehind(file: OpenFile, offset: number): boolean {
 }
 
 /**
- * Makes the file zero from `offset` on, and gives the disk space back. It reaches the disk before the call returns: else a power failure
- * could bring old frames back behind new ones.
+ * Makes the file zero from `offset` on, and gives the disk space back. It reaches the disk before the call returns:
+ * else a power failure could bring old frames back after new ones.
  */
 export function clearTail(file: OpenFile, offset: number, segmentFileLength: number): void {
   file.truncate(offset);
@@ -33,7 +34,7 @@ export function clearTail(file: OpenFile, offset: number, segmentFileLength: num
   file.syncData();
 }
 
-/** Clears what is behind `offset`, if there is anything. @returns whether there was. */
+/** Clears what follows `offset`, if there is anything. @returns whether there was. */
 export function removeRemains(files: Files, path: string, offset: number, segmentFileLength: number): boolean {
   const file = files.open(path, 'read-write');
   try {

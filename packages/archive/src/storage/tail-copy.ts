@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A copy of the last few frames in the seal file. With it, frames and confirmation can be synced at the same time: a start
- * completes the segment from the copy (ADR 133). Two slots take turns, so that a torn copy never harms the one before it.
+ * A copy of the last few frames in the seal file. With it, frames and confirmation can be synced at the same time: a
+ * start completes the segment from the copy (ADR 133). Two slots take turns, so that a torn copy never harms the one
+ * before it.
  *
  * ```
  * sector of a slot:  0       4       8                      16        512
@@ -27,7 +28,7 @@ export const MAX_COPY_LENGTH = SECTORS_PER_SLOT * PAYLOAD_LENGTH;
 /** The slots follow the first sector of the seal file, and end here. */
 export const SLOTS_END = (1 + 2 * SECTORS_PER_SLOT) * SECTOR_LENGTH;
 
-/** Which frames a slot holds. */
+/** Identifies the frames that a slot holds. */
 export interface CopyLabel {
   readonly slot: 0 | 1;
   readonly epoch: number;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Maps times to positions of a recording, so that a client can read it from a point in time. The file `<recordingId>.time` lies beside the
- * segments, and has an entry for each second in which the recording has grown:
+ * Maps times to positions of a recording, so that a client can read it from a point in time. The file
+ * `<recordingId>.time` lies beside the segments, and has an entry for each second in which the recording has grown:
  *
  * ```
  * | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
  * ```
  *
- * An entry says that everything before its position was recorded before its time. Missing entries do no harm: a search then
- * finds an earlier position. So the file is never synced, and recordings of other archives, which have no such file, can be searched, too.
+ * An entry says that everything before its position was recorded before its time. Missing entries do no harm: a search
+ * then finds an earlier position. So the file is never synced, and recordings of other archives, which have no such
+ * file, can be searched, too.
  */
 import { AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
@@ -31,7 +32,7 @@ export class TimeIndexWriter {
   #length: number;
   #position: number;
 
-  /** @param joinPosition where the recording goes on. Entries for what was cut off behind it are dropped. */
+  /** @param joinPosition the position at which the recording continues. Entries for later positions are dropped. */
   constructor(files: Files, path: string, joinPosition: number) {
     this.#file = files.open(path, 'open-or-create');
     const entries = new TimeIndexReader(this.#file);
@@ -40,7 +41,12 @@ export class TimeIndexWriter {
     this.#position = joinPosition;
   }
 
-  /** Adds an entry if the recording has grown since the last one. @returns whether it has. @throws Error of the file system. */
+  /**
+   * Adds an entry if the recording has grown since the last one.
+   *
+   * @returns whether it has.
+   * @throws Error of the file system.
+   */
   note(position: number, epochMs: number): boolean {
     if (position <= this.#position) {
       return false;
@@ -63,11 +69,14 @@ export interface TimeSearch {
   readonly files: Files;
   readonly archiveDirectory: string;
   readonly recording: Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'segmentFileLength'>;
-  /** How far the recording had got before the call. */
+  /** The recorded position before the call. */
   readonly endPosition: number;
 }
 
-/** @returns a position before which everything was recorded by then. It is the best that is known, and never before the start. */
+/**
+ * @returns a position before which everything was recorded by then. It is the best that is known, and never before the
+ * start.
+ */
 export function positionAtTime(where: TimeSearch, epochMs: number): number {
   const position = Math.max(positionInIndex(where, epochMs), positionBySegments(where, epochMs));
   return Math.min(Math.max(position, where.recording.startPosition), where.endPosition);

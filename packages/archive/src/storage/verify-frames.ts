@@ -16,7 +16,7 @@ const buffer = AtomicBuffer.allocate(4 * FRAME_ROOM);
 export interface VerifiedRange {
   /** The end of the last intact frame. */
   readonly position: number;
-  /** What is wrong there; undefined if the whole range is intact. */
+  /** The fault at that position; undefined if the whole range is intact. */
   readonly problem: string | undefined;
   /** Whether the problem is one that an unfinished write leaves: sectors that are still zero. */
   readonly isUnwritten: boolean;
@@ -59,7 +59,7 @@ export function termStartOf({ startPosition, termBufferLength }: FrameFacts, pos
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 
-/** @returns how many bytes of the stream one read has shown to be intact, or the flaw of the first frame. */
+/** @returns the number of stream bytes that one read has shown to be intact, or the flaw of the first frame. */
 function verifyBlock(reader: SegmentReader, verifier: FrameVerifier, position: number, to: number): number | Flaw {
   const length = reader.read(position, buffer.bytes, 0, Math.min(buffer.capacity, to - position + FRAME_ROOM));
   const cut = { problem: 'the segment file is too short', isUnwritten: false };

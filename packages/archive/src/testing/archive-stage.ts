@@ -23,7 +23,7 @@ export class ArchiveStage {
   readonly world: SimulatedWorld;
   readonly #driverOptions: MediaDriverOptions;
   #driver: MediaDriver | undefined;
-  /** What the error handler of the archive was given. */
+  /** The errors that the archive's error handler has received. */
   readonly errors: Error[] = [];
   #archive: Archive | undefined;
   /** The platform of the archive's process. */
@@ -31,13 +31,13 @@ export class ArchiveStage {
   #options: ArchiveOptions = {};
   readonly #invoked = new Set<Invoked>();
 
-  /** Without a media driver; see `startDriver`. */
+  /** Creates a stage without a media driver; see `startDriver`. */
   constructor(world: SimulatedWorld, driverOptions: MediaDriverOptions = {}) {
     this.world = world;
     this.#driverOptions = driverOptions;
   }
 
-  /** With an archive that runs. */
+  /** Creates a stage with a running archive. */
   static async open(options: ArchiveOptions = {}, seed = 1): Promise<ArchiveStage> {
     const stage = new ArchiveStage(new SimulatedWorld(seed));
     await stage.startDriver();
@@ -88,7 +88,10 @@ export class ArchiveStage {
     }
   }
 
-  /** Starts a second archive beside the same media driver. Clients reach it over `localControlStreamId` or `controlChannel`. */
+  /**
+   * Starts a second archive beside the same media driver. Clients reach it over `localControlStreamId` or
+   * `controlChannel`.
+   */
   startOtherArchive(options: ArchiveOptions): Promise<Archive> {
     return this.#launch(this.platform(), { archiveDirectoryName: `${ARCHIVE_DIRECTORY}-other`, ...options });
   }
@@ -117,7 +120,7 @@ export class ArchiveStage {
     this.#archive = undefined;
   }
 
-  /** As by kill -9. */
+  /** Kills the archive as kill -9 does. */
   killArchive(): void {
     this.#invoked.delete(this.archive.invoker);
     this.#platform?.crash();
@@ -132,7 +135,7 @@ export class ArchiveStage {
     this.world.losePower(HOST, fate);
   }
 
-  /** From the n-th call on, nothing the archive does reaches its disk, as if it had been killed. Until it starts again. */
+  /** Drops the archive's file changes from the n-th call on, as if it had been killed, until it starts again. */
   failFilesAfter(callCount: number): void {
     const { faults } = this.host.disk;
     faults.failNext({ pathIncludes: ARCHIVE_DIRECTORY, after: callCount, count: Number.MAX_SAFE_INTEGER }, 'EIO');
@@ -159,7 +162,7 @@ export class ArchiveStage {
     return aeron;
   }
 
-  /** From now on also this one works whenever time passes. */
+  /** Adds an agent that is invoked whenever time passes. */
   invoke(another: Invoked): void {
     this.#invoked.add(another);
   }

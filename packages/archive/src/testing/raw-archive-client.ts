@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: a client that sends single messages to an archive, and keeps every message that it gets. It can do all that is wrong. */
+/**
+ * For tests: a client that sends single messages to an archive, and keeps every message that it gets. It can do all
+ * that is wrong.
+ */
 import {
   type Aeron,
   type ExclusivePublication,
@@ -77,7 +80,7 @@ export class RawArchiveClient {
     this.#responses = responses;
   }
 
-  /** With a control session that the archive has accepted. */
+  /** Creates a client with a control session that the archive has accepted. */
   static async connect(stage: ArchiveStage, options: RawClientOptions = {}): Promise<RawArchiveClient> {
     const client = await RawArchiveClient.open(stage, options.controlStreamId);
     const response = await client.sendConnect(options);
@@ -87,7 +90,7 @@ export class RawArchiveClient {
     return client;
   }
 
-  /** Without a session. */
+  /** Creates a client without a session. */
   static async open(stage: ArchiveStage, controlStreamId: number = CONTROL_STREAM_ID): Promise<RawArchiveClient> {
     const aeron = stage.connect();
     const requests = await stage.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, controlStreamId));
@@ -131,7 +134,7 @@ export class RawArchiveClient {
     return correlationId;
   }
 
-  /** As `send`, if there is room. @returns whether it was sent. */
+  /** Like `send`, if there is room. @returns whether it was sent. */
   trySend<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>>): boolean {
     const { encodedLength } = this.#encode(name, { correlationId: this.aeron.nextCorrelationId(), ...fields });
     return this.#requests.offer(this.#buffer, 0, encodedLength) > 0;

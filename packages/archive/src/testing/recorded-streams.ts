@@ -15,7 +15,7 @@ const NO_TOKEN = -1n;
 export interface RecordedStream {
   readonly recordingId: number;
   readonly stopPosition: number;
-  /** Position behind each message. */
+  /** The end position of each message. */
   readonly positions: readonly number[];
 }
 
@@ -28,7 +28,7 @@ export function messagesFrom(first: number, count: number): string[] {
   return Array.from({ length: count }, (_, index) => messageAt(first + index));
 }
 
-/** Publishes messages, and waits for room where there is none. @returns the position behind each. */
+/** Publishes messages, and waits for room where there is none. @returns the end position of each. */
 export async function publish(
   stage: ArchiveStage,
   publication: Pick<Publication, 'offer'>,

@@ -15,7 +15,7 @@ const CONNECT_TIMEOUT_NS = 5_000_000_000;
 
 export type StageOptions = Partial<RecorderServices['config'] & ReplayerServices['config'] & { fileSyncLevel: number }>;
 
-/** What a catalog would know of a recording. */
+/** The catalog's facts about a recording. */
 export type TestRecording = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'
@@ -35,7 +35,7 @@ export class StorageStage {
   readonly recorderReplies: RecorderReply[] = [];
   readonly replayerReplies: ReplayerReply[] = [];
   readonly errors: Error[] = [];
-  /** What the recorder is told about its thread. */
+  /** The value of the recorder's `hasThreadToItself`. */
   isRecorderAlone = false;
   readonly #platform: Platform;
   readonly #fileIoMaxLength: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: the log of an exclusive publication in a file, with a publisher at one end, a subscriber at the other, and what a driver
- * does for both: it grants window and cleans what was read. Messages are numbered and check themselves.
+ * For tests: the log of an exclusive publication in a file, with a publisher at one end, a subscriber at the other, and
+ * what a driver does for both: it grants window and cleans what was read. Messages are numbered and check themselves.
  */
 
 import {
@@ -32,7 +32,7 @@ import type { CounterReference } from '../recorder/guarded-counter.ts';
 export const TEST_TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;
 
-/** What recorder and replayer never look at. */
+/** The parameters that recorder and replayer never read. */
 const OTHER_PARAMETERS = {
   publicationWindowLength: 0,
   receiverWindowLength: 0,
@@ -126,12 +126,12 @@ export class TestStream {
     this.doDriverWork();
   }
 
-  /** Stream position behind what the publisher has appended through this object. */
+  /** The end position of what the publisher has appended through this object. */
   get position(): number {
     return exclusivePosition(this.#log);
   }
 
-  /** How far the subscriber has got. */
+  /** The position of the subscriber. */
   get consumedPosition(): number {
     return this.#counters.getCounterValue(this.subscriberPosition.counterId);
   }
@@ -145,7 +145,7 @@ export class TestStream {
     return this.offerBytes(new Uint8Array(length).map((_, index) => (this.#messageCount + index) % 251));
   }
 
-  /** As `offer`, for a certain message. */
+  /** Like `offer`, for a certain message. */
   offerBytes(message: Uint8Array): readonly SentFrame[] {
     return this.#append(() => appendMessageExclusive(this.#log, message, 0, message.length, undefined));
   }
@@ -186,7 +186,7 @@ export class TestStream {
     return frames;
   }
 
-  /** Cleans what was read and grants window behind it. */
+  /** Cleans what was read and grants window after it. */
   doDriverWork(): void {
     const consumed = this.#counters.getCounterValue(this.subscriberPosition.counterId);
     while (this.#cleaner.position < consumed) {

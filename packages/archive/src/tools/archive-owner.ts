@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running archive. */
+/**
+ * Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running
+ * archive.
+ */
 
 import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
@@ -45,8 +48,8 @@ export function isArchiveRunning(call: ArchiveToolCall): boolean {
 }
 
 /**
- * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this project can start
- * meanwhile.
+ * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this
+ * project can start meanwhile.
  *
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */

@@ -33,7 +33,9 @@ interface CommandRow {
   readonly doc: string;
   /** Numbers of arguments that it takes, least and most. */
   readonly argumentCounts: readonly [number, number];
-  /** Whether it honours `--dry-run`. The others refuse that option, or they would change files against the user's will. */
+  /**
+   * Whether it honours `--dry-run`. The others refuse that option, or they would change files against the user's will.
+   */
   readonly hasDryRun?: boolean;
   /** @returns false, or a promise of it, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;

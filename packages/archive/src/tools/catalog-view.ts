@@ -17,11 +17,11 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
 
-/** What the catalog says about an entry, apart from the recording. */
+/** The catalog's facts about an entry, apart from the recording. */
 export interface EntryFacts {
   /** Bytes of the description with its padding. */
   readonly length: number;
-  /** As stored. */
+  /** The checksum as it is stored. */
   readonly checksum: number;
 }
 
@@ -31,7 +31,7 @@ export interface CatalogView {
   readonly version: number;
   /** The recordings in all states, sorted by id. */
   readonly recordings: readonly RecordingDescriptor[];
-  /** By recording id. */
+  /** Keyed by recording id. */
   readonly entries: ReadonlyMap<number, EntryFacts>;
   readonly problems: readonly CatalogProblem[];
 }

@@ -34,7 +34,7 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
   });
 }
 
-/** Deletes segment files before the start or behind the end of their recording. */
+/** Deletes segment files before the start or after the end of their recording. */
 export async function deleteOrphanedSegments(call: ArchiveToolCall, recordingId?: number): Promise<void> {
   if (recordingId !== undefined) {
     findRecording(readCatalog(call).recordings, recordingId);

@@ -90,7 +90,7 @@ function printAbandoned(call: ArchiveToolCall, recordings: readonly RecordingDes
   }
 }
 
-/** Where the frames of an active recording end in its last segment file. */
+/** Finds the end of an active recording's frames in its last segment file. */
 function computeStopPosition({ ports, directory }: ArchiveToolCall, recording: RecordingDescriptor): number {
   const bases = segmentsOf({ ports, directory }).list().get(recording.recordingId) ?? [];
   const from = Math.max(recording.startPosition, bases.at(-1) ?? 0);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `migrate`: converts the directory of an older archive, step by step, as the reference's ArchiveTool does. Segment files are only renamed.
+ * `migrate`: converts the directory of an older archive, step by step, as the reference's ArchiveTool does. Segment
+ * files are only renamed.
  *
  * Each step first writes its renames to a journal. If it is interrupted, the next call completes it.
  *
@@ -43,7 +44,8 @@ const STEPS: readonly MigrationStep[] = [
 type Rename = readonly [from: string, to: string];
 
 /**
- * Migrates the archive directory to the current version, after the user has agreed. A dry run only prints the versions and the steps.
+ * Migrates the archive directory to the current version, after the user has agreed. A dry run only prints the versions
+ * and the steps.
  *
  * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
  */
@@ -80,7 +82,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
     replaceFile(ports.files, journal, new TextEncoder().encode(JSON.stringify(renames)));
   }
   for (const [source, target] of renames) {
-    // The names behind it are free, so a target that exists is the renamed file.
+    // The names after it are free, so a target that exists is the renamed file.
     if (ports.files.kind(`${directory}/${target}`) === 'none') {
       ports.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       call.print(`renamed ${source} to ${target}`);
@@ -91,7 +93,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
   writeMarkVersion(call, version);
 }
 
-/** From the highest position down, since files can move to the place of the next one. */
+/** Renames from the highest position down, since a file can take the name of the next one. */
 function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosition']): readonly Rename[] {
   if (newPosition === undefined) {
     return [];

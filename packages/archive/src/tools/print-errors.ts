@@ -5,7 +5,7 @@ import { formatErrorLog } from '@aeron/core/internal';
 import { readOwner } from './archive-owner.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
 
-/** @throws AeronError if the media driver has left no file. The archive's errors are printed all the same. */
+/** @throws AeronError if the media driver has left no file. The archive's errors are printed nevertheless. */
 export function printErrors(call: ArchiveToolCall): void {
   const { header, errorLog } = readOwner(call);
   call.print('Archive error log:');

@@ -78,7 +78,7 @@ function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
     if (isWhole && files.kind(timeIndex) === 'file') {
       files.deleteFile(timeIndex);
     }
-    // With a whole recording, its detached segments go as well.
+    // The detached segments of a deleted recording are deleted too.
     for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
       segmentsOf(call).remove(recordingId, basePosition);
     }

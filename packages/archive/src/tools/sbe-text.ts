@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as the reference's tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`. */
 
-/** What identifies a message in the text. */
+/** The fields that identify a message in the text. */
 export interface SbeTextRow {
   readonly name: string;
   readonly templateId: number;

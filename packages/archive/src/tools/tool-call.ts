@@ -13,11 +13,14 @@ export interface ArchiveToolCall {
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */
   readonly askForMore: (question: string) => Promise<boolean>;
-  /** Change the files even if an archive is running. It may overwrite the changes, and the changes may damage recordings. */
+  /**
+   * Change the files even if an archive is running. It may overwrite the changes, and the changes may damage
+   * recordings.
+   */
   readonly isForced: boolean;
 }
 
-/** Why a recording can't be worked on, in the words of the reference. */
+/** The reason why a recording can't be used, in the words of the reference. */
 export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
 }

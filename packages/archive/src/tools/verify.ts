@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `verify`: checks recordings against their files. Recordings with errors become INVALID, and those that were and have none become VALID
- * again. Missing or wrong stop positions are repaired.
+ * `verify`: checks recordings against their files. Recordings with errors become INVALID, and those that were and have
+ * none become VALID again. Missing or wrong stop positions are repaired.
  */
 import { RecordingState } from '@aeron/codecs/archive';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -149,7 +149,7 @@ class Verifier {
     return problem && `(recordingId=${recordingId}, file=${file}) ERR: ${problem}`;
   }
 
-  /** Where the frames end in the last segment. Asks before a frame is cut off that may be incomplete. */
+  /** Finds the end of the frames in the last segment. Asks before a frame is cut off that may be incomplete. */
   async #computeStopPosition(recording: RecordingDescriptor): Promise<number> {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);

@@ -13,7 +13,7 @@ import {
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
 import { type ControlChannels, controlChannels } from './control-channels.ts';
 
-/** Everything that an archive client can be told when it connects. */
+/** All options of an archive client. */
 export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectWiring;
 
 /** The resolved options of an archive client, frozen. */

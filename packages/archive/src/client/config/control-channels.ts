@@ -15,7 +15,8 @@ export interface ControlChannels {
 }
 
 /**
- * Adds term length, MTU and sparseness where a channel does not say them, and chooses a response channel if none is set.
+ * Adds term length, MTU and sparseness where a channel does not set them, and chooses a response channel if none is
+ * set.
  *
  * @throws ConfigurationError if no response channel can be chosen; AeronError INVALID_URI.
  */
@@ -31,7 +32,7 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
 }
 
 /**
- * Over IPC, clients and archive talk on ordinary streams. What is published there is taken for requests.
+ * Over IPC, the control streams are ordinary streams, so the archive would read messages on them as requests.
  *
  * @throws AeronError INVALID_ARGUMENT if the application wants to use one of them.
  */

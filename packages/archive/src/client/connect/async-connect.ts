@@ -37,7 +37,7 @@ export class AsyncConnect {
     this.#streams = new ControlStreams(aeron, config);
   }
 
-  /** What is being done or waited for. */
+  /** The current step. */
   get step(): ConnectStep {
     if (this.#session !== undefined) {
       return this.#isDone ? 'DONE' : 'AWAIT_ARCHIVE_ID_RESPONSE';
@@ -45,7 +45,9 @@ export class AsyncConnect {
     return this.#handshake?.step ?? 'ADD_STREAMS';
   }
 
-  /** @internal When `poll` has work that nobody signals. Connections and responses are signalled. */
+  /**
+   * @internal The time at which `poll` has work that no wake-up announces. Connections and responses cause wake-ups.
+   */
   get nextPollNs(): number {
     const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
     return this.step.startsWith('AWAIT_') ? Math.min(nextNs, this.#deadlineNs) : RETRY_SOON;
@@ -55,8 +57,8 @@ export class AsyncConnect {
    * One step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT after the message
-   * timeout. Everything is closed then.
+   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT after
+   * the message timeout. Everything is closed then.
    */
   poll(): ArchiveSession | undefined {
     try {

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps of connecting to an archive. The text says what is wrong if the step takes too long, and what to check. */
 
-/** The steps to a control session, with the numbers that the reference gives them. @source aeron-archive/AeronArchive.AsyncConnect */
+/**
+ * The steps to a control session, with the numbers that the reference gives them.
+ *
+ * @source aeron-archive/AeronArchive.AsyncConnect
+ */
 export const CONNECT_STEPS = {
   ADD_STREAMS: 'the media driver does not add the streams to and from the archive',
   AWAIT_PUBLICATION_CONNECTED:

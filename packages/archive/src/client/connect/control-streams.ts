@@ -2,9 +2,10 @@
 /**
  * Adds the two streams of a control session without waiting for the media driver.
  *
- * The driver gives the request publication a session id that is unique on its stream. The response channel carries the same id, so
- * clients that share a response channel get only their own responses. With `control-mode=response` the archive answers at the
- * address that the requests come from. Then the subscription comes first, because the request channel names it.
+ * The driver gives the request publication a session id that is unique on its stream. The response channel carries the
+ * same id, so clients that share a response channel get only their own responses. With `control-mode=response` the
+ * archive answers at the address that the requests come from. Then the subscription comes first, because the request
+ * channel names it.
  */
 import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { addPublication, addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -49,7 +50,7 @@ export class ControlStreams {
     }
   }
 
-  /** Closes both streams, or takes back the requests for them. */
+  /** Closes both streams, or cancels the requests for them. */
   close(): void {
     this.#pendingPublication?.cancel();
     this.#pendingSubscription?.cancel();

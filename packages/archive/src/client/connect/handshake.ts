@@ -12,7 +12,7 @@ import type { ConnectStep } from './connect-steps.ts';
 
 export class Handshake {
   step: ConnectStep = 'AWAIT_PUBLICATION_CONNECTED';
-  /** Protocol version of the archive; 0 until the session is open, and if the archive is too old to tell. */
+  /** Protocol version of the archive; 0 until the session is open, and if the archive is too old to report it. */
   archiveVersion = 0;
   readonly proxy: ArchiveProxy;
   readonly #config: ArchiveClientConfig;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How far a named consumer has got, and where that is kept. */
+/** The progress of a named consumer, and its storage. */
 import { delay } from '@aeron/client/internal';
 import {
   ConfigurationError,
@@ -11,10 +11,10 @@ import {
 
 const SYNC_POLL_MS = 1;
 
-/** How far one recording was consumed. */
+/** The consumer's progress in one recording. */
 export interface RecordingProgress {
   readonly recordingId: number;
-  /** Behind the last message that was consumed. */
+  /** The end position of the last consumed message. */
   readonly position: number;
   /** Start time of the recording. It shows whether the id still names the same recording. */
   readonly startTimestamp: number;
@@ -22,15 +22,17 @@ export interface RecordingProgress {
   readonly isFinished: boolean;
 }
 
-/** How far a consumer has got. It consists of plain data. */
+/** The progress of a consumer, as plain data. */
 export interface Checkpoint {
-  /** The recordings that it has read lately, from old to new. */
+  /** The recordings that it has read recently, oldest first. */
   readonly recordings: readonly RecordingProgress[];
   /** All matching recordings with this id or a higher one are new to it. */
   readonly nextRecordingId: number;
 }
 
-/** Keeps checkpoints by the name of the consumer: in files by default, or wherever the application keeps its results. */
+/**
+ * Keeps checkpoints by the name of the consumer: in files by default, or wherever the application keeps its results.
+ */
 export interface CheckpointStore {
   /** @returns undefined for a consumer that is new. */
   load(name: string): Promise<Checkpoint | undefined>;
@@ -43,7 +45,7 @@ export class CheckpointFiles implements CheckpointStore {
   readonly #files: Files;
   readonly #directory: string;
   readonly #scheduler: Platform['scheduler'];
-  /** What was saved last, by name. An idle consumer does not write. */
+  /** The last saved checkpoint, by name. It keeps an idle consumer from writing. */
   readonly #saved = new Map<string, string>();
 
   constructor({ files, scheduler }: Platform, directory: string) {
@@ -52,7 +54,7 @@ export class CheckpointFiles implements CheckpointStore {
     this.#directory = files.canonical(directory);
   }
 
-  /** @throws ConfigurationError for a file that is no checkpoint. */
+  /** @throws ConfigurationError for a file that is not a checkpoint. */
   async load(name: string): Promise<Checkpoint | undefined> {
     const path = this.pathOf(name);
     if (this.#files.kind(path) === 'none') {

@@ -21,7 +21,7 @@ export class ConsumedRecording {
   #isFinished: boolean;
   #dealtWithPosition: number;
 
-  /** @param position where to begin. */
+  /** @param position the position at which to begin. */
   constructor(client: ArchiveAccess, options: ConsumeOptions, descriptor: RecordingDescriptor, position: number) {
     this.#client = client;
     this.#options = options;
@@ -51,19 +51,22 @@ export class ConsumedRecording {
     };
   }
 
-  /** Takes in what the archive says now. A recording that goes on is read on. */
+  /** Applies a new descriptor from the archive. Reading continues if the recording was extended. */
   update(descriptor: RecordingDescriptor): void {
     this.#isFinished &&= descriptor.stopPosition === this.#descriptor.stopPosition;
     this.#descriptor = descriptor;
   }
 
-  /** Whether this recording began after the other one had ended. Ids count too, since the clock of the archive may jump back. */
+  /**
+   * Whether this recording began after the other one had ended. Ids count too, since the clock of the archive may jump
+   * back.
+   */
   follows({ descriptor: { recordingId, stopTimestamp } }: ConsumedRecording): boolean {
     const hasStopped = stopTimestamp !== -1 && stopTimestamp <= this.#descriptor.startTimestamp;
     return hasStopped && recordingId < this.#descriptor.recordingId;
   }
 
-  /** The message that was read before has been dealt with. */
+  /** Marks the previous message as processed. */
   settle(): void {
     this.#dealtWithPosition = this.#stream.position;
   }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads everything that is recorded of a stream, over any number of publishers and restarts, and remembers by its name how far it has got.
+ * Reads everything that is recorded of a stream, over any number of publishers and restarts, and stores its progress
+ * under its name.
  *
- * Each publication has a recording of its own. Recordings that follow each other are read one after the other, and those of publishers
- * that run at the same time are read at the same time.
+ * Each publication has a recording of its own. Recordings that follow each other are read one after the other, and
+ * those of publishers that run at the same time are read at the same time.
  */
 import type { Message } from '@aeron/client';
 import { isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -17,20 +18,20 @@ import { ConsumedRecording } from './consumed-recording.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
-/** How often to look for new recordings, and for old ones that go on. */
+/** The interval at which to look for new recordings, and for old ones that were extended. */
 const DISCOVERY_INTERVAL_MS = 250;
-/** How many recordings to remember that have stopped. Older ones are not expected to go on. */
+/** The number of stopped recordings to remember. Older ones are not expected to be extended. */
 const MAX_REMEMBERED = 50;
 
 /**
- * Iterate it to consume. A message counts as dealt with when the next one is requested; after a break or an error, it comes again at the
- * next start.
+ * Iterate it to consume. A message counts as processed when the next one is requested; after a break or an error, it
+ * comes again at the next start.
  */
 export class Consumer implements AsyncIterable<Message> {
   readonly #client: ArchiveAccess;
   readonly #options: ConsumeOptions;
   readonly #store: CheckpointStore;
-  /** By recording id, from old to new. */
+  /** Keyed by recording id, oldest first. */
   readonly #recordings = new Map<number, ConsumedRecording>();
   /** The recordings that are being read. The others are finished, or wait for one of these. */
   #current: readonly ConsumedRecording[] = [];
@@ -38,9 +39,11 @@ export class Consumer implements AsyncIterable<Message> {
   #nextRecordingId = 0;
   /** Index of the current recording that was asked for a message last. */
   #turn = 0;
-  /** Where the last message came from. */
+  /** The recording of the last message. */
   #last: ConsumedRecording | undefined;
-  /** False until a new consumer has found what there is. It has not missed what was deleted before. */
+  /**
+   * False until a new consumer has listed the recordings. Data that was deleted before that does not count as missed.
+   */
   #hasBegun = false;
   #isDiscovering = false;
   #nextDiscoveryNs = 0;
@@ -57,8 +60,8 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * How far the consumer has got, with the message that was yielded last. An application that keeps this together with its results
-   * deals with each message exactly once: its `checkpoints` return it at the next start.
+   * The consumer's progress, including the last yielded message. An application that stores this together with its
+   * results processes each message exactly once. Its `checkpoints` must return it at the next start.
    */
   get checkpoint(): Checkpoint {
     return this.#checkpoint(true);
@@ -123,7 +126,10 @@ export class Consumer implements AsyncIterable<Message> {
     await this.#reportDeleted(nextRecordingId);
   }
 
-  /** Reports recordings that came and went while the consumer was stopped. That is no failure, because their stream is unknown. */
+  /**
+   * Reports recordings that came and went while the consumer was stopped. That is not a failure, because their stream
+   * is unknown.
+   */
   async #reportDeleted(fromRecordingId: number): Promise<void> {
     const { name, onError } = this.#options;
     if (onError === undefined) {
@@ -143,8 +149,8 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Reports a new recording whose oldest segments were deleted. The only sign of that is a start position at a later term boundary.
-   * A publisher can also begin there, so the consumer reports it and goes on.
+   * Reports a new recording whose oldest segments were deleted. The only sign of that is a start position at a later
+   * term boundary. A publisher can also begin there, so the consumer reports it and goes on.
    */
   #reportTrimmed({ recordingId, startPosition, termBufferLength }: RecordingDescriptor): void {
     if (this.#hasBegun && startPosition > 0 && startPosition % termBufferLength === 0) {
@@ -197,7 +203,7 @@ export class Consumer implements AsyncIterable<Message> {
     this.#current = unfinished.filter((recording) => !unfinished.some((other) => recording.follows(other)));
   }
 
-  /** Looks for new recordings, and whether old ones go on. */
+  /** Looks for new recordings, and for old ones that were extended. */
   async #discover(): Promise<void> {
     const [oldestId = this.#nextRecordingId] = this.#recordings.keys();
     for await (const descriptor of this.#client.recordings(this.#filter(oldestId))) {
@@ -219,7 +225,7 @@ export class Consumer implements AsyncIterable<Message> {
   #onDiscoveryError(error: Error): void {
     this.#isDiscovering = false;
     if (isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT')) {
-      this.#options.onError?.(error); // what is known can be read on meanwhile
+      this.#options.onError?.(error); // the known recordings can be read meanwhile
     } else {
       this.#failure = error;
     }
@@ -249,7 +255,8 @@ export class Consumer implements AsyncIterable<Message> {
 
   #save(): void {
     const { name, onError = this.#client.config.errorHandler } = this.#options;
-    // Each save waits for the previous one and then takes the newest positions, so a slow store never writes stale ones.
+    // Each save waits for the previous one and then takes the newest positions, so a slow store never writes stale
+    // ones.
     this.#saving = this.#saving
       .then(() => this.#store.save(name, this.#checkpoint(false)))
       .catch((error) => onError(toError(error)));

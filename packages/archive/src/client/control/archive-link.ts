@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a control session with an archive open: connects again whenever it is lost. It works only while `poll` is called.
+ * Keeps a control session with an archive open: connects again whenever it is lost. It works only while `poll` is
+ * called.
  *
  * @source aeron-archive/AsyncAeronArchive
  */
@@ -41,12 +42,12 @@ export class ArchiveLink {
     return this.#session?.state === 'CONNECTED' ? this.#session : undefined;
   }
 
-  /** When `poll` has work that nobody signals. */
+  /** The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
     return (this.session ?? this.#connecting)?.nextPollNs ?? this.#retryAtNs;
   }
 
-  /** Polls the session, or connects. @returns how much there was to do. */
+  /** Polls the session, or connects. @returns the work count. */
   poll(): number {
     if (this.#isClosed) {
       return 0;

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A request to an archive and what has come of it. `ArchiveSession.poll` settles it. */
+/** A request to an archive, and its outcome. `ArchiveSession.poll` settles it. */
 import type { AeronError } from '@aeron/core/internal';
 import type { ArchiveError } from '../../errors/archive-error.ts';
 import type { RecordingSignalEvent } from '../recording-signal.ts';
 import type { ArchiveProxy, ArchiveRequestName } from './archive-proxy.ts';
 
-/** Is told what follows from a request after it has succeeded, until `ArchiveSession.abandon` is called with the request. */
+/**
+ * Receives the signals and errors that follow a successful request, until `ArchiveSession.abandon` is called with the
+ * request.
+ */
 export interface RequestFollower {
-  /** A recording or replication that the request has started gets on. */
+  /** A recording or replication that the request started has changed its state. */
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;
-  /** What the request has started has failed. */
+  /** The operation that the request started has failed. */
   readonly onLaterError?: ((error: ArchiveError) => void) | undefined;
 }
 
-/** How to make a request. */
+/** The options of a request. */
 export interface ArchiveRequestOptions extends RequestFollower {
-  /** How long to wait for the response. By default the message timeout of the client. */
+  /** The time to wait for the response. By default it is the message timeout of the client. */
   readonly timeoutNs?: number | undefined;
   /** Sends the request in place of the session's own proxy. */
   readonly proxy?: ArchiveProxy | undefined;
@@ -23,12 +26,14 @@ export interface ArchiveRequestOptions extends RequestFollower {
   readonly onDone?: ((request: ArchiveRequest<unknown>) => void) | undefined;
 }
 
-/** A request that was sent, and its result. @typeParam Descriptor what the archive sends for each match of a listing. */
+/**
+ * A request that was sent, and its result. @typeParam Descriptor what the archive sends for each match of a listing.
+ */
 export class ArchiveRequest<Descriptor = never> {
   readonly name: ArchiveRequestName;
   /** Carried by every response to the request, and by signals and errors that follow from it later. */
   readonly correlationId: number;
-  /** What a listing has received so far. */
+  /** The descriptors that a listing has received so far. */
   readonly descriptors: Descriptor[] = [];
   #isDone = false;
   #relevantId = 0n;
@@ -42,7 +47,7 @@ export class ArchiveRequest<Descriptor = never> {
     this.onDone = onDone;
   }
 
-  /** What was asked for, for messages: `startRecording`. */
+  /** The name of the operation in error texts, such as `startRecording`. */
   get operation(): string {
     const name = this.name.replace(/Request2?$/, '');
     return name.charAt(0).toLowerCase() + name.slice(1);
@@ -53,7 +58,7 @@ export class ArchiveRequest<Descriptor = never> {
     return this.#isDone;
   }
 
-  /** Why the request failed; undefined if it succeeded or is not done. */
+  /** The reason why the request failed; undefined if it succeeded or is not done. */
   get error(): AeronError | undefined {
     return this.#error;
   }

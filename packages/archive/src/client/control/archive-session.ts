@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A control session with an archive: sends requests and matches what the archive sends to them. It works only while `poll` is
- * called, and never waits, so it suits any duty cycle. `AeronArchive` polls one from the event loop.
+ * A control session with an archive: sends requests and matches what the archive sends to them. It works only while
+ * `poll` is called, and never waits, so it suits any duty cycle. `AeronArchive` polls one from the event loop.
  */
 
 import type { Aeron, Subscription } from '@aeron/client';
@@ -48,7 +48,7 @@ export class ArchiveSession {
   readonly config: ArchiveClientConfig;
   readonly proxy: ArchiveProxy;
   listener: ArchiveSessionListener = {};
-  /** Id of the archive; -1 if it is too old to tell. `AsyncConnect` sets it. */
+  /** Id of the archive; -1 if it is too old to report it. `AsyncConnect` sets it. */
   archiveId = -1n;
   /** Semantic version of the archive's protocol. `AsyncConnect` sets it. */
   archiveVersion = 0;
@@ -56,7 +56,7 @@ export class ArchiveSession {
   readonly #pending: PendingRequests;
   /** Correlation ids of followed replications, by replication id: their signals and late errors carry that id. */
   readonly #replications = new Map<number | bigint, number | bigint>();
-  /** By correlation id. */
+  /** Keyed by correlation id. */
   readonly #followers = new Map<number | bigint, RequestFollower>();
   #space: StorageSpace | undefined;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
@@ -98,22 +98,22 @@ export class ArchiveSession {
     return this.#state;
   }
 
-  /** What the archive last said about its disk; undefined if it has reported no problem. */
+  /** The archive's last report about its disk; undefined if it has reported no problem. */
   get storageSpace(): StorageSpace | undefined {
     return this.#space;
   }
 
-  /** Whether requests are not done. */
+  /** Whether any request is pending. */
   get isAwaited(): boolean {
     return this.#pending.count > 0;
   }
 
-  /** @internal When `poll` has work that nobody signals. */
+  /** @internal The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
     return this.#pending.nextPollNs;
   }
 
-  /** @internal Of the responses. */
+  /** @internal The subscription for responses. */
   get subscription(): Subscription {
     return this.#stream.subscription;
   }
@@ -154,7 +154,7 @@ export class ArchiveSession {
     return request;
   }
 
-  /** Forgets a request. What it has caused at the archive stays. */
+  /** Forgets a request. Its effects at the archive stay. */
   abandon({ correlationId }: { readonly correlationId: number }): void {
     this.#pending.remove(correlationId);
     this.#followers.delete(correlationId);
@@ -165,7 +165,7 @@ export class ArchiveSession {
     }
   }
 
-  /** Sends waiting requests and reads what the archive has sent. @returns how much there was to do; 0 means idle. */
+  /** Sends waiting requests and reads what the archive has sent. @returns the work count; 0 means idle. */
   poll(): number {
     if (this.#state !== 'CONNECTED') {
       return 0;

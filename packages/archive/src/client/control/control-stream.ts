@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads whole messages of an archive and gives each to the handler for its kind. It serves control responses and recording events.
+ * Reads whole messages of an archive and gives each to the handler for its kind. It serves control responses and
+ * recording events.
  *
  * @source aeron-archive/ControlResponseAdapter, aeron-archive/RecordingSignalAdapter
  */
@@ -29,7 +30,7 @@ export class ControlStream {
     });
   }
 
-  /** @returns how many fragments were read. */
+  /** @returns the number of fragments read. */
   poll(): number {
     return this.subscription.controlledPoll(this.#assembler.onFragment, this.#fragmentLimit);
   }

@@ -16,7 +16,7 @@ interface Descriptors {
   ListRecordingSubscriptionsRequest: RecordingSubscriptionDescriptor;
 }
 
-/** What the archive sends for each match; never for a request that is no listing. */
+/** The type that the archive sends for each match; `never` for a request that is not a listing. */
 export type DescriptorOf<Name extends ArchiveRequestName> = Name extends keyof Descriptors ? Descriptors[Name] : never;
 
 const MOST_DESCRIPTORS: {
@@ -33,7 +33,7 @@ const MOST_DESCRIPTORS: {
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 
-/** How many descriptors at most will answer a request; undefined if it can be sent during a listing. */
+/** The most descriptors that can answer a request; undefined if the request can be sent during a listing. */
 export function mostDescriptors<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,

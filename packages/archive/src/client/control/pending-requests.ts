@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests of a session that are not done yet. Sends them in order, listings one at a time, and gives up those that take too
- * long. A request that the archive can't take at the moment stays first in line. A poll does not visit the requests
+ * The requests of a session that are not done yet. Sends them in order, listings one at a time, and fails those that
+ * time out. A request that the archive can't take at the moment stays first in line. A poll does not visit the requests
  * that wait for their response.
  */
 import { errorString, isRetryable, offerAdvice } from '@aeron/client';
@@ -14,7 +14,7 @@ export interface PendingRequest {
   /** Offers the request once. @returns the result of the publication. */
   readonly offer: () => number;
   readonly timeoutNs: number;
-  /** How many descriptors a listing may still receive; undefined for other requests. */
+  /** The number of descriptors that a listing may still receive; undefined for other requests. */
   remainingCount: number | undefined;
 }
 
@@ -27,7 +27,7 @@ interface Entry extends PendingRequest {
 export class PendingRequests {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #maxAttempts: number;
-  /** In the order in which they were made. */
+  /** The requests, oldest first. */
   readonly #entries = new Map<number | bigint, Entry>();
   readonly #unsent = new Set<Entry>();
   /** Listings that wait for the end of `#listing`. They are older than all in `#unsent`. */
@@ -37,7 +37,7 @@ export class PendingRequests {
   /** No request expires before this time. */
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
 
-  /** @param maxAttempts how often a request is offered before it fails. */
+  /** @param maxAttempts the number of offers after which a request fails. */
   constructor(clock: Pick<Clock, 'nanoTime'>, maxAttempts: number) {
     this.#clock = clock;
     this.#maxAttempts = maxAttempts;
@@ -47,7 +47,7 @@ export class PendingRequests {
     return this.#entries.size;
   }
 
-  /** When `send` or `expire` has work that nobody signals. */
+  /** The time at which `send` or `expire` has work that no wake-up announces. */
   get nextPollNs(): number {
     if (this.#unsent.size > 0 || (this.#heldListings.size > 0 && this.#listing === undefined)) {
       return RETRY_SOON;
@@ -87,7 +87,7 @@ export class PendingRequests {
     }
   }
 
-  /** Sends what waits to be sent. @returns how many requests were sent. */
+  /** Sends the queued requests. @returns the number of requests sent. */
   send(): number {
     let sentCount = 0;
     for (let entry = this.#nextToSend(); entry !== undefined && this.#offer(entry); entry = this.#nextToSend()) {
@@ -96,7 +96,7 @@ export class PendingRequests {
     return sentCount;
   }
 
-  /** Fails the requests whose time is over. */
+  /** Fails the requests that have timed out. */
   expire(): void {
     if (this.#entries.size === 0 || this.#clock.nanoTime() < this.#nextDeadlineNs) {
       return;
@@ -139,7 +139,7 @@ export class PendingRequests {
     this.#heldListings.delete(entry);
   }
 
-  /** @returns false if the requests behind this one have to wait. */
+  /** @returns false if the requests after this one have to wait. */
   #offer(entry: Entry): boolean {
     const result = entry.offer();
     if (result > 0) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks an archive how far a recording has got, with growing pauses until it has an answer. */
+/** Asks an archive for the position of a recording, with growing pauses until it has an answer. */
 import { NULL_VALUE } from '@aeron/client';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
@@ -8,7 +8,7 @@ const FIRST_BACKOFF_NS = 8_000_000;
 const MAX_BACKOFF_NS = 500_000_000;
 
 export class RecordedPosition {
-  /** What the archive said last; -1 before that. */
+  /** The archive's last answer; -1 before the first one. */
   position = NULL_VALUE;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;

@@ -2,7 +2,11 @@
 import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../errors/archive-error.ts';
 
-/** Why a recording cannot be read on, with the numbers of the reference. @source aeron-archive/PersistentSubscriptionException.Reason */
+/**
+ * The reasons why reading a recording can't continue, with the numbers of the reference.
+ *
+ * @source aeron-archive/PersistentSubscriptionException.Reason
+ */
 export const FOLLOW_FAILURES = {
   GENERIC: 'Everything that has no reason of its own. The message says what.',
   RECORDING_NOT_FOUND: 'The archive has no recording with this id.',
@@ -19,10 +23,14 @@ const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
   UNKNOWN_RECORDING: 'RECORDING_NOT_FOUND',
 };
 
-/** Refusals that pass by themselves. */
+/** Refusals that are temporary. */
 const TEMPORARY: readonly ArchiveErrorCode[] = ['MAX_REPLAYS', 'ACTIVE_LISTING'];
 
-/** A recording can't be read on without a gap. @source aeron-archive/PersistentSubscriptionException */
+/**
+ * Reading a recording can't continue without a gap.
+ *
+ * @source aeron-archive/PersistentSubscriptionException
+ */
 export class FollowError extends AeronError {
   override readonly name = 'FollowError';
   readonly reason: FollowFailure;

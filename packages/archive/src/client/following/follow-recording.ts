@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows a recording, and the live stream that it is a recording of, without a gap. If anything is lost, it goes on behind the last
- * message that was read.
+ * Follows a recording, and the live stream that it is a recording of, without a gap. If anything is lost, it resumes
+ * after the last message that was read.
  *
  * ```text
  *   connect ─► look at the recording ─┬─► REPLAY ─► ATTEMPT_SWITCH ─┬─► LIVE ─┐
@@ -27,22 +27,22 @@ import type { SplicedStream } from './spliced-stream.ts';
 /** Start position: the next message that is published. */
 export const FROM_LIVE = -2;
 
-/** Pause after a failure that may pass. */
+/** Pause after a failure that may be temporary. */
 const RETRY_DELAY_MS = 100;
-/** Time between two looks at a recording that has stopped and may go on. */
+/** Time between two checks of a stopped recording that may be extended. */
 const STOPPED_INTERVAL_MS = 1000;
 /** Failed replays from the same position after which the recording counts as damaged. */
 const MAX_FUTILE_REPLAYS = 3;
 /** Stop position of an active recording. */
 const ACTIVE = -1;
 
-/** Where the live stream of a recording is published. */
+/** The channel and stream of a recording's live stream. */
 export interface LiveChannel {
   readonly channel: string;
   readonly streamId: number;
 }
 
-/** What to follow. */
+/** The recording to follow, and the range to read. */
 export interface FollowOptions {
   readonly recordingId: number;
   readonly replayChannel: string;
@@ -50,19 +50,23 @@ export interface FollowOptions {
   /** The live stream to join. If left out, everything comes from the archive. */
   readonly live?: LiveChannel | undefined;
   /**
-   * Where to end: at a position, or at the end of the recording as soon as it has stopped. If left out, never: a recording that has
-   * stopped may be extended.
+   * The end: a position, or the end of the recording once it has stopped. By default there is no end, because a
+   * recording that has stopped may be extended.
    */
   readonly end?: number | 'stopped' | undefined;
 }
 
 /** Receives the events of a RecordingFollower. */
 export interface FollowListener {
-  /** From now on messages come from the live stream. @param joinDifference how far it was ahead of the replay, in bytes. */
+  /**
+   * From now on messages come from the live stream.
+   *
+   * @param joinDifference how far it was ahead of the replay, in bytes.
+   */
   onLiveJoined?(joinDifference: number): void;
-  /** The live stream was lost. What is missing comes from the recording, as soon as possible. */
+  /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
-  /** Something went wrong, and is tried again. */
+  /** A step has failed, and is retried. */
   onError?(error: Error): void;
 }
 
@@ -81,10 +85,10 @@ export class RecordingFollower {
   readonly #listener: FollowListener;
   #joinDifference = 0;
   #futileReplayCount = 0;
-  /** How far the last replay has got. Behind `#stream.position` there may be a part of a message that was never completed. */
+  /** The position of the last replay. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
 
-  /** @param stream gets the images to read, and says how far it was read. */
+  /** @param stream receives the images, and keeps the read position. */
   constructor(client: FollowClient, options: FollowOptions, stream: SplicedStream, listener: FollowListener = {}) {
     this.#client = client;
     this.#options = options;
@@ -95,7 +99,7 @@ export class RecordingFollower {
   /**
    * The task. It ends at the `end` of the options. `return()` releases everything.
    *
-   * @throws FollowError if the recording can't be read on without a gap.
+   * @throws FollowError if reading can't continue without a gap.
    */
   *run(): Task<void, FollowState> {
     for (;;) {
@@ -207,7 +211,11 @@ export class RecordingFollower {
     }
   }
 
-  /** A replay may fail because the application was slow. @throws the failure if replays keep failing before their first message. */
+  /**
+   * A replay may fail because the application was slow.
+   *
+   * @throws the failure if replays keep failing before their first message.
+   */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
       this.#futileReplayCount = 0;
@@ -219,7 +227,7 @@ export class RecordingFollower {
     }
   }
 
-  /** Whether a quarter of a term or less is missing. Asks the archive again as soon as that seems so. */
+  /** Whether at most a quarter of a term is unread. When that seems so, it asks the archive again to be sure. */
   #isNearEnd(recorded: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
     const isNear = (): boolean => this.#stream.position >= recorded.position - termBufferLength / 4;
     return isNear() && recorded.poll(this.#nowNs) && isNear();
@@ -257,7 +265,10 @@ export class RecordingFollower {
     }
   }
 
-  /** The live stream does not continue at the end of the recording. Checks that the archive has recorded what lies between them. */
+  /**
+   * The live stream does not continue at the end of the recording. Checks that the archive has recorded what lies
+   * between them.
+   */
   *#checkGap(session: ArchiveSession, { position: livePosition }: Image): Task<void, FollowState> {
     const { position } = this.#stream;
     const facts = `position=${position} livePosition=${livePosition}`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What is done to follow a recording. The numbers are those of the state counter of a PersistentSubscription.
+ * The states of following a recording. The numbers are those of the state counter of a PersistentSubscription.
  *
  * @source aeron-archive/PersistentSubscription
  */

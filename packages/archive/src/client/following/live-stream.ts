@@ -15,8 +15,8 @@ export class LiveStream {
   }
 
   /**
-   * The image of the publication that was recorded. Positions of another publication mean nothing for the recording: it is recognised
-   * by its initial term id, which is random, and kept when a publication continues a recording.
+   * The image of the publication that was recorded. Positions of another publication mean nothing for the recording: it
+   * is recognised by its initial term id, which is random, and kept when a publication continues a recording.
    *
    * @throws RegistrationError if the media driver refuses the channel.
    */

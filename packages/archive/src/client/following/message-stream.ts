@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads one whole message at a time. If an image is lost in the middle of a message, the next one is read from where it begins. */
+/**
+ * Reads one whole message at a time. If an image is lost in the middle of a message, the next one is read from where it
+ * begins.
+ */
 import type { Image, Message } from '@aeron/client';
 import { MessageReader, type ReadMode } from '@aeron/client/internal';
 import { SplicedStream } from './spliced-stream.ts';

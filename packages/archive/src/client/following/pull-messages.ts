@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Turns something that is polled into an async iteration. It pulls: nothing is read before it is asked for, so a slow application slows
- * down the replay and nothing else. Other work of the event loop gets its turn about once a millisecond.
+ * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
+ * down only the replay. Other work of the event loop gets its turn about once a millisecond.
  */
 import type { Message } from '@aeron/client';
 import { DeadlineTimer, EventLoopPace, onAbort } from '@aeron/client/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 import { hasInvokedAgents } from '../polling.ts';
 
-/** A source has timers and promises that nobody signals. They are rare while messages arrive. */
+/** A source has timers and promises that cause no wake-up. They are rare while messages arrive. */
 const FIRST_PAUSE_NS = 1_000_000;
 const LONGEST_PAUSE_NS = 20_000_000;
 
 export interface MessageSource {
-  /** The next message, if there is one. The one before has been dealt with then. */
+  /** Returns the next message, if there is one. The previous one then counts as processed. */
   read(): Message | undefined;
-  /** Does what else there is to do, without waiting. @returns false when there will be no further message. */
+  /** Does the other work, without waiting. @returns false when there will be no further message. */
   work(): boolean;
   /** Called once, however the iteration ends. */
   close(): void | Promise<void>;

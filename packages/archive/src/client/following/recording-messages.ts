@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `for await` over the messages of a recording. If the replay is lost, a new one starts behind the last message. */
+/** `for await` over the messages of a recording. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
 import type { ArchiveAccess } from '../archive-access.ts';
 import { FROM_START } from '../replay/replay-params.ts';
@@ -13,33 +13,39 @@ const DEFAULT_REPLAY_STREAM_ID = 40;
 /** Fragments to look at before other work of the event loop gets its turn. */
 export const FRAGMENT_LIMIT = 64;
 
-/** Where the archive replays to. By default that is like the control channel, with a free port. */
+/** The channel and stream to which the archive replays. By default it is like the control channel, with a free port. */
 export interface ReplayAddress {
   readonly replayChannel?: string | undefined;
   readonly replayStreamId?: number | undefined;
 }
 
-/** What to read of a recording, and how. */
+/** The range of a recording to read, and the way to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
-   * `start` (the default), `live` for the next message that is published, the position behind the last message that was read, or a point
-   * in time: see `getPositionAtTime`.
+   * `start` (the default), `live` for the next message that is published, the end position of the last message that was
+   * read, or a point in time: see `getPositionAtTime`.
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**
-   * Where to end. `now`, the default: at what the archive has at the moment. `stopped`: when the recording has stopped and everything
-   * was read. `never`: not even then, because the recording may be resumed. Or a position.
+   * The end of the loop. `now`, the default: at the current recorded position. `stopped`: when the recording has
+   * stopped and everything was read. `never`: not even then, because the recording may be resumed. Or a position.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
-  /** Where the stream is published, to read it there as soon as everything older was read. By default all comes from the archive. */
+  /**
+   * The live stream. The loop switches to it once it has read all older data. By default everything comes from the
+   * archive.
+   */
   readonly live?: LiveChannel | undefined;
-  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
+  /**
+   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
+   * Default false.
+   */
   readonly copy?: boolean | undefined;
   /** Ends the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @throws FollowError if the recording can't be read on without a gap. */
+/** @throws FollowError if reading can't continue without a gap. */
 export async function* recordingMessages(
   client: ArchiveAccess,
   recordingId: number,
@@ -59,7 +65,7 @@ export async function* recordingMessages(
   return yield* pullMessages(client, source, signal);
 }
 
-/** Where the archive replays to this client. */
+/** Returns the address at which the archive replays to this client. */
 export function replayAddress(
   { config }: ArchiveAccess,
   { replayChannel, replayStreamId }: ReplayAddress,

@@ -3,7 +3,10 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import type { ControlChannels } from '../config/control-channels.ts';
 
-/** A channel on which the archive can reach this client: the response channel shows how. Replays of one client get their own ports. */
+/**
+ * Derives a channel on which the archive can reach this client from the response channel. Each replay gets its own
+ * port.
+ */
 export function chooseReplayChannel({ response }: ControlChannels): string {
   const uri = ChannelUri.parse(response);
   if (uri.isIpc) {

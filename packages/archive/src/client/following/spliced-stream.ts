@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One stream that comes from two images, a replay and the live stream. What is read next always follows what was read last, whichever
- * image it is in.
+ * One stream that comes from two images, a replay and the live stream. Each read continues where the last one ended, in
+ * either image.
  */
 import {
   ControlledAction,
@@ -14,7 +14,7 @@ const SKIP_LIMIT = 100;
 const skipFragment = (): void => undefined;
 
 export class SplicedStream {
-  /** Behind what was read last; negative before the first position is known. */
+  /** The end position of the last read; negative before the first position is known. */
   position: number;
   replay: Image | undefined;
   live: Image | undefined;
@@ -46,7 +46,7 @@ export class PolledStream extends SplicedStream {
     this.#handler(buffer, offset, length, header),
   );
 
-  /** @returns how many fragments were read. */
+  /** @returns the number of fragments read. */
   poll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     const image = this.nextImage();
     if (image === undefined) {

@@ -6,12 +6,12 @@ import type { ArchiveClientConfig, ArchiveClientOptions } from '../config/archiv
 import { type FollowListener, FROM_LIVE } from '../following/follow-recording.ts';
 import { checkReplayChannel } from '../following/replay-channel.ts';
 
-/** What a persistent subscription reads, and from where. */
+/** The options of a persistent subscription. */
 export interface PersistentSubscriptionOptions {
-  /** How to reach the archive, and the Aeron client to use. */
+  /** The options of the archive client, including the Aeron client to use. */
   readonly archive: ArchiveClientOptions;
   readonly recordingId: number;
-  /** `FROM_START`, `FROM_LIVE` (the default), or the position behind the last message that was read. */
+  /** `FROM_START`, `FROM_LIVE` (the default), or the end position of the last message that was read. */
   readonly startPosition?: number | undefined;
   readonly liveChannel: string;
   readonly liveStreamId: number;

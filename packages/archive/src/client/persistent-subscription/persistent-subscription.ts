@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a recording and then the live stream that it is a recording of, without a gap. If the live stream is lost, it reads on in the
- * recording and joins the live stream again. It works only while it is polled, and never waits. Applications that run in the event loop
- * use `ArchiveClient.replay` instead.
+ * Reads a recording and then the live stream that it is a recording of, without a gap. If the live stream is lost, it
+ * continues in the recording and joins the live stream again. It works only while it is polled, and never waits.
+ * Applications that run in the event loop use `ArchiveClient.replay` instead.
  *
  * @source aeron-archive/PersistentSubscription
  */
@@ -28,7 +28,7 @@ export class PersistentSubscription {
   readonly #task: Task<void, FollowState>;
   readonly #counters;
   readonly #events: ArchiveEvents;
-  /** What each event has of the options. */
+  /** The option values that each event carries. */
   readonly #facts;
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
@@ -74,7 +74,8 @@ export class PersistentSubscription {
   /**
    * Prepares to read. Nothing happens until `poll` is called.
    *
-   * @throws AeronError INVALID_ARGUMENT or INVALID_URI; ConfigurationError; DriverTimeoutError if there is no media driver.
+   * @throws AeronError INVALID_ARGUMENT or INVALID_URI; ConfigurationError; DriverTimeoutError if there is no media
+   * driver.
    */
   static create(options: PersistentSubscriptionOptions): PersistentSubscription {
     const config = resolveArchiveClientOptions(options.archive);
@@ -91,7 +92,7 @@ export class PersistentSubscription {
     return new PersistentSubscription(options, aeron, config);
   }
 
-  /** What it is doing at the moment. */
+  /** The current state. */
   get state(): FollowState {
     return this.#state;
   }
@@ -106,22 +107,22 @@ export class PersistentSubscription {
     return this.#state === 'REPLAY' || this.#state === 'ATTEMPT_SWITCH';
   }
 
-  /** Whether it has given up; see `failureReason`. */
+  /** Whether it has failed for good; see `failureReason`. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }
 
-  /** Why it has given up; undefined if it has not. */
+  /** The reason why it has failed; undefined if it has not. */
   get failureReason(): FollowError | undefined {
     return this.#failure;
   }
 
-  /** Behind the last fragment that was read. */
+  /** The end position of the last fragment that was read. */
   get position(): number {
     return this.#stream.position;
   }
 
-  /** Does what there is to do, and presents whole messages. @returns how many fragments were read. */
+  /** Advances the state, and delivers whole messages. @returns the number of fragments read. */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
     return this.controlledPoll((buffer, offset, length, header) => {
       handler(buffer, offset, length, header);
@@ -129,7 +130,7 @@ export class PersistentSubscription {
     }, fragmentLimit);
   }
 
-  /** As `poll`, with a handler that controls the poll. */
+  /** Like `poll`, with a handler that controls the poll. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     if (this.hasFailed || this.#isClosed) {
       return 0;
@@ -155,7 +156,7 @@ export class PersistentSubscription {
     }
   }
 
-  /** As `close`, for `using`. */
+  /** Like `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }

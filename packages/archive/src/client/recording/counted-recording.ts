@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Those who wait for one active recording of an archive that uses the same media driver. They share one read of its
+ * The waiters for one active recording of an archive that uses the same media driver. They share one read of its
  * counter, and the recorder wakes them.
  */
 import { DeadlineTimer, onAbort } from '@aeron/client/internal';
@@ -27,7 +27,7 @@ export class CountedRecording {
   readonly #counterId: number;
   readonly #watch: Watch;
   readonly #deadlines: DeadlineTimer;
-  /** By position. */
+  /** Sorted by position. */
   #waiters: Waiter[] = [];
 
   constructor(client: ArchiveAccess, session: ArchiveSession, recordingId: number, counterId: number) {
@@ -44,7 +44,7 @@ export class CountedRecording {
     return this.#waiters.length > 0;
   }
 
-  /** @returns how far the recording has got, at least `position`. */
+  /** @returns the recorded position, at least `position`. */
   wait(position: number, options: ArchiveWaitOptions): Promise<number> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs } = options;
@@ -70,7 +70,7 @@ export class CountedRecording {
       return undefined;
     }
     const recorded = aeron.countersReader.getCounterValue(this.#counterId);
-    // The counter may have been given away while it was read.
+    // The counter may have been reused while it was read.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;
     }

@@ -6,7 +6,7 @@ import type { RecordingDescriptor } from '../recording-descriptor.ts';
 
 const PAGE_LENGTH = 100;
 
-/** In the order of their ids, that is, of their start. The archive is asked for more only when more are wanted. */
+/** Lists in the order of the ids, which is that of the starts. The next page is requested only when it is needed. */
 export async function* listRecordings(
   client: ArchiveAccess,
   { fromRecordingId = 0, streamId, channel = '', sessionId, ...options }: RecordingFilter,

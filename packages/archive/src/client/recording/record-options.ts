@@ -2,12 +2,15 @@
 import { SourceLocation } from '@aeron/codecs/archive';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 
-/** Where the publication to be recorded is: at the media driver of the archive, or at another one. */
+/** The location of the publication to record: the archive's media driver, or another one. */
 export type SourceLocationName = keyof typeof SourceLocation;
 
-/** How to record. */
+/** The options of a recording. */
 export interface RecordOptions extends ArchiveWaitOptions {
-  /** Whether the archive stops listening when the first recording ends. Default false: it also records the next publisher. */
+  /**
+   * Whether the archive stops listening when the first recording ends. Default false: it also records the next
+   * publisher.
+   */
   readonly autoStop?: boolean | undefined;
 }
 

@@ -19,7 +19,7 @@ export interface RecordedPublication {
 }
 
 export interface ResumeOptions extends ArchiveWaitOptions {
-  /** Where to publish. By default where it was published before. */
+  /** The channel to publish on. By default it is the recording's previous channel. */
   readonly channel?: string | undefined;
 }
 
@@ -58,7 +58,7 @@ function withArchiveAsSubscriber(channel: string): string {
   return uri.toString();
 }
 
-/** Adds a publication that continues a recording. @returns when the archive goes on with the recording. */
+/** Adds a publication that continues a recording. @returns when the archive has extended the recording. */
 export async function resumeRecording(
   client: ArchiveAccess,
   recordingId: number,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The pending calls of `awaitRecorded`. They follow the counter of their recording if there is one, and ask otherwise. */
+/**
+ * The pending calls of `awaitRecorded`. They follow the counter of their recording if there is one, and ask otherwise.
+ */
 import { NULL_COUNTER_ID } from '@aeron/core';
 import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
@@ -12,7 +14,7 @@ export class RecordedWaits {
   /** Whether somebody waits for a counter, as of the last call. */
   isAwaited = false;
   readonly #client: ArchiveAccess;
-  /** By recording id. All belong to `#session`. */
+  /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CountedRecording>();
   #session: ArchiveSession | undefined;
 

@@ -7,12 +7,12 @@ import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { RecordingSignalEvent } from '../recording-signal.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './record-options.ts';
 
-/** What to record. */
+/** The stream to record. */
 export interface RecordTarget {
   readonly channel: string;
   readonly streamId: number;
   readonly sourceLocation: SourceLocationName;
-  /** The recording to go on with. A new one if left out. */
+  /** The recording to extend. By default a new one is created. */
   readonly recordingId?: number | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface StartedRecording {
   readonly recordingId: number;
   /** The archive's subscription, for `stopRecording`. */
   readonly subscriptionId: number;
-  /** Where it has begun. Everything that was published behind this position is recorded. */
+  /** The position at which it began. Everything published after this position is recorded. */
   readonly position: number;
 }
 

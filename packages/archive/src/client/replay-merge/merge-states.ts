@@ -9,13 +9,13 @@ import type { Transitions } from '@aeron/core/internal';
 export const MERGE_STATES = {
   /** The replay destination has a free port, which is not known yet. */
   RESOLVE_REPLAY_PORT: ['GET_RECORDING_POSITION', 'FAILED', 'CLOSED'],
-  /** Asking how far the recording has got. */
+  /** Asking for the recorded position. */
   GET_RECORDING_POSITION: ['REPLAY', 'FAILED', 'CLOSED'],
   /** Asking for the replay. */
   REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],
   /** Reading the replay up to the position that the recording had when it was last asked for. */
   CATCHUP: ['ATTEMPT_LIVE_JOIN', 'MERGED', 'FAILED', 'CLOSED'],
-  /** Asking again how far the recording has got, and adding or using the live stream if the replay is near it. */
+  /** Asking for the recorded position again, and adding or using the live stream if the replay is near it. */
   ATTEMPT_LIVE_JOIN: ['CATCHUP', 'FAILED', 'CLOSED'],
   /** Only the live stream is left. */
   MERGED: ['CLOSED'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replays a recording into a subscription and then continues with the live stream, without a gap. Both arrive in one image, because
- * they have the same session and stream id.
+ * Replays a recording into a subscription and then continues with the live stream, without a gap. Both arrive in one
+ * image, because they have the same session and stream id.
  *
  * ```text
  *   subscription (control-mode=manual) ◄─┬─ replay destination ◄── archive          removed at the end
@@ -19,21 +19,21 @@ import { replayFields } from '../replay/replay-params.ts';
 import { MERGE_STATES, type MergeState } from './merge-states.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
-/** The live stream is added when the replay is no further behind than this, or than a quarter of a term. Bytes. */
+/** The live stream is added when the replay lags by at most this many bytes, or by at most a quarter of a term. */
 const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
 /** Replay and live stream. */
 const MERGED_TRANSPORT_COUNT = 2;
 
-/** What to replay, and where the live stream is. */
+/** The recording to replay, and its live stream. */
 export interface ReplayMergeOptions {
   /** Has `control-mode=manual` and no destinations. */
   readonly subscription: Subscription;
   readonly session: ArchiveSession;
   /** Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`. */
   readonly replayChannel: string;
-  /** Where this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
+  /** The destination at which this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
   readonly replayDestination: string;
-  /** Where this client receives the live stream. */
+  /** The destination at which this client receives the live stream. */
   readonly liveDestination: string;
   readonly recordingId: number;
   /** First position to read. */
@@ -44,7 +44,11 @@ export interface ReplayMergeOptions {
   readonly mergeProgressTimeoutMs?: number | undefined;
 }
 
-/** Replays a recording until it meets the live stream, and then continues with that. @source aeron-archive/ReplayMerge */
+/**
+ * Replays a recording until it meets the live stream, and then continues with that.
+ *
+ * @source aeron-archive/ReplayMerge
+ */
 export class ReplayMerge {
   readonly #options: ReplayMergeOptions;
   readonly #state: StateMachine<MergeState>;
@@ -57,7 +61,7 @@ export class ReplayMerge {
   #replayError: AeronError | undefined;
   #image: Image | undefined;
   #isLiveAdded = false;
-  /** Whether both streams arrived before the archive was last asked how far the recording has got. */
+  /** Whether both streams had arrived before the last request for the recorded position. */
   #isLiveActive = false;
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or a subscription without `control-mode=manual`. */
@@ -72,7 +76,7 @@ export class ReplayMerge {
     options.subscription.asyncAddDestination(options.replayDestination);
   }
 
-  /** What it is doing at the moment. */
+  /** The current state. */
   get state(): MergeState {
     return this.#state.current;
   }
@@ -103,9 +107,9 @@ export class ReplayMerge {
   }
 
   /**
-   * Goes on with the merge, and presents up to `fragmentLimit` fragments.
+   * Advances the merge, and delivers up to `fragmentLimit` fragments.
    *
-   * @returns how many fragments were presented.
+   * @returns the number of fragments delivered.
    * @throws as `doWork`.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
@@ -114,9 +118,9 @@ export class ReplayMerge {
   }
 
   /**
-   * Goes on with the merge.
+   * Advances the merge.
    *
-   * @returns how much there was to do; 0 once it has ended.
+   * @returns the work count; 0 once it has ended.
    * @throws AeronError when it fails: TIMEOUT without progress, ARCHIVE_DISCONNECTED, or what the archive says.
    */
   doWork(): number {
@@ -240,8 +244,8 @@ export class ReplayMerge {
   }
 
   /**
-   * Adds the live stream as soon as the image is near the end of the recording. Once both arrive, the replay is needed only up to the
-   * position that the recording has then: all that follows comes from the live stream.
+   * Adds the live stream as soon as the image is near the end of the recording. Once both arrive, the replay is needed
+   * only up to the position that the recording has then: all that follows comes from the live stream.
    */
   #attemptLiveJoin(): void {
     const image = this.#image;

@@ -21,7 +21,7 @@ import { Replay, stopReplay } from './replay.ts';
 import { type ReplayParams, replayFields, replayRequestName } from './replay-params.ts';
 import { openRequestStream } from './request-stream.ts';
 
-/** What is being waited for. The names are those of states of the reference's PersistentSubscription. */
+/** The current step. The names are those of states of the reference's PersistentSubscription. */
 export type OpenReplayStep =
   | 'AWAIT_REPLAY_SUBSCRIPTION'
   | 'AWAIT_REPLAY_CHANNEL_ENDPOINT'
@@ -30,7 +30,7 @@ export type OpenReplayStep =
   | 'AWAIT_REPLAY_RESPONSE'
   | 'REPLAY';
 
-/** What to replay, and where to. */
+/** The recording to replay, and its destination. */
 export interface ReplayTarget {
   readonly recordingId: number;
   readonly replayChannel: string;
@@ -98,7 +98,7 @@ class ReplayOpening {
     }
   }
 
-  /** An image that was lost must not come back behind messages that were missed. */
+  /** A lost image must not rejoin after a gap. */
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');

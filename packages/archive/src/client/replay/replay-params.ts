@@ -11,7 +11,11 @@ export const REPLAY_ALL_AND_FOLLOW = -1;
 /** Length of a replay that ends where the recording ends at the moment. */
 export const REPLAY_ALL_AND_STOP = -2;
 
-/** Which part of a recording to replay, and how. What is left out has a default. @source aeron-archive/ReplayParams */
+/**
+ * The range and the options of a replay. Each field has a default.
+ *
+ * @source aeron-archive/ReplayParams
+ */
 export interface ReplayParams {
   /** Position to start at; the start of a frame. By default the start of the recording. */
   readonly position?: number | undefined;
@@ -25,9 +29,13 @@ export interface ReplayParams {
   readonly replayToken?: bigint | undefined;
 }
 
-/** How to replicate a recording. What is left out has a default. @source aeron-archive/ReplicationParams */
+/**
+ * The options of a replication. Each field has a default.
+ *
+ * @source aeron-archive/ReplicationParams
+ */
 export interface ReplicationParams {
-  /** Where to stop. By default at the end of the source recording, which may still grow. */
+  /** The position at which to stop. By default it is the end of the source recording, which may still grow. */
   readonly stopPosition?: number | undefined;
   /** The recording to extend. By default a new one. */
   readonly dstRecordingId?: number | undefined;
@@ -40,9 +48,11 @@ export interface ReplicationParams {
   readonly subscriptionTagId?: bigint | number | undefined;
   /** Most bytes that the source archive reads at once. By default its own setting. */
   readonly fileIoMaxLength?: number | undefined;
-  /** Session id of the copy on its way. Not together with `liveDestination`. By default that of the source recording. */
+  /**
+   * Session id of the copy on its way. Not together with `liveDestination`. By default that of the source recording.
+   */
   readonly replicationSessionId?: number | undefined;
-  /** For the source archive. */
+  /** The credentials for the source archive. */
   readonly encodedCredentials?: Uint8Array | undefined;
   /** Channel on which the source archive answers. By default a setting of the copying archive. */
   readonly srcResponseChannel?: string | undefined;

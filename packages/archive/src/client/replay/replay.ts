@@ -18,7 +18,7 @@ export class Replay {
     this.image = image;
   }
 
-  /** For `stopReplay`. Its low 32 bits are the session id of the image. */
+  /** The id for `stopReplay`. Its low 32 bits are the session id of the image. */
   get replaySessionId(): bigint {
     return this.#request.relevantIdExact;
   }

@@ -8,7 +8,7 @@ import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
 /**
- * Opens the stream. The archive finds the way to the subscription by the stream that the request for the replay comes on.
+ * Opens the stream. The archive identifies the subscription by the stream on which the replay request arrives.
  *
  * @param subscription that will receive the replay.
  * @param step name of the wait.

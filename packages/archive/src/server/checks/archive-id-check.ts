@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reports another archive with the same id on the same media driver: clients would confuse the recording positions of the two. The
- * reference refuses to start instead, but then it also refuses after a kill, until the driver has freed the counters of the dead process.
+ * Reports another archive with the same id on the same media driver: clients would confuse the recording positions of
+ * the two. The reference refuses to start instead, but then it also refuses after a kill, until the driver has freed
+ * the counters of the dead process.
  */
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks at start the channels on which other archives reach this one. They are first used by a replication, often during a failover.
- * Problems are only warnings, because the archive can still record and replay.
+ * Checks at start the channels on which other archives reach this one. They are first used by a replication, often
+ * during a failover. Problems are only warnings, because the archive can still record and replay.
  */
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
@@ -18,7 +18,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/i;
 const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
 const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
-/** @param notice told about channels that work on this machine only. That may be intended. */
+/** @param notice called for channels that work on this machine only. That may be intended. */
 export function checkEndpoints(services: ArchiveServices, notice: (text: string) => void): void {
   const { config, sessions } = services;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
@@ -41,7 +41,10 @@ function hostOf(channel: string): string | undefined {
   return ChannelUri.parse(channel).get('endpoint')?.replace(/:\d+$/, '');
 }
 
-/** Lets the media driver resolve and bind a host. It takes any free port, so that it is never in the way of a replication. */
+/**
+ * Lets the media driver resolve and bind a host. It takes any free port, so that it is never in the way of a
+ * replication.
+ */
 class BindCheck implements Session {
   isDone = false;
   readonly #subscription: PendingResource<Subscription>;

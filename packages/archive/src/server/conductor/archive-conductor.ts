@@ -4,7 +4,8 @@
  *
  *     Aeron client ─▶ replies of recorder and replayer ─▶ requests of clients ─▶ sessions
  *
- * Work that takes longer than one cycle is a session. The conductor runs all sessions alike, and does not depend on what they do.
+ * Work that takes longer than one cycle is a session. The conductor runs all sessions alike, and does not depend on
+ * what they do.
  *
  * @source aeron-archive/ArchiveConductor
  */
@@ -18,13 +19,13 @@ import { cycleTracker } from '../status/cycle-tracker.ts';
 import type { ArchiveQueueContents } from '../threads/archive-agents.ts';
 import { conductorThreadName } from '../threads/thread-names.ts';
 
-/** How often the Aeron client is invoked. */
+/** The interval at which the Aeron client is invoked. */
 const TICK_NS = 1_000_000;
-/** How often the mark file shows that the archive is running. */
+/** The interval at which the activity timestamp of the mark file is updated. */
 const ACTIVITY_INTERVAL_NS = 1_000_000_000;
 /**
- * In SHARED mode, a conductor that found no work skips its duty cycles for this time. Otherwise it would delay each write of the recorder.
- * A busy recorder extends the pause: see `BUSY_CYCLE_NS` in recorder.ts.
+ * A conductor that found no work skips its duty cycles for this time, in SHARED mode. Otherwise it would delay each
+ * write of the recorder. A busy recorder extends the pause: see `BUSY_CYCLE_NS` in recorder.ts.
  */
 const IDLE_PAUSE_NS = 50_000;
 const REPLIES_PER_CYCLE = 100;
@@ -108,7 +109,7 @@ export class ArchiveConductor implements Agent {
     return workCount;
   }
 
-  /** Recorder and replayer have closed before, so they have said where their recordings and replays ended. */
+  /** Recorder and replayer close first, so they have reported where their recordings and replays ended. */
   onClose(): void {
     while (this.#takeReplies() > 0) {
       // more than one cycle takes

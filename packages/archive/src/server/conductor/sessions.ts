@@ -4,7 +4,7 @@ import type { ErrorHandler } from '@aeron/core';
 import { isAeronError, toError } from '@aeron/core/internal';
 
 export interface Session {
-  /** One step. If it throws, the session has failed. @returns how much was done. */
+  /** One step. If it throws, the session has failed. @returns the work count. */
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and forgotten. */
   readonly isDone: boolean;
@@ -35,7 +35,7 @@ export class Sessions {
 
   doWork(nowNs: number): number {
     let workCount = 0;
-    // From the last to the first, since sessions are added and removed meanwhile.
+    // Iterate backwards, since sessions are added and removed meanwhile.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {
       const session = this.#sessions[i] as Session;
       let hasFailed = false;
@@ -54,7 +54,7 @@ export class Sessions {
     return workCount;
   }
 
-  /** The newest first: a session may tell those before it how it ended. */
+  /** Closes the newest first, because a session may report its end to an older one. */
   closeAll(): void {
     for (const session of this.#sessions.splice(0).reverse()) {
       this.#guarded(() => session.close());

@@ -31,7 +31,10 @@ export const archiveSettings = joinSettings(
   threadSettings,
 );
 
-/** What a user may set. Each setting has the property and the environment variable of the reference as well. */
+/**
+ * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * well.
+ */
 export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
 
 type Settings = SettingsConfig<typeof archiveSettings>;
@@ -91,7 +94,7 @@ export function resolveArchiveConfig(
   });
 }
 
-/** Where other archives can reach this one: the host of the control channel, if it names one. */
+/** The channel at which other archives can reach this one: the host of the control channel, if it names one. */
 function anyPortOf({ controlChannelEnabled, controlChannel }: Settings): string {
   const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
   const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
@@ -121,7 +124,7 @@ function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel
   return typeof uri === 'string' ? uri : undefined;
 }
 
-/** @returns what is wrong with the channel, if it can't be parsed. */
+/** @returns a description of the fault, if the channel can't be parsed. */
 function parsed(channel: string): ChannelUri | string {
   try {
     return ChannelUri.parse(channel);
@@ -130,7 +133,7 @@ function parsed(channel: string): ChannelUri | string {
   }
 }
 
-/** What the catalog says of a recording must never be older than the recording on disk. */
+/** A recording's catalog entry must never be older than its data on disk. */
 function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined

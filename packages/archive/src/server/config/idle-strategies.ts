@@ -11,14 +11,15 @@ import {
 } from '@aeron/core/internal';
 import type { threadSettings } from './thread-settings.ts';
 
-/** By the agent that runs in it. The conductor's thread has all agents except in DEDICATED mode. */
+/** A thread is named by its agent. The conductor's thread has all agents, except in DEDICATED mode. */
 export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * In a thread of its own, a yield is no system call, so the reference's 20 yields are over in about 5 µs. One page fault of a publisher
- * takes longer, and the shortest park then delays its message by 50 µs. This many yields take about as long as the reference's.
+ * A yield in a dedicated thread is not a system call, so the reference's 20 yields are over in about 5 µs. One page
+ * fault of a publisher takes longer, and the shortest park then delays its message by 50 µs. This many yields take
+ * about as long as the reference's.
  */
 const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 

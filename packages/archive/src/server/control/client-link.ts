@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The resources that a control session holds at the media driver: the publication to the client, and a counter with facts about the client. */
+/**
+ * The resources that a control session holds at the media driver: the publication to the client, and a counter with
+ * facts about the client.
+ */
 
 import { type Counter, type ExclusivePublication, type Image, setCounterReferenceId } from '@aeron/client';
 import { addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
@@ -12,12 +15,12 @@ export interface ControlSessionFacts {
   readonly controlSessionId: number;
   /** Correlation id of the connect request. */
   readonly correlationId: number | bigint;
-  /** Where the requests of the client come from. */
+  /** The image on which the client's requests arrive. */
   readonly image: Image;
   readonly responseChannel: string;
   readonly responseStreamId: number;
   readonly clientInfo: string;
-  /** Why the archive can't serve this client at all. */
+  /** The reason why the archive can't serve this client at all. */
   readonly problem: string | undefined;
 }
 

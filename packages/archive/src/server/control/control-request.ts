@@ -9,7 +9,7 @@ import type { Completion } from './request-order.ts';
 export class ControlRequest {
   readonly session: ControlSession;
   readonly correlationId: number | bigint;
-  /** Where the request came from. */
+  /** The image on which the request arrived. */
   readonly image: Image;
   #isAnswered = false;
 
@@ -29,7 +29,7 @@ export class ControlRequest {
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
-  /** As `ok`, once the request has taken effect. The signals that it causes follow the answer. */
+  /** Like `ok`, once the request has taken effect. The signals that it causes follow the answer. */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.afterWait(() => this.ok(relevantId));

@@ -24,7 +24,7 @@ const MAX_ERROR_MESSAGE_LENGTH = 2048;
 /** Room for the longest message: a descriptor with three texts as long as a channel URI may be. */
 const BUFFER_LENGTH = 16 * 1024;
 
-/** What happened to a recording. */
+/** The fields of a recording signal. */
 export interface RecordingSignalFacts {
   /** Correlation id of the request that began the recording, replication or deletion. */
   readonly correlationId: number | bigint;
@@ -59,7 +59,7 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
 
-  /** As `ok`, if that is possible now. @returns whether it was sent. */
+  /** Like `ok`, if that is possible now. @returns whether it was sent. */
   tryOk(correlationId: number | bigint, relevantId: number | bigint): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'OK', relevantId));
   }
@@ -71,12 +71,16 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, this.#encodeResponse(correlationId, 'ERROR', code, message));
   }
 
-  /** As `error`, if that is possible now. @returns whether it was sent. */
+  /** Like `error`, if that is possible now. @returns whether it was sent. */
   tryError(correlationId: number | bigint, relevantId: number, message: string): boolean {
     return this.offer(buffer, this.#encodeResponse(correlationId, 'ERROR', relevantId, message));
   }
 
-  /** There is no such recording, or a listing has come to its end. @param recordingId the one that was looked for next. */
+  /**
+   * There is no such recording, or a listing has come to its end.
+   *
+   * @param recordingId the one that was looked for next.
+   */
   recordingUnknown(correlationId: number | bigint, recordingId: number | bigint): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
   }
@@ -107,8 +111,8 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Shows the client that the archive is alive. There are no pings while the response channel is filling up, because a client that rarely polls
-   * would then be disconnected for not reading them.
+   * Shows the client that the archive is alive. There are no pings while the response channel is filling up, because a
+   * client that rarely polls would then be disconnected for not reading them.
    */
   ping(): void {
     if (this.hasAmpleRoom) {
@@ -117,7 +121,9 @@ export class ControlResponses extends ResponseChannel {
     }
   }
 
-  /** Not an error response, because a cluster of the reference ends when it gets one about space. Skipped like a ping. */
+  /**
+   * Not an error response, because a cluster of the reference ends when it gets one about space. Skipped like a ping.
+   */
   storageSpace(space: StorageSpace): void {
     if (this.hasAmpleRoom) {
       spaceEvent.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: this.#controlSessionId, ...space });

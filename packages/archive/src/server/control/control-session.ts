@@ -9,7 +9,8 @@
  * ```
  *
  * INIT: the driver adds the response publication. CONNECTING: the client must connect to it. CONNECTED, CHALLENGED: the
- * authenticator decides. AUTHENTICATED: the client was accepted and has not sent a request yet. Every state leads to DONE.
+ * authenticator decides. AUTHENTICATED: the client was accepted and has not sent a request yet. Every state leads to
+ * DONE.
  *
  * @source aeron-archive/ControlSession
  */
@@ -37,7 +38,7 @@ const ALLOWED: Transitions<State> = {
   DONE: [],
 };
 
-/** How often the answer to a connect request is repeated until the client reacts. */
+/** The interval at which the answer to a connect request is repeated until the client reacts. */
 const RESEND_INTERVAL_NS = 200_000_000;
 const NOT_CONNECTED = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
@@ -47,7 +48,7 @@ export class ControlSession implements Session, SessionProxy {
   readonly facts: ControlSessionFacts;
   readonly authentication: Authentication;
   readonly order: RequestOrder;
-  /** Who the client is, as the authenticator said. */
+  /** The client's principal, from the authenticator. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
   /** Whether the client is being sent a list. It may ask for one at a time. */
   isListing = false;
@@ -62,7 +63,7 @@ export class ControlSession implements Session, SessionProxy {
   #responses: ControlResponses | undefined;
   /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId: number | bigint;
-  /** When the client must have connected, or must have taken a response. */
+  /** The time by which the client must have connected, or must have taken a response. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
   #endReason = '';
@@ -100,7 +101,7 @@ export class ControlSession implements Session, SessionProxy {
     return this.#state.current === 'DONE';
   }
 
-  /** For requests and what they lead to. The client must have connected. */
+  /** Sends responses and signals. The client must have connected. */
   get responses(): ControlResponses {
     assert(this.#responses !== undefined, `client has not connected: controlSessionId=${this.sessionId}`);
     return this.#responses;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How requests appear in the event log. Requests that are not listed have no event. */
+/** Maps requests to events of the event log. Requests that are not listed have no event. */
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import type { archiveEvents } from '@aeron/codecs/internal';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Keeps the requests of one client in order. The reference starts and stops recordings within one duty cycle. Here that
- * takes an answer of the media driver, the recorder or the replayer. Until it comes, the client's later requests and its
- * signals wait.
+ * takes an answer of the media driver, the recorder or the replayer. Until it comes, the client's later requests and
+ * its signals wait.
  */
 import type { Clock } from '@aeron/core/internal';
 

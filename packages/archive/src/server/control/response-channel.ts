@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends messages to one client, in order. `send` queues a message if the client has no room. Code that produces many messages, such as a
- * listing, uses `offer` and tries again later. Once the connection is lost, messages are dropped.
+ * Sends messages to one client, in order. `send` queues a message if the client has no room. Code that produces many
+ * messages, such as a listing, uses `offer` and tries again later. Once the connection is lost, messages are dropped.
  */
 import { CLOSED, type ExclusivePublication, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import { ArchiveError } from '../../errors/archive-error.ts';
 
-/** The log may turn to its next term, or the client may make room, right after a failed attempt. */
+/** The log may rotate to its next term, or the client may make room, right after a failed attempt. */
 const SEND_ATTEMPTS = 3;
 
-/** Why a client can't be reached any more. */
+/** The reason why a client can't be reached any more. */
 export type ChannelLoss = 'not connected' | 'closed' | 'max position exceeded';
 
 const LOSSES: ReadonlyMap<number, ChannelLoss> = new Map([
@@ -65,7 +65,7 @@ export class ResponseChannel {
     return !this.isBlocked && this.#tryOffer(message, length);
   }
 
-  /** Sends what waits, as far as there is room. @returns how many messages were sent. */
+  /** Sends queued messages while there is room. @returns the number of messages sent. */
   flush(): number {
     let count = 0;
     for (

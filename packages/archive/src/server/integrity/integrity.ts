@@ -16,7 +16,7 @@ import { knownRecording } from '../rules/known-recording.ts';
 
 /** Bytes that one request verifies. That takes a few milliseconds. */
 const REQUEST_LENGTH = 2 * 1024 * 1024;
-/** Data that can't be read so many times in a row is damaged. */
+/** Data that can't be read this many times in a row counts as damaged. */
 const READ_ATTEMPTS = 3;
 const MAX_REASON_LENGTH = 256;
 
@@ -48,7 +48,10 @@ export class Integrity {
     }
   }
 
-  /** @returns where to go on; -1 at the end or after damage was sent. @throws ArchiveError. */
+  /**
+   * @returns the position at which to continue; -1 at the end or after damage was sent.
+   * @throws ArchiveError.
+   */
   verifyFor(request: ControlRequest, recordingId: number, position: number): number {
     const { catalog } = this.#services;
     const recording = knownRecording(catalog, recordingId);
@@ -71,7 +74,8 @@ export class Integrity {
   /**
    * Verifies about `length` bytes, and notes damage.
    *
-   * @returns the damage; else where to go on, or -1 at the end. Undefined if the position lies within an intact frame.
+   * @returns the damage; else the position at which to continue, or -1 at the end. Undefined if the position lies
+   * within an intact frame.
    */
   verify(recording: RecordingDescriptor, position: number, length: number): Damage | number | undefined {
     const from = Math.max(position, recording.startPosition);
@@ -143,7 +147,7 @@ export class Integrity {
   }
 }
 
-/** What the frames of a recording are verified against; undefined if they are not verified. */
+/** The epochs against which the frames of a recording are verified; undefined if they are not verified. */
 export function verifiedSpans(
   { catalog, config }: ArchiveServices,
   recordingId: number,

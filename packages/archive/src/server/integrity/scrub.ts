@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the protected recordings slowly, again and again, so that damage is found while other copies are intact. */
+/** Reads the protected recordings slowly, in a loop, so that damage is found while other copies are intact. */
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { Session } from '../conductor/sessions.ts';
@@ -8,7 +8,7 @@ import type { ServerOperations } from '../server-operations.ts';
 const STEP_INTERVAL_NS = 1e9;
 /** Most bytes in one duty cycle. */
 const READ_LENGTH = 256 * 1024;
-/** Opening the files of a recording counts as so many bytes. */
+/** Opening the files of a recording counts as this many bytes. */
 const RECORDING_COST = 16 * 1024;
 
 export class Scrub implements Session {

@@ -14,7 +14,7 @@ export class ListingSession implements Session {
   readonly #request: ControlRequest;
   readonly #nextItem: () => EncodeItem | undefined;
   readonly #onEnd: () => void;
-  /** How many more items the client wants. */
+  /** The number of items that the client still wants. */
   #remaining: number;
   /** Item that the client has no room for yet. */
   #waiting: EncodeItem | undefined;

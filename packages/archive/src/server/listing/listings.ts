@@ -10,7 +10,7 @@ import type { RecordingSubscription } from '../recording/recording-subscription.
 import type { Recordings } from '../recording/recordings.ts';
 import { type EncodeItem, ListingSession } from './listing-session.ts';
 
-/** Which recording subscriptions a client wants to see. */
+/** Selects the recording subscriptions that a client wants to see. */
 export interface SubscriptionFilter {
   /** Any if undefined. */
   readonly streamId: number | undefined;

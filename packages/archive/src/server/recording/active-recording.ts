@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of a recording while it is active: its counter, its catalog entry, and the signals to the client. The recorder's half,
- * recorder/recording-session.ts, writes the files.
+ * The conductor's half of a recording while it is active: its counter, its catalog entry, and the signals to the
+ * client. The recorder's half, recorder/recording-session.ts, writes the files.
  *
  * @source aeron-archive/ArchiveConductor, aeron-archive/RecordingSession
  */
@@ -23,7 +23,10 @@ import { TimeIndexSession } from './time-index-session.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
-/** INIT: the media driver adds the counter, after the catalog entry is durable if that is asked for. INACTIVE: the recorder was asked to stop. */
+/**
+ * INIT: the media driver adds the counter, after the catalog entry is durable if that is asked for. INACTIVE: the
+ * recorder was asked to stop.
+ */
 const ALLOWED: Transitions<State> = {
   INIT: ['RECORDING', 'STOPPED'],
   RECORDING: ['INACTIVE', 'STOPPED'],
@@ -35,7 +38,7 @@ export interface ActiveRecordingFacts {
   /** The catalog entry, which is already active. */
   readonly recording: RecordingDescriptor;
   readonly image: Image;
-  /** What the client is told when recording starts. */
+  /** The signal that the client gets when recording starts. */
   readonly startSignal: 'START' | 'EXTEND';
   /** Called once, when the catalog has the stop position. */
   readonly onStopped: (recording: ActiveRecording) => void;
@@ -43,7 +46,7 @@ export interface ActiveRecordingFacts {
 
 export class ActiveRecording implements Session {
   readonly #services: ArchiveServices;
-  /** Asked for the recording. */
+  /** The request that started the recording. */
   readonly #request: ControlRequest;
   readonly #facts: ActiveRecordingFacts;
   readonly #state: StateMachine<State>;
@@ -72,7 +75,7 @@ export class ActiveRecording implements Session {
     return this.#facts.recording.recordingId;
   }
 
-  /** How far the recording has been written. */
+  /** The position up to which the recording is written. */
   get position(): number {
     return this.#stopPosition ?? this.#counter?.get() ?? this.#facts.image.joinPosition;
   }
@@ -189,7 +192,7 @@ export class ActiveRecording implements Session {
     return { syncLevel, seal: { epoch, boot: bootTag(platform.host.bootId) } };
   }
 
-  /** Clients take the counter for a promise that the recording exists, and holds all before its join position. */
+  /** Clients take the counter as a promise that the recording exists, and holds everything before its join position. */
   #isPrepared({ syncLevel, seal }: SyncPolicy): boolean {
     const { catalog, config, durability } = this.#services;
     const needsEntry = seal !== undefined || config.catalogFileSyncLevel > 0;

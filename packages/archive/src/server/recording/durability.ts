@@ -31,7 +31,7 @@ export class Durability {
     this.#services = services;
   }
 
-  /** What the recorder needs to know. */
+  /** Returns the state that the recorder needs. */
   describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
     const durablePosition = this.#services.catalog.durablePosition(recordingId);
     return {
@@ -57,7 +57,7 @@ export class Durability {
   }
 
   /**
-   * How far data and catalog entry are durable. It starts the sync of the entry.
+   * Returns the position up to which data and catalog entry are durable. It starts the sync of the entry.
    *
    * @throws ArchiveError if the wanted position can't become durable.
    */
@@ -89,7 +89,7 @@ export class Durability {
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
 
-  /** The recording has lost its end. Other data may come to its positions. */
+  /** The recording was truncated. Other data may be written at the removed positions. */
   onCut(recordingId: number): void {
     this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
     this.#confirmed.delete(recordingId);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Holds the answers to `AwaitDurableRequest`, so that clients need not ask again and again. */
+/** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
 import { counterTopic, type Watch } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
@@ -8,9 +8,12 @@ import type { ControlRequest } from '../control/control-request.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import type { Recordings } from './recordings.ts';
 
-/** A client that gives up does not say so. After this time all waits of a recording are answered, and their clients ask again. */
+/**
+ * A client that gives up does not say so. After this time all waits of a recording are answered, and their clients ask
+ * again.
+ */
 const HOLD_NS = 1_000_000_000;
-/** Of one recording. Further requests are answered at once. */
+/** The limit for one recording. Further requests are answered at once. */
 const MAX_WAIT_COUNT = 10_000;
 
 interface Wait {
@@ -122,7 +125,7 @@ class RecordingWaits implements Session {
     this.#onClosed();
   }
 
-  /** Keeps the waits behind `durablePosition`, up to `endPosition`. @returns how many were answered. */
+  /** Keeps the waits after `durablePosition`, up to `endPosition`. @returns the number of waits that were answered. */
   #answer(durablePosition: number, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];

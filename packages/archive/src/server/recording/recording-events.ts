@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes the start, progress and stop of recordings on the events channel. While a subscriber is slow, starts and stops are queued.
- * Progress events are dropped, because the next one has a newer position.
+ * Publishes the start, progress and stop of recordings on the events channel. While a subscriber is slow, starts and
+ * stops are queued. Progress events are dropped, because the next one has a newer position.
  *
  * @source aeron-archive/RecordingEventsProxy
  */

@@ -16,12 +16,12 @@ import { ActiveRecording } from './active-recording.ts';
 export interface RecordingSubscriptionFacts {
   /** Identifies the stream: see `recordingKey`. */
   readonly key: string;
-  /** What the archive subscribes to. */
+  /** The channel that the archive subscribes to. */
   readonly channel: string;
   readonly streamId: number;
-  /** As in the descriptors of the recordings. */
+  /** The channel as the descriptors of the recordings have it. */
   readonly strippedChannel: string;
-  /** As the client gave it. */
+  /** The channel as the client gave it. */
   readonly originalChannel: string;
   /** Whether the first recording that stops ends the subscription. */
   readonly isAutoStop: boolean;
@@ -90,7 +90,9 @@ export class RecordingSubscription implements Session {
     return !this.#hasHadImage && !this.#isStopped;
   }
 
-  /** It ends with its last recording. Until then it records new images, which would otherwise block their publishers. */
+  /**
+   * It ends with its last recording. Until then it records new images, which would otherwise block their publishers.
+   */
   retire(): void {
     this.#isRetired = true;
   }

@@ -25,7 +25,10 @@ export interface RequestedRecording {
   readonly isAutoStop: boolean;
   /** Recording to continue. Left out: each image becomes a new recording. */
   readonly extendedRecordingId?: number | bigint;
-  /** Identifies the stream. By default it is made of channel and stream id, by which clients can then stop the recording. */
+  /**
+   * Identifies the stream. By default it is made of channel and stream id, by which clients can then stop the
+   * recording.
+   */
   readonly key?: string;
 }
 
@@ -34,7 +37,7 @@ export class Recordings {
   storageSpace: StorageSpace | undefined;
   readonly #services: ArchiveServices;
   readonly #deletions: Deletions;
-  /** In the order in which they were requested. */
+  /** The subscriptions, in the order of their requests. */
   readonly #subscriptions = new Set<RecordingSubscription>();
 
   constructor(services: ArchiveServices, deletions: Deletions) {
@@ -59,7 +62,8 @@ export class Recordings {
   /**
    * Starts to record a stream. The client is answered when the media driver has added the subscription.
    *
-   * @throws ArchiveError MAX_RECORDINGS, STORAGE_SPACE, ACTIVE_SUBSCRIPTION; to extend also UNKNOWN_RECORDING, ACTIVE_RECORDING.
+   * @throws ArchiveError MAX_RECORDINGS, STORAGE_SPACE, ACTIVE_SUBSCRIPTION; to extend also UNKNOWN_RECORDING,
+   * ACTIVE_RECORDING.
    * @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
@@ -146,7 +150,7 @@ export class Recordings {
   }
 
   /**
-   * How much of a recording survives a power failure. The rest is synced now.
+   * The position up to which a recording survives a power failure. The rest is synced now.
    *
    * @param mayStartSync false if the caller has already asked for a sync of what it waits for.
    * @throws ArchiveError UNKNOWN_RECORDING.

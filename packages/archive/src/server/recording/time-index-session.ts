@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Adds an entry to the time index of an active recording once a second. If the disk fails, the recording goes on without a time index. */
+/**
+ * Adds an entry to the time index of an active recording once a second. If the disk fails, the recording goes on
+ * without a time index.
+ */
 import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
@@ -47,7 +50,7 @@ export class TimeIndexSession implements Session {
     }
   }
 
-  /** @returns how much was done. */
+  /** @returns the work count. */
   #note(): number {
     const { platform, config } = this.#services;
     const { position, recordingId } = this.#recording; // before the time is read

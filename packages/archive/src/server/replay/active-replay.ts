@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of a replay while it is active: its publication, and the answers to the client. The replayer's half,
- * replayer/replay-session.ts, reads the files and writes into the publication.
+ * The conductor's half of a replay while it is active: its publication, and the answers to the client. The replayer's
+ * half, replayer/replay-session.ts, reads the files and writes into the publication.
  *
  * @source aeron-archive/ReplaySession, aeron-archive/CreateReplayPublicationSession
  */
@@ -22,8 +22,8 @@ import type { ReplayRange } from '../rules/replay-range.ts';
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
 
 /**
- * INIT: the media driver adds the publication, and the replayer looks for the first frame. INACTIVE: the replayer was asked to
- * stop.
+ * INIT: the media driver adds the publication, and the replayer looks for the first frame. INACTIVE: the replayer was
+ * asked to stop.
  */
 const ALLOWED: Transitions<State> = {
   INIT: ['REPLAY', 'INACTIVE', 'DONE'],
@@ -47,7 +47,7 @@ export interface ActiveReplayFacts {
   readonly fileIoMaxLength: number;
   /** The replay waits meanwhile, because the recording has no position counter yet. */
   readonly isRecordingStarting: () => boolean;
-  /** How far the recording may be read, asked when the replay starts. */
+  /** Returns the limit for reading the recording. It is called when the replay starts. */
   readonly readLimit: () => StartReplayCommand['readLimit'];
   readonly onClosed: (replay: ActiveReplay) => void;
 }
@@ -73,7 +73,10 @@ export class ActiveReplay implements Session {
     );
   }
 
-  /** Names the replay to its client: the session id of the publication below a number of the archive. Undefined until there is one. */
+  /**
+   * The id of the replay for its client: the publication's session id in the low word, and the replay id in the high
+   * word. Undefined until there is a publication.
+   */
   get replaySessionId(): bigint | undefined {
     return this.#replaySessionId;
   }
@@ -145,7 +148,7 @@ export class ActiveReplay implements Session {
     return 1;
   }
 
-  /** A replay that was sent completely ends as any publication does. Of any other, subscribers drop what they have not read. */
+  /** A complete replay ends like any publication. Otherwise subscribers drop what they have not read. */
   close(): void {
     if (!this.#request.isAnswered) {
       const { recordingId } = this.facts.recording;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tokens for replays over response channels. Such a replay goes back to the publication that its request came from. The client therefore sends
- * the request on a separate publication, outside of its control session. The token connects the request with the session.
+ * Tokens for replays over response channels. Such a replay goes back to the publication that its request came from. The
+ * client therefore sends the request on a separate publication, outside its control session. The token connects the
+ * request with the session.
  */
 import type { Platform } from '@aeron/core/internal';
 import type { ControlSession } from '../control/control-session.ts';

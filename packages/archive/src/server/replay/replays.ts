@@ -143,7 +143,7 @@ export class Replays {
     return counterReference(aeron.countersReader, counterId);
   }
 
-  /** How far the recording may be read now; undefined if it has stopped. */
+  /** The current limit for reading the recording; undefined if it has stopped. */
   #limitPosition(recordingId: number, bound: CounterReference | undefined): number | undefined {
     return bound === undefined
       ? this.#recordings.find(recordingId)?.position

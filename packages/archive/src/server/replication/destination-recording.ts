@@ -12,11 +12,13 @@ import { NONE } from './replication-plan.ts';
 const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
 
 /**
- * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like its source.
+ * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like
+ * its source.
  *
  * @param keepsPosition whether an empty recording goes on where it is, instead of where its source starts. The log of a
  * member begins at its snapshots: it must neither go back nor skip a part.
- * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its source.
+ * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its
+ * source.
  */
 export function prepareDestination(
   services: ArchiveServices,

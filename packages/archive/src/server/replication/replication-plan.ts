@@ -12,18 +12,18 @@ export interface RequestedReplication {
   readonly srcRecordingId: number | bigint;
   /** The recording to continue; {@link NONE} for a new one. */
   readonly dstRecordingId: number | bigint;
-  /** Where to stop; {@link NONE}: at the end of the source recording, which may still grow. */
+  /** The position at which to stop; {@link NONE} for the end of the source recording, which may still grow. */
   readonly stopPosition: number;
   /** {@link NONE}: chosen by the archive. */
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
   readonly srcControlChannel: string;
   readonly srcControlStreamId: number;
-  /** Where the source archive answers; empty for the setting of this archive. */
+  /** The channel on which the source archive answers; empty for the setting of this archive. */
   readonly srcResponseChannel: string;
-  /** Where the stream that is being recorded can be joined; empty: it is not joined. */
+  /** The destination at which the live stream can be joined; empty if it is not joined. */
   readonly liveDestination: string;
-  /** Where this archive receives the replay. */
+  /** The channel on which this archive receives the replay. */
   readonly replicationChannel: string;
   /** Most bytes that the source archive reads at once; {@link NONE} for its own setting. */
   readonly fileIoMaxLength: number;
@@ -32,7 +32,7 @@ export interface RequestedReplication {
   readonly encodedCredentials: Uint8Array;
 }
 
-/** For requests of clients that do not know these options. */
+/** The defaults for requests of clients that do not know these options. */
 export const NO_REPLICATION_OPTIONS = {
   stopPosition: NONE,
   channelTagId: BigInt(NONE),
@@ -77,17 +77,19 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   };
 }
 
-/** The session id under which the source archive replays. Replay and live stream need the same one to become one image. */
+/**
+ * The session id under which the source archive replays. Replay and live stream need the same one to become one image.
+ */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
   const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NONE;
   return isChosen ? plan.replicationSessionId : source.sessionId;
 }
 
-/** What this archive subscribes to in order to record the replay. */
+/** The channel that this archive subscribes to in order to record the replay. */
 export function recordingChannel(plan: ReplicationPlan, sessionId: number): string {
   const { replicationId, channelTagId, subscriptionTagId, isMultiDestination } = plan;
   const uri = ChannelUri.parse(plan.replicationChannel);
-  uri.put('rejoin', 'false'); // a lost image must not come back behind data that was missed
+  uri.put('rejoin', 'false'); // a lost image must not rejoin after a gap
   if (!uri.hasControlModeResponse) {
     uri.put('session-id', String(sessionId));
   }
@@ -100,13 +102,17 @@ export function recordingChannel(plan: ReplicationPlan, sessionId: number): stri
   return uri.toString();
 }
 
-/** Where the replay arrives, as a destination of the subscription. */
+/** The destination of the subscription at which the replay arrives. */
 export function replayDestination({ replicationChannel }: ReplicationPlan): string {
   const endpoint = ChannelUri.parse(replicationChannel).get('endpoint') ?? '';
   return ChannelUri.createDestinationUri(replicationChannel, endpoint);
 }
 
-/** Where the source archive must send the replay. @param resolvedEndpoint with the port that was bound; undefined for IPC. */
+/**
+ * The channel to which the source archive must send the replay.
+ *
+ * @param resolvedEndpoint with the port that was bound; undefined for IPC.
+ */
 export function replayChannel(plan: ReplicationPlan, sessionId: number, resolvedEndpoint: string | undefined): string {
   const uri = ChannelUri.parse(plan.replicationChannel);
   if (uri.containsKey('endpoint') && resolvedEndpoint !== undefined) {

@@ -128,7 +128,7 @@ export class ReplicationSession implements Session {
     this.#onClosed();
   }
 
-  /** A refusal before the replay is the client's business. A later failure is logged, too. */
+  /** A refusal before the replay goes only to the client. A later failure is logged too. */
   #report(error: Error): void {
     if (this.#recording === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
@@ -139,7 +139,7 @@ export class ReplicationSession implements Session {
     }
   }
 
-  /** @returns why it is done. */
+  /** @returns the reason why it is done. */
   *#run(): ReplicationTask<string> {
     const plan = this.#plan;
     const source = yield* connectToSource(this.#services, plan);
@@ -189,7 +189,11 @@ export class ReplicationSession implements Session {
     return yield* this.#copy(recording, subscription, stopPosition);
   }
 
-  /** Extends the recording by what arrives on the replication channel. @returns undefined if that failed; the client was told why. */
+  /**
+   * Extends the recording by what arrives on the replication channel.
+   *
+   * @returns undefined if that failed; the client was told why.
+   */
   *#record(streamId: number, sessionId: number): ReplicationTask<Subscription | undefined> {
     const recording = this.#recordings.start(this.#request, {
       channel: recordingChannel(this.#plan, sessionId),
@@ -251,7 +255,7 @@ export class ReplicationSession implements Session {
     return 'merge';
   }
 
-  /** How far the recording has been written; -1 if it does not exist. */
+  /** The position up to which the recording is written; -1 if it does not exist. */
   get #position(): number {
     const recordingId = this.#dstRecordingId;
     const { catalog } = this.#services;

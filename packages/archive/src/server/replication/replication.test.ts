@@ -184,7 +184,8 @@ describe('a replication', () => {
   });
 
   it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
-    // The reference ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by default.
+    // The reference ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
+    // default.
     const { stage, source, destination } = await openStage(
       { sessionLivenessCheckIntervalNs: '1ms' },
       { replicationResponseStreamId: 4321 },

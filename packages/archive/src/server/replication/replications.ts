@@ -10,7 +10,9 @@ import type { Recordings } from '../recording/recordings.ts';
 import { NONE, planReplication, type RequestedReplication } from './replication-plan.ts';
 import { ReplicationSession } from './replication-session.ts';
 
-/** So that no client can exhaust the media driver. Each replication that copies something also counts as a recording. */
+/**
+ * So that no client can exhaust the media driver. Each replication that copies something also counts as a recording.
+ */
 const MAX_REPLICATIONS = 1000;
 
 export class Replications {

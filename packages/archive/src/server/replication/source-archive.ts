@@ -76,7 +76,7 @@ export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): 
   return recording;
 }
 
-/** Where the replay goes to and comes from. */
+/** The source and the destination of the replay. */
 export interface ReplicationReplay {
   readonly recording: RecordingDescriptor;
   readonly sessionId: number;
@@ -90,7 +90,11 @@ export interface ReplicationReplay {
   readonly onRequest: (request: ArchiveRequest) => void;
 }
 
-/** Starts the replay, and waits until it arrives. @throws what the source archive says; AeronError TIMEOUT if nothing arrives. */
+/**
+ * Starts the replay, and waits until it arrives.
+ *
+ * @throws what the source archive says; AeronError TIMEOUT if nothing arrives.
+ */
 export function* replayFromSource(
   source: ArchiveSession,
   plan: ReplicationPlan,

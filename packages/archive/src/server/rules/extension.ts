@@ -15,7 +15,8 @@ const RECORDED_NAMES: Readonly<Record<keyof StreamFacts, keyof RecordingDescript
 };
 
 /**
- * @throws ArchiveError ACTIVE_RECORDING, or INVALID_EXTENSION that names every difference and says how to add the publication.
+ * @throws ArchiveError ACTIVE_RECORDING, or INVALID_EXTENSION that names every difference and says how to add the
+ * publication.
  */
 export function checkExtension(recording: RecordingDescriptor, image: StreamFacts): void {
   const { recordingId } = recording;

@@ -19,12 +19,12 @@ export interface ReplayRequestRange {
 
 export interface ReplayRange {
   readonly replayPosition: number;
-  /** Position behind the last byte to send; 2^63 to follow a live recording until it stops. */
+  /** Position after the last byte to send; 2^63 to follow a live recording until it stops. */
   readonly replayLimit: number;
 }
 
 /**
- * @param limitPosition how far a live recording may be read at the moment; undefined for one that has stopped.
+ * @param limitPosition the current limit for reading a live recording; undefined for one that has stopped.
  * @throws ArchiveError for a range that the recording does not have.
  */
 export function replayRange(
@@ -45,7 +45,8 @@ export function replayRange(
     const text = `is less than recording start position=${startPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
   }
-  // More may come at the end of a live recording. An empty one that has stopped can only be replayed by asking for its start.
+  // More may come at the end of a live recording. An empty one that has stopped can only be replayed by asking for its
+  // start.
   const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
   if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
     throw new ArchiveError('GENERIC', `fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);

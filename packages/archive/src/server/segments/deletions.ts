@@ -47,7 +47,7 @@ export class Deletions {
     }
   }
 
-  /** Deletes files, and tells the client by a DELETE signal when that is done. @returns how many files there are. */
+  /** Deletes files, and tells the client by a DELETE signal when that is done. @returns the number of files. */
   start(request: DeletionClient, plan: DeletionPlan): number {
     const { recordingId, fileNames, apply, isReady = () => true, prepare = () => undefined } = plan;
     const { pendingChanges, sessions } = this.#services;
@@ -94,8 +94,8 @@ export class Deletions {
   }
 
   /**
-   * Notes the files, so that the next start finishes an interrupted deletion. On a full disk this may fail. The deletion goes on all the same,
-   * because it makes room.
+   * Notes the files, so that the next start finishes an interrupted deletion. On a full disk this may fail. The
+   * deletion continues nevertheless, because it makes room.
    */
   #note(change: PendingDeletion): void {
     try {

@@ -12,7 +12,7 @@ import { SegmentStore } from '../../storage/segment-store.ts';
 const CHUNK_LENGTH = 64 * 1024;
 
 export interface DetachedSegments {
-  /** Where the recording starts together with them. */
+  /** The start position of the recording once they are attached. */
   readonly startPosition: number;
   readonly segmentCount: number;
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finishes changes of segment files that were interrupted when the archive was killed. Another archive may have used the directory since. */
+/**
+ * Finishes changes of segment files that were interrupted when the archive was killed. Another archive may have used
+ * the directory since.
+ */
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import { applyMigration, type MigrationServices } from './migration.ts';
 import type { PendingChange, PendingDeletion, PendingMigration, RecordingRange } from './pending-changes.ts';
 
-/** @returns what was done, for people. */
+/** @returns a description of the action, for the operator. */
 export function finishChange(change: PendingChange, services: MigrationServices): string {
   return change.type === 'delete' ? finishDeletion(change, services) : finishMigration(change, services);
 }

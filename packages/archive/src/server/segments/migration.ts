@@ -13,7 +13,7 @@ export interface MigrationServices {
   readonly catalog: Catalog;
 }
 
-/** What has to be done. The recordings were checked: see `checkMigration`. */
+/** Plans the renames. `checkMigration` has checked the recordings. */
 export function planMigration(source: RecordingDescriptor, destination: RecordingDescriptor): PendingMigration {
   const { startPosition, stopPosition, segmentFileLength } = source;
   const renames: [string, string][] = [];

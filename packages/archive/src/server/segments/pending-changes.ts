@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed meanwhile, it
- * finishes them when it starts again.
+ * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed
+ * meanwhile, it finishes them when it starts again.
  */
 import { type Files, replaceFile, toError } from '@aeron/core/internal';
 
@@ -12,7 +12,7 @@ export interface PendingDeletion {
   readonly fileNames: readonly string[];
 }
 
-/** Where a recording starts and stops. */
+/** The start and the stop position of a recording. */
 export interface RecordingRange {
   readonly startPosition: number;
   readonly stopPosition: number;
@@ -44,7 +44,10 @@ export class PendingChanges {
     this.#directory = archiveDirectory;
   }
 
-  /** The change is on disk when this returns. If it throws, the change is forgotten: its client is told that it has failed. */
+  /**
+   * The change is on disk when this returns. If it throws, the change is forgotten: its client is told that it has
+   * failed.
+   */
   add(change: PendingChange): void {
     this.#changes.add(change);
     try {
@@ -62,7 +65,7 @@ export class PendingChanges {
   }
 
   /**
-   * What an archive that was killed has left.
+   * Returns the unfinished changes of an archive that was killed.
    *
    * @param onProblem told if the file can't be read. Its changes are lost then.
    */

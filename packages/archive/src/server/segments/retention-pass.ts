@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies retention limits once, in small steps, so that the conductor is not blocked. It deletes by the same operations as a client, so
- * data that is being recorded or replayed stays.
+ * Applies retention limits once, in small steps, so that the conductor is not blocked. It deletes by the same
+ * operations as a client, so data that is being recorded or replayed stays.
  */
 import { toError } from '@aeron/core/internal';
 import {
@@ -25,7 +25,7 @@ export interface RetentionRules extends RetentionLimits {
 
 export interface RetentionOutcome extends RetentionCut {
   readonly isDeleted: boolean;
-  /** Why the archive could not delete it. */
+  /** The reason why the archive could not delete it. */
   readonly problem?: string;
 }
 

@@ -21,7 +21,7 @@ export class Retention implements Session {
   #nextNs: number | undefined;
   #pass: RetentionPass | undefined;
 
-  /** @param notice told what is deleted, and what is not yet. */
+  /** @param notice called for each deletion, and for each one that has to wait. */
   constructor(archive: ServerOperations, notice: (text: string) => void) {
     this.#archive = archive;
     this.#notice = notice;

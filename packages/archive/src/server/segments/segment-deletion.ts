@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Deletes segment files: one file per duty cycle over all deletions, so that thousands of files don't delay other clients. */
+/**
+ * Deletes segment files: one file per duty cycle over all deletions, so that thousands of files don't delay other
+ * clients.
+ */
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';

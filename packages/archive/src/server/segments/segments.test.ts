@@ -215,7 +215,8 @@ it('deleting many files of several recordings keeps nobody waiting', async () =>
   }
   const before = countFiles();
   await stage.advance(50);
-  expect(before - countFiles()).toBeLessThanOrEqual(50); // one in each duty cycle, or a slow disk would hold up all clients
+  // One in each duty cycle, or a slow disk would hold up all clients.
+  expect(before - countFiles()).toBeLessThanOrEqual(50);
   expect(before - countFiles()).toBeGreaterThan(25);
   await stage.until(() => countFiles() === 0);
 });

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Removes parts of recordings for clients, and adds them again. The positions in the catalog change first, then the files. */
+/**
+ * Removes parts of recordings for clients, and adds them again. The positions in the catalog change first, then the
+ * files.
+ */
 import { RecordingState } from '@aeron/codecs/archive';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
@@ -36,9 +39,9 @@ export class Segments {
   }
 
   /**
-   * Cuts the end off a recording. Replays of it are stopped.
+   * Truncates a recording. Replays of it are stopped.
    *
-   * @returns how many files will be deleted.
+   * @returns the number of files that will be deleted.
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, INVALID_POSITION, GENERIC.
    */
   truncate(request: ControlRequest, recordingId: number, position: number): number {
@@ -80,7 +83,7 @@ export class Segments {
   /**
    * Deletes a recording.
    *
-   * @returns how many files will be deleted.
+   * @returns the number of files that will be deleted.
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
    */
   purge(request: DeletionClient, recordingId: number): number {
@@ -112,7 +115,7 @@ export class Segments {
     this.#services.catalog.update(recordingId, { startPosition: newStartPosition });
   }
 
-  /** Deletes the files of detached segments. @returns how many. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
+  /** Deletes the files of detached segments. @returns their number. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
   deleteDetached(request: ControlRequest, recordingId: number): number {
     const recording = knownRecording(this.#services.catalog, recordingId);
     this.#parts.deletions.checkIdle(recordingId);
@@ -121,7 +124,7 @@ export class Segments {
     return this.#parts.deletions.start(request, { recordingId, fileNames });
   }
 
-  /** Detaches the segments before a position, and deletes their files. @returns how many. @throws ArchiveError. */
+  /** Detaches the segments before a position, and deletes their files. @returns their number. @throws ArchiveError. */
   purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): number {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
     this.#parts.deletions.checkIdle(recordingId);
@@ -133,7 +136,7 @@ export class Segments {
     });
   }
 
-  /** Adds detached segments to the start of a recording again. @returns how many. @throws ArchiveError. */
+  /** Adds detached segments to the start of a recording again. @returns their number. @throws ArchiveError. */
   attach(recordingId: number): number {
     const { catalog, platform, config } = this.#services;
     const recording = knownRecording(catalog, recordingId);
@@ -148,7 +151,7 @@ export class Segments {
   /**
    * Moves all segments of one recording to the start or the end of another one. The emptied recording stays.
    *
-   * @returns how many files were moved.
+   * @returns the number of files that were moved.
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
   migrate(request: ControlRequest, sourceId: number, destinationId: number): number {

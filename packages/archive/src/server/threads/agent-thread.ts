@@ -31,7 +31,7 @@ export interface AgentThreadData {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
 }
 
-/** In the order in which the threads are closed. */
+/** Returns the plans in the order in which the threads are closed. */
 export function agentThreadPlans(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,

@@ -24,7 +24,7 @@ import { FileIoCounters } from '../../status/file-io-counters.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ServerCounters } from '../status/server-counters.ts';
 
-/** What goes through each queue. */
+/** The item type of each queue. */
 export interface ArchiveQueueContents {
   readonly 'to-recorder': RecorderCommand;
   readonly 'from-recorder': RecorderReply;
@@ -39,7 +39,7 @@ export const ARCHIVE_QUEUE_NAMES = [
   'from-replayer',
 ] as const satisfies readonly (keyof ArchiveQueueContents)[];
 
-/** What the thread of an agent provides. */
+/** The dependencies that an agent's thread provides. */
 export interface AgentServices {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
@@ -89,7 +89,8 @@ export function createReplayer({
 export function createSharedAgent(services: AgentServices, conductor: Agent & { readonly isPausing: boolean }): Agent {
   const replayer = createReplayer(services);
   const recorder = createRecorder(services, () => conductor.isPausing && !replayer.hasSessions);
-  // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have ended.
+  // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have
+  // ended.
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
 }
 

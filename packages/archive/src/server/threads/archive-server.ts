@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in threads of their own.
- * Each step needs the ones before it, and a step that fails undoes them:
+ * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in threads
+ * of their own. Each step needs the ones before it, and a step that fails undoes them:
  *
  *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ recorder and replayer ─▶ conductor
  */
@@ -67,8 +67,9 @@ interface Holdings {
 /**
  * Resolves when the archive can serve clients.
  *
- * @throws AeronError ACTIVE_MARK_FILE if another archive uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if that
- * refuses the control channels; ARCHIVE if the directory has an incompatible version; or what the file system reports.
+ * @throws AeronError ACTIVE_MARK_FILE if another archive uses the directory; DRIVER_TIMEOUT without a media driver;
+ * REGISTRATION if that refuses the control channels; ARCHIVE if the directory has an incompatible version; or what the
+ * file system reports.
  */
 export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
   const { platform, config, hooks, signal } = setup;

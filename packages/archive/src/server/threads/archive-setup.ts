@@ -8,9 +8,9 @@ import type { ArchiveConfig } from '../config/archive-config.ts';
 
 /** Callbacks to the application that launched the archive. */
 export interface ArchiveHooks {
-  /** Told of every error, after it was logged. */
+  /** Called for every error, after it was logged. */
   readonly onError: ErrorHandler;
-  /** Takes texts for people. */
+  /** Receives notices for the operator. */
   readonly notice: (text: string) => void;
 }
 
@@ -23,7 +23,7 @@ export interface ArchiveSecurity {
 export interface ArchiveSetup extends ArchiveSecurity {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
-  /** How the conductor shares its thread. Left out in INVOKER mode. */
+  /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
   readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver that runs in the same thread and only when it is invoked. */

@@ -7,7 +7,11 @@ import type { ArchiveConfig } from '../config/archive-config.ts';
 import { RecordingEvents } from '../recording/recording-events.ts';
 import type { ArchiveSetup } from './archive-setup.ts';
 
-/** Waits for the driver, if it is not there yet. The conductor invokes the client. @throws AeronError DRIVER_TIMEOUT. */
+/**
+ * Waits for the driver, if it is not there yet. The conductor invokes the client.
+ *
+ * @throws AeronError DRIVER_TIMEOUT.
+ */
 export function connectToDriver(
   { platform, config, driverAgentInvoker, signal }: ArchiveSetup,
   errorHandler: ErrorHandler,
@@ -29,7 +33,7 @@ export function connectToDriver(
 }
 
 /**
- * Where clients send their requests.
+ * Adds the subscriptions for the requests of clients.
  *
  * @param unavailableImageHandler told when a client has gone.
  * @throws RegistrationError if the driver refuses a channel.
@@ -49,7 +53,10 @@ export function addControlSubscriptions(
   return Promise.all(subscriptions);
 }
 
-/** @returns undefined unless recording events are enabled. @throws RegistrationError if the driver refuses the channel. */
+/**
+ * @returns undefined unless recording events are enabled.
+ * @throws RegistrationError if the driver refuses the channel.
+ */
 export async function addRecordingEvents(aeron: Aeron, config: ArchiveConfig): Promise<RecordingEvents | undefined> {
   const { recordingEventsEnabled, recordingEventsChannel, recordingEventsStreamId } = config;
   if (!recordingEventsEnabled || recordingEventsChannel === undefined) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself. */
+/**
+ * Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself.
+ */
 import {
   ALLOW_ALL,
   ALLOW_ALL_AUTHENTICATOR,

@@ -22,12 +22,12 @@ export interface RunningArchive {
   readonly invoker?: AgentInvoker;
 }
 
-/** What the archive's thread is started with. */
+/** The data with which the archive's thread is started. */
 export interface ArchiveThreadData {
   readonly config: ArchiveConfig;
 }
 
-/** What the archive's thread tells its owner, besides errors. */
+/** The messages from the archive's thread to its owner, besides errors. */
 export interface ArchiveThreadMessage {
   readonly notice: string;
 }
