@@ -27,7 +27,7 @@ export function newSessionHeader(): SessionMessageHeaderFlyweight {
  * @param message a range of bytes, a text, or parts. `offset` and `length` choose a part of a range.
  * @returns as `Publication.offer`.
  */
-export function offerBehind(
+export function offerWithHeader(
   { buffer }: SessionMessageHeaderFlyweight,
   publication: Publication,
   message: MessageBytes | MessageParts,

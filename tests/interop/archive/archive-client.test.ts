@@ -59,12 +59,12 @@ describe('an ArchiveClient of an archive of the reference', () => {
     expect(found).toEqual([recordingId]);
   });
 
-  it('says that nobody publishes what is to be recorded, and records nothing then', async () => {
+  it('says that the stream to record has no publisher, and records nothing then', async () => {
     const { aeronDirectory } = await setting.archive('reference');
     await using archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
     await expect(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 1500 })).rejects.toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringContaining('nobody publishes'),
+      message: expect.stringContaining('has no publisher'),
     });
     expect(await archive.listRecordingSubscriptions(0, 10, '')).toEqual([]);
   });

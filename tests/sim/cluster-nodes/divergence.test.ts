@@ -59,6 +59,9 @@ it.each([
     await cluster.until(() => !odd.isReady, 1000);
     await agreement(cluster, 1);
     expect(reports(odd)).toContain(difference);
+    expect(odd.errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_DIVERGED' }));
+    const cause = expect.objectContaining({ code: 'CLUSTER_RESTART' });
+    expect(odd.errors).toContainEqual(expect.objectContaining({ code: 'TERMINATED', cause }));
     expect(cluster.nodes.filter((node) => sumOf(node) !== before[node.id]).map(({ id }) => id)).toEqual([odd.id]);
     expect(await add(client)).toBe('2');
   }),

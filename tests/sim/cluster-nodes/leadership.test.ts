@@ -34,6 +34,8 @@ describe('a dead leader', () => {
       await client.request('one more', () => true, { isRepeatable: true });
       expect(cluster.nowMs - startMs).toBeLessThan(3000);
       await count(await newcomer);
+      const errors = cluster.nodes.flatMap((node) => node.errors);
+      expect(errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_ELECTION' }));
     }));
 
   it('is awaited for as long as an explicit timeout says', () =>

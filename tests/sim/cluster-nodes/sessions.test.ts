@@ -256,7 +256,7 @@ it('a client that has missed the end of its session is told again when it sends'
     await cluster.until(() => client.egressSubscription.poll(() => undefined, 1) > 0); // drops the event
     client.sendKeepAlive();
     await cluster.until(() => client.pollEgress() > 0, 1000);
-    expect(client.closeReason?.message).toContain('the session has ended before');
+    expect(client.closeReason?.message).toContain('the session is already closed');
   }));
 
 it('admin requests are answered although their client had no room', () =>

@@ -75,6 +75,7 @@ it("a snapshot that can't be read back does not count", () =>
     await cluster.until(() => cluster.requestSnapshot());
     await cluster.until(() => isReady(node));
     expect([snapshotCount(node), hasReported(node, 'taking a snapshot has failed')]).toEqual([0, true]);
+    expect(node.errors).toContainEqual(expect.objectContaining({ code: 'SNAPSHOT_FAILED' }));
     await cluster.snapshot();
   }));
 

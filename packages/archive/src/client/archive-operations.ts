@@ -289,10 +289,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   ): Promise<number> {
     const answer = this.request(name, fields, options);
     const next = this.request('ArchiveIdRequest', {}, options).then(() => {
-      throw new AeronError(
-        'ARCHIVE',
-        `the archive does not know this request, only those of @aeron/archive do: ${name}`,
-      );
+      throw new AeronError('ARCHIVE', `this request needs an archive of @aeron/archive: ${name}`);
     });
     return (await Promise.race([answer, next])).relevantId;
   }

@@ -13,7 +13,7 @@ import { sealFrames } from '../checksum/frame-seals.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import { copyRange, type SegmentStore } from '../storage/segment-store.ts';
-import { clearTail, hasDataBehind } from '../storage/segment-tail.ts';
+import { clearTail, hasDataAfter } from '../storage/segment-tail.ts';
 import { NextSegment } from './next-segment.ts';
 
 /** The dependencies that all writers share. */
@@ -172,7 +172,7 @@ export class SegmentWriter {
       file.close();
       throw new AeronError('FILE_ACCESS', `segment file exists already and has data: path=${path} offset=${offset}`);
     }
-    if (hasDataBehind(file, offset) || file.length() < this.#recording.segmentFileLength) {
+    if (hasDataAfter(file, offset) || file.length() < this.#recording.segmentFileLength) {
       clearTail(file, offset, this.#recording.segmentFileLength);
     }
     return file;

@@ -331,7 +331,7 @@ export class ReplaySession {
     const nowNs = clock.nanoTime();
     this.#stallDeadlineNs ??= nowNs + replayStallTimeoutNs;
     const isStalled = nowNs >= this.#stallDeadlineNs;
-    return isStalled ? this.#fail(`subscriber takes nothing of the replay: position=${this.#position}`) : 0;
+    return isStalled ? this.#fail(`the subscriber has stopped reading the replay: position=${this.#position}`) : 0;
   }
 
   #awaitUntilDeadline(problem: string): number {

@@ -95,7 +95,7 @@ function refuseUnfit({ threadingMode }: ArchiveConfig, wiring: ArchiveWiring): v
   const unfit = LOCAL_WIRING.find((name) => wiring[name] !== undefined);
   if (unfit !== undefined && threadingMode !== 'INVOKER' && wiring.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
-    throw new ConfigurationError(`${unfit} can't be handed to the thread of the archive: ${advice}`);
+    throw new ConfigurationError(`${unfit} can't be passed to the archive's thread: ${advice}`);
   }
   if (wiring.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);

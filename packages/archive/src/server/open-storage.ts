@@ -61,10 +61,10 @@ export function openStorage(
     const sealFiles = restoreCatalog(catalog, store, notice);
     const pendingChanges = new PendingChanges(files, archiveDirectoryName);
     const services = { files, archiveDirectory: archiveDirectoryName, catalog };
-    for (const change of pendingChanges.takeLeft(notice)) {
+    for (const change of pendingChanges.takeUnfinished(notice)) {
       notice(finished(() => finishChange(change, services)));
     }
-    pendingChanges.forgetLeft();
+    pendingChanges.forgetUnfinished();
     for (const { recordingId, offset, reason } of catalog.problems) {
       notice(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
     }

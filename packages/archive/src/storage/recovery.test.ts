@@ -164,6 +164,6 @@ it('repairs a recording at the second attempt, after the first one has removed a
     platform.files.write(`${DIRECTORY}/0-${index * SEGMENT_LENGTH}.rec`, new Uint8Array(1));
   }
   world.host('archive').disk.faults.failNext({ operation: 'rename', pathIncludes: `0-${2 * SEGMENT_LENGTH}` }, 'EIO');
-  expect(recover()).toMatchObject([{ loss: 'data behind the stop position' }]);
+  expect(recover()).toMatchObject([{ loss: 'data after the stop position' }]);
   expect(catalog.find(0)).toBeDefined();
 });

@@ -151,7 +151,7 @@ class Recovery {
     if (isDurable) {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
-    const loss = end.damage ?? (hadRemains ? 'data behind the stop position' : undefined);
+    const loss = end.damage ?? (hadRemains ? 'data after the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
   }

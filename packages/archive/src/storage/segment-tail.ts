@@ -9,7 +9,7 @@ import type { Files, OpenFile } from '@aeron/core/internal';
 const READ_LENGTH = 64 * 1024;
 
 /** Whether a byte from `offset` on is not zero. Holes of the file are skipped. */
-export function hasDataBehind(file: OpenFile, offset: number): boolean {
+export function hasDataAfter(file: OpenFile, offset: number): boolean {
   const length = file.length();
   const buffer = new Uint8Array(READ_LENGTH);
   let position = file.nextData(offset) ?? offset;
@@ -38,7 +38,7 @@ export function clearTail(file: OpenFile, offset: number, segmentFileLength: num
 export function removeRemains(files: Files, path: string, offset: number, segmentFileLength: number): boolean {
   const file = files.open(path, 'read-write');
   try {
-    const hasRemains = hasDataBehind(file, offset);
+    const hasRemains = hasDataAfter(file, offset);
     if (hasRemains || file.length() !== segmentFileLength) {
       clearTail(file, offset, segmentFileLength);
     }

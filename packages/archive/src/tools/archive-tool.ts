@@ -80,7 +80,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'delete-orphaned-segments': {
     usage: 'delete-orphaned-segments [recordingId]',
-    doc: 'deletes segment files before the start or behind the end of their recording',
+    doc: 'deletes segment files before the start or after the end of their recording',
     argumentCounts: [0, 1],
     run: (call, [id]) => deleteOrphanedSegments(call, parseOptionalId(id)),
   },
@@ -98,7 +98,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   dump: {
     usage: 'dump [limit]',
-    doc: 'prints recordings with their data; asks after each so many fragments',
+    doc: 'prints recordings with their data; asks whether to continue after the given number of fragments',
     argumentCounts: [0, 1],
     run: (call, [limit]) => dump(call, limit === undefined ? undefined : parseId(limit)),
   },

@@ -7,7 +7,7 @@
 import { pollUntil, protectRecordings } from '@aeron/archive/internal';
 import { AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
-import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
+import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
 import {
   createIdleStrategy,
   type MarkFile,
@@ -30,12 +30,10 @@ import { BackupAgent } from './backup-agent.ts';
 import { type BackupContext, CLUSTER_BACKUP_STATES, type ClusterBackupState } from './backup-context.ts';
 import type { BackupPlan } from './backup-options.ts';
 
-const NONE = -1;
-
 export function assembleBackup(plan: BackupPlan, emit: BackupContext['emit']): Promise<Server> {
   const { config, notice, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
-  const facts = { component: 'BACKUP', serviceId: NONE, markDirectory: config.markFileDirectoryName } as const;
+  const facts = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(facts.markDirectory);
   const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });
@@ -99,7 +97,7 @@ async function createAgent(
   const enter = (newState: ClusterBackupState): void => {
     events.refresh();
     if (events.isOn.CLUSTER_BACKUP_STATE_CHANGE) {
-      events.log('CLUSTER_BACKUP_STATE_CHANGE', { memberId: NONE, oldState, newState, reason: '' });
+      events.log('CLUSTER_BACKUP_STATE_CHANGE', { memberId: NULL_VALUE, oldState, newState, reason: '' });
     }
     oldState = newState;
     if (!counters.state.isClosed) {
@@ -122,11 +120,11 @@ function addCounter(aeron: Aeron, { config }: BackupPlan, name: ClusterCounterNa
 function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId: number): void {
   writeClusterMarkFile(markFile, 'BACKUP', {
     archiveStreamId,
-    serviceStreamId: NONE,
-    consensusModuleStreamId: NONE,
-    ingressStreamId: NONE,
-    memberId: NONE,
-    serviceId: NONE,
+    serviceStreamId: NULL_VALUE,
+    consensusModuleStreamId: NULL_VALUE,
+    ingressStreamId: NULL_VALUE,
+    memberId: NULL_VALUE,
+    serviceId: NULL_VALUE,
     errorBufferLength: config.errorBufferLength,
     clusterId: config.clusterId,
     aeronDirectory: config.aeronDirectoryName,

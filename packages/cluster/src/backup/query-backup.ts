@@ -33,7 +33,7 @@ export interface BackupQuery {
   readonly logPosition?: number | undefined;
 }
 
-/** @throws AeronError TIMEOUT if the member is down or in an election; AERON if it refuses. */
+/** @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER if it refuses. */
 export function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
   const { aeron, channel, streamId, timeoutNs } = query;
   const { clock } = aeron.platform;
@@ -84,7 +84,7 @@ function* nextAnswer({ channel, subscription }: BackupQuery, correlationId: numb
     Challenge: take,
     SessionEvent: (event) => {
       if (event.correlationId === correlationId) {
-        answer = new AeronError('AERON', `the member refused the backup query: channel=${channel}: ${event.detail}`);
+        answer = new AeronError('CLUSTER', `the member refused the backup query: channel=${channel}: ${event.detail}`);
       }
     },
   });

@@ -28,7 +28,7 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
   const end = yield* within(
     platform.clock,
     config.progressTimeoutNs,
-    'the copy of the log does not stop:',
+    'timed out waiting for the copy of the log to stop:',
     stopRecording(archive, recordingId),
   );
   const own = yield* describe(copy);
@@ -36,12 +36,15 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
   const facts = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
   if (startPosition > end) {
-    throw new AeronError('LOG_GAP', `the member has purged log that the backup needs: ${facts}; ${ADVICE}`);
+    throw new AeronError(
+      'LOG_GAP',
+      `the member has purged a part of the log that the backup needs: ${facts}; ${ADVICE}`,
+    );
   }
   if (sourceEnd < end) {
     throw new AeronError(
       'CLUSTER',
-      `the member has less log than the backup: ${facts}; if the cluster was restored or seeded, ${ADVICE}`,
+      `the member has a shorter log than the backup: ${facts}; if the cluster was restored or seeded, ${ADVICE}`,
     );
   }
   // A frame begins at the start of each term buffer.
@@ -51,7 +54,7 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
     position < end &&
     (yield* hash(context, copy, 'aeron:ipc', range)) !== (yield* hash(context, source, config.catchupChannel, range))
   ) {
-    throw new AeronError('CLUSTER', `the member has another log than the backup: ${facts}; ${ADVICE}`);
+    throw new AeronError('CLUSTER', `the logs of the member and the backup differ: ${facts}; ${ADVICE}`);
   }
   return end;
 }

@@ -31,7 +31,7 @@ import {
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
-import { newSessionHeader, offerBehind, QUERY_MARK, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
@@ -178,7 +178,7 @@ export class AeronCluster {
   /** Offers `length` bytes of `message`, from `offset` on. */
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
-    return this.#offer((publication) => offerBehind(this.#header, publication, message, offset, length));
+    return this.#offer((publication) => offerWithHeader(this.#header, publication, message, offset, length));
   }
 
   /**
@@ -192,7 +192,7 @@ export class AeronCluster {
   offerQuery(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     const { leadershipTermId, clusterSessionId } = this;
     queryHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
-    return this.#offer((publication) => offerBehind(queryHeader, publication, message, offset, length));
+    return this.#offer((publication) => offerWithHeader(queryHeader, publication, message, offset, length));
   }
 
   /**
@@ -259,7 +259,9 @@ export class AeronCluster {
       this.#ingress.poll();
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
-      this.#end(from === 'AWAIT_NEW_LEADER' ? 'the cluster has no new leader' : 'the new leader takes no messages');
+      this.#end(
+        from === 'AWAIT_NEW_LEADER' ? 'the cluster has no new leader' : 'timed out connecting to the new leader',
+      );
     }
     return from === this.state ? 0 : 1;
   }
@@ -271,7 +273,7 @@ export class AeronCluster {
     } else if (this.state === 'AWAIT_NEW_LEADER_CONNECTION' && result > 0) {
       this.#enter('CONNECTED', Number.POSITIVE_INFINITY);
     } else if (result === MAX_POSITION_EXCEEDED) {
-      this.#end('the ingress publication has used up its positions');
+      this.#end('the ingress publication has reached its maximum position');
     }
   }
 

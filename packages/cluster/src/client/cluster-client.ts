@@ -359,7 +359,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     try {
       const send = once(() => this.#link.session?.sendAdminRequestToTakeASnapshot(correlationId) ?? false);
       const { code, message } = await this.#until(
-        'the decision of the cluster about a snapshot',
+        'the response to the snapshot request',
         () => {
           send();
           return response;
@@ -367,7 +367,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         options,
       );
       if (code !== 'OK') {
-        throw new AeronError('CLUSTER', `the cluster takes no snapshot: ${code} ${message}`);
+        throw new AeronError('CLUSTER', `the cluster refused the snapshot request: ${code} ${message}`);
       }
     } finally {
       this.#adminRequests.delete(correlationId);

@@ -92,7 +92,7 @@ export class ClusterLink {
     } else if (session.isClosed) {
       this.#onLost(session.closeReason ?? new Error('the session was closed'));
     } else {
-      this.#sendSignOfLife(session);
+      this.#sendKeepAlive(session);
     }
     return workCount;
   }
@@ -124,7 +124,7 @@ export class ClusterLink {
     this.#listener.onSessionLost(reason, isClosedByService);
   }
 
-  #sendSignOfLife(session: AeronCluster): void {
+  #sendKeepAlive(session: AeronCluster): void {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (this.#hasSent) {
       this.#hasSent = false;

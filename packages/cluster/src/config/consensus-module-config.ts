@@ -169,7 +169,7 @@ function findMember(
   const listed = formatClusterMembers([member]).replace(/^\d+,/, '');
   if (memberEndpoints !== '' && memberEndpoints !== listed) {
     throw new ConfigurationError(
-      `memberEndpoints is not what clusterMembers says: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
+      `memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
     );
   }
   return member;
@@ -180,7 +180,7 @@ function logChannelProblem({ logChannel }: Settings): string | undefined {
   const found = LOG_POSITION_PARAMETERS.find((key) => uri.containsKey(key));
   return found === undefined
     ? undefined
-    : `the log channel must not say where the log begins: ${found}: logChannel=${logChannel}`;
+    : `the log channel must not set an initial position: ${found}: logChannel=${logChannel}`;
 }
 
 /** A starting member must wait long enough for the others to replace a silent leader before it campaigns. */

@@ -30,7 +30,7 @@ export type LogDifference =
   /** The message doesn't say: it was meant for a member with another log. */
   | { readonly type: 'unknown' };
 
-const NONE: LogDifference = { type: 'none' };
+const NO_DIFFERENCE: LogDifference = { type: 'none' };
 const UNKNOWN: LogDifference = { type: 'unknown' };
 
 export function compareWithLeader(
@@ -40,12 +40,12 @@ export function compareWithLeader(
 ): LogDifference {
   const { logLeadershipTermId, nextLeadershipTermId, nextTermBaseLogPosition } = leader;
   if (terms.lastTermId === leader.leadershipTermId) {
-    return NONE;
+    return NO_DIFFERENCE;
   }
   const later = terms.next(logLeadershipTermId);
   const commonEnd = later?.termBaseLogPosition ?? appendPosition;
   // The message shows only that the leader lacks the terms between the two that it names.
-  if (terms.lastTermId >= nextLeadershipTermId || beginApart(terms, leader)) {
+  if (terms.lastTermId >= nextLeadershipTermId || beginAtDifferentPoints(terms, leader)) {
     return UNKNOWN;
   }
   if (!terms.has(logLeadershipTermId)) {
@@ -66,7 +66,7 @@ export function compareWithLeader(
  * A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs
  * differ.
  */
-function beginApart(
+function beginAtDifferentPoints(
   terms: ReadonlyLogTerms,
   { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,
 ): boolean {

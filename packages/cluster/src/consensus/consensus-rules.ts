@@ -162,7 +162,7 @@ export class ConsensusRules implements ConsensusView {
       this.#progress = undefined;
     }
     let { stateCount } = member;
-    hear(member, input);
+    observe(member, input);
     handle(rulesOf(member), member, input);
     handle(handOverRules, member, input);
     while (member.stateCount !== stateCount) {
@@ -194,7 +194,7 @@ function handle(rules: Handlers, member: Member, input: Input): void {
 }
 
 /** Records what matters in every state: which members are alive, and which terms exist. */
-function hear(member: Member, input: Input): void {
+function observe(member: Member, input: Input): void {
   const { nowMs, peers, votes } = member;
   identifyPeer(member, input);
   switch (input.type) {

@@ -11,7 +11,11 @@ export function checkInvariants(member: Member): void {
   check(member, log.quorumPosition <= log.appendPosition, 'committed entries stay in the log');
   check(member, log.terms.lastBasePosition <= log.appendPosition, 'every term begins within the log');
   check(member, log.terms.lastTermId <= votes.latestTermId, 'the next candidacy is after all terms of the log');
-  check(member, !log.isClosing || electionState === 'INIT', 'a log whose end is unknown takes part in nothing');
+  check(
+    member,
+    !log.isClosing || electionState === 'INIT',
+    'a member takes no part in an election while its log closes',
+  );
   if (role.name === 'LEADER') {
     checkLeader(member, role);
   } else if (role.name === 'FOLLOWER') {

@@ -65,7 +65,9 @@ describe('recovery', () => {
 
   it('fails with advice if the beginning of the log is gone and no snapshot stands for it', () => {
     const purged = { startPosition: 500, stopPosition: 900 };
-    expect(() => planRecovery([term(0, 0), snapshot(5, -1, 400)], purged, 0, 0)).toThrow(/Restore a snapshot/);
+    expect(() => planRecovery([term(0, 0), snapshot(5, -1, 400)], purged, 0, 0)).toThrow(
+      expect.objectContaining({ code: 'LOG_GAP', message: expect.stringContaining('Restore a snapshot') }),
+    );
   });
 
   it('starts from snapshots alone', () => {

@@ -70,7 +70,7 @@ export function hasIntactCopy(
 }
 
 /** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
-export function maySitOut(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
+export function canLeaveForRepair(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 

@@ -40,7 +40,7 @@ export class DigestExchange {
   /** The other members are told about this. */
   isRebuilding = false;
   /** Set by each digest of this member. */
-  hasNews = false;
+  hasUnsentDigest = false;
   readonly #memberId: number;
   readonly #peerIds: readonly number[];
   /** Indexed by service id. A reference service, or one without the check, has no history. */
@@ -99,7 +99,7 @@ export class DigestExchange {
     };
     this.#histories.set(serviceId, history);
     history.logPosition = logPosition;
-    this.hasNews = true;
+    this.hasUnsentDigest = true;
     if (logPosition > startPosition) {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#peerIds, this.quorum);

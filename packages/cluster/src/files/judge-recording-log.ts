@@ -29,8 +29,8 @@ export function judgeRecordingLog(content: Uint8Array, { latestTermId, recording
   const known = plausibleEntries(recordingLog) ?? [];
   const found = plausibleEntries(content);
   if (found !== undefined) {
-    const hasNews = isLonger || lastTermId(found) > latestTermId;
-    if ((hasNews && keepsTerms(known, found)) || isSeeded(known, found)) {
+    const hasNewEntries = isLonger || lastTermId(found) > latestTermId;
+    if ((hasNewEntries && keepsTerms(known, found)) || isSeeded(known, found)) {
       return 'continued';
     }
     if (isEdited(known, found)) {

@@ -100,7 +100,7 @@ describe('the recording log', () => {
     log.storeTerm(term(2, 640));
     expect(() => log.storeTerm(term(1, 640))).toThrow('terms must be added in order');
     expect(() => log.storeTerm(term(3, 320))).toThrow('terms must be added in order');
-    expect(() => log.storeTerm(term(2, 320))).toThrow('known with another start');
+    expect(() => log.storeTerm(term(2, 320))).toThrow('stored with another base position');
     expect(() => log.storeTerm({ ...term(3, 640), recordingId: 4 })).toThrow('one recording');
   });
 

@@ -91,7 +91,7 @@ export class RecordingLog {
     if (last?.leadershipTermId === leadershipTermId) {
       assert(
         last.termBaseLogPosition === termBaseLogPosition,
-        `the leadership term is known with another start: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
+        `the leadership term is already stored with another base position: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
       );
       this.#writeLogPosition(this.#find(last), OPEN);
       this.sync();

@@ -56,7 +56,9 @@ export async function connect<S extends Shape>(
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
-    throw new ConfigurationError(`this client uses a media driver that runs already. Give the keys to that: ${files}`);
+    throw new ConfigurationError(
+      `this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
+    );
   }
   const driver = needsDriver
     ? await MediaDriver.launch({

@@ -230,8 +230,8 @@ export class ActiveMember {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
       workCount += this.submit(TICK);
     }
-    this.#clients.sendNews();
-    this.#divergence.sendNews(nowNs);
+    this.#clients.sendPendingEvents();
+    this.#divergence.sendDigests(nowNs);
     workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
     publishCommitPosition(this.#context, this.view, this.#commitTopic);
     return workCount + this.#queries.poll(nowNs) + this.#links.sendDue(nowNs);
@@ -357,5 +357,5 @@ export class ActiveMember {
 function terminationBy(error: unknown): Error {
   return isAeronError(error, 'TERMINATED')
     ? error
-    : new AgentTerminationError(`the member can't go on: ${toError(error).message}`, { cause: error });
+    : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });
 }

@@ -43,7 +43,7 @@ const STREAMS_PER_CLUSTER = 100;
 export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent };
 
 /** The resources of a running module, besides its agent. */
-interface Holdings {
+interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
@@ -82,9 +82,9 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
   });
 }
 
-async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<ModuleServer> {
+async function connect(plan: ConsensusModulePlan, resources: Resources): Promise<ModuleServer> {
   const { config, platform, signal } = plan;
-  const { onError } = holdings.errors;
+  const { onError } = resources.errors;
   const aeron = await Aeron.connect({
     platform,
     aeronDirectoryName: config.aeronDirectoryName,
@@ -99,16 +99,16 @@ async function connect(plan: ConsensusModulePlan, holdings: Holdings): Promise<M
   });
   try {
     await awaitFreeClusterId(aeron, config.clusterId, signal);
-    return await assemble(plan, holdings, aeron);
+    return await assemble(plan, resources, aeron);
   } catch (error) {
     await aeron.close();
     throw error;
   }
 }
 
-async function assemble(plan: ConsensusModulePlan, holdings: Holdings, aeron: Aeron): Promise<ModuleServer> {
+async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
   const { config, platform, authenticator, authorisationService, notice } = plan;
-  const { markFile, errors, memberFiles } = holdings;
+  const { markFile, errors, memberFiles } = resources;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
     ServiceLink.open(aeron, config),

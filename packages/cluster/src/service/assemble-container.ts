@@ -124,7 +124,7 @@ async function assemble(
   const count = (): void => void (counters.errors.isClosed || counters.errors.increment());
   const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
   const callbacks = new ServiceCallbacks(tap, failures, () => {
-    if (link.isGreeted && state.role === 'LEADER') {
+    if (link.hasExtendedProtocol && state.role === 'LEADER') {
       link.hold.failedPosition = state.logPosition;
     }
   });

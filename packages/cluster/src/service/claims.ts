@@ -22,7 +22,7 @@ export class Claims {
   /** A message sent inside a claim would precede the claimed one on some members, and follow it on others. */
   checkNotWriting(): void {
     if (this.#isWriting) {
-      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't send inside of a claim");
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't send inside a claim");
     }
   }
 

@@ -180,7 +180,7 @@ export class Cluster {
    * Closes the session of a client, after what this service has sent to it. `onSessionClose` follows, through the log.
    * Until then its messages still arrive: see `ClientSession.isClosing`. Idempotent.
    *
-   * @throws AeronError INVALID_ARGUMENT if there is no such session; CLUSTER as `scheduleTimer`.
+   * @throws AeronError INVALID_ARGUMENT if there is no such session; otherwise as `scheduleTimer`.
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');

@@ -18,7 +18,7 @@ import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from '../copy-of.ts';
 import { AnswerHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { newSessionHeader, offerBehind, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 
 /** Holds every message of this stream that has no variable-length fields. */
@@ -35,7 +35,7 @@ export class ModuleLink {
   readonly claims = new Claims();
   readonly hold = new AnswerHold();
   /** Whether the module accepts the messages that the reference lacks. See ADR 85. */
-  isGreeted = false;
+  hasExtendedProtocol = false;
   /** A longer message could never be appended, and would block each leader. */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;
@@ -53,7 +53,7 @@ export class ModuleLink {
   }
 
   /** Whether no message is queued. */
-  get isClear(): boolean {
+  get isFlushed(): boolean {
     return this.#waiting.length === 0;
   }
 
@@ -68,14 +68,14 @@ export class ModuleLink {
         `message is too long: length=${length} maxMessageLength=${maxMessageLength}`,
       );
     }
-    if (!(this.isClear && this.#isTaken(offerBehind(this.#header, this.#publication, bytes, offset, length)))) {
+    if (!(this.isFlushed && this.#isTaken(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))) {
       const copy = copyOf(bytes, offset, length);
-      this.#waiting.push(() => offerBehind(this.#header, this.#publication, copy));
+      this.#waiting.push(() => offerWithHeader(this.#header, this.#publication, copy));
     }
   }
 
   claim(length: number, write: ClaimWriter): void {
-    const maySend = this.isClear && SESSION_HEADER_LENGTH + length <= this.maxLogMessageLength;
+    const maySend = this.isFlushed && SESSION_HEADER_LENGTH + length <= this.maxLogMessageLength;
     const unsent = this.claims.write(maySend ? this.#publication : undefined, this.#header, length, write);
     if (unsent !== undefined) {
       this.offer(unsent.bytes, 0, length);
@@ -85,7 +85,7 @@ export class ModuleLink {
   /** Sends a request without variable-length fields. */
   post<Fields>(message: FixedMessage<Fields>, fields: Fields): void {
     const { encodedLength } = message.wrapAndApplyHeader(this.#buffer, 0).set(fields);
-    if (this.isClear && this.#isTaken(this.#publication.offer(this.#buffer, 0, encodedLength))) {
+    if (this.isFlushed && this.#isTaken(this.#publication.offer(this.#buffer, 0, encodedLength))) {
       return;
     }
     const copy = this.#buffer.bytes.slice(0, encodedLength);
@@ -108,7 +108,7 @@ export class ModuleLink {
   }
 
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint, logPosition: number): void {
-    if (this.isGreeted) {
+    if (this.hasExtendedProtocol) {
       this.post(new ScheduleTimerAtFlyweight(), { correlationId, deadline, logPosition });
     } else {
       this.post(new ScheduleTimerFlyweight(), { correlationId, deadline });
@@ -117,7 +117,7 @@ export class ModuleLink {
 
   /** The module remembers each TimerEvent until it knows that the services have reached it. */
   onTimerEvent(logPosition: number): void {
-    if (this.isGreeted && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
+    if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
       this.postPosition(logPosition);
     }
   }

@@ -45,7 +45,7 @@ export class ModuleRequests {
         this.termination = { logPosition, ackRequired };
       },
       ModuleGreeting: () => {
-        link.isGreeted = true;
+        link.hasExtendedProtocol = true;
       },
       ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),
       RequestServiceAck: ({ logPosition }) => {

@@ -15,7 +15,7 @@ import { ServiceLife } from './service-life.ts';
 import type { ServiceParts } from './service-parts.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
-const SIGN_OF_LIFE_INTERVAL_MS = 1000;
+const ACTIVITY_INTERVAL_MS = 1000;
 /** Background work that fails would fail in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
 /** All work of a dormant service causes a wake-up. Only its heartbeats need a timer. */
@@ -28,7 +28,7 @@ export class ServiceAgent implements Agent {
   readonly #life: ServiceLife;
   readonly #task: Task<never>;
   #nextTickNs = Number.NEGATIVE_INFINITY;
-  #nextSignOfLifeMs = 0;
+  #nextActivityMs = 0;
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
   /** The step that the task is waiting in. */
   #step = '';
@@ -45,7 +45,7 @@ export class ServiceAgent implements Agent {
   get isDormant(): boolean {
     const { service, sessions, link } = this.#parts;
     const isWaiting = this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
-    return isWaiting && link.isClear && !sessions.isBusy && service.doBackgroundWork === undefined;
+    return isWaiting && link.isFlushed && !sessions.isBusy && service.doBackgroundWork === undefined;
   }
 
   /** A service may use promises to load and to write snapshots. */
@@ -119,8 +119,8 @@ export class ServiceAgent implements Agent {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
     const nowMs = clock.epochMs();
-    if (nowMs >= this.#nextSignOfLifeMs) {
-      this.#nextSignOfLifeMs = nowMs + SIGN_OF_LIFE_INTERVAL_MS;
+    if (nowMs >= this.#nextActivityMs) {
+      this.#nextActivityMs = nowMs + ACTIVITY_INTERVAL_MS;
       this.#markFile.updateActivity(nowMs);
     }
     return workCount;

@@ -97,7 +97,7 @@ export class ServiceCallbacks {
     const place = name === undefined ? 'outside of the callbacks of the service' : `in ${name}`;
     throw new AeronError(
       'CLUSTER_CALL_NOT_ALLOWED',
-      `${operation} is not possible ${place}, because not all members would do the same. Call it in one of ${ALLOWED_PLACES}`,
+      `${operation} is not possible ${place}, because the members would diverge. Call it in one of ${ALLOWED_PLACES}`,
     );
   }
 }

@@ -54,10 +54,12 @@ class ListService implements ClusteredService {
 describe('a service container', () => {
   let stage: ArchiveStage;
   let errors: string[];
+  let reported: Error[];
 
   beforeEach(async () => {
     stage = await ArchiveStage.open();
     errors = [];
+    reported = [];
   });
 
   const launch = async (service: ClusteredService): Promise<ClusteredServiceContainer> => {
@@ -71,7 +73,10 @@ describe('a service container', () => {
         environment: {},
         egressQueueLength: 2000,
         notice: () => undefined,
-        errorHandler: (error) => errors.push(error.message),
+        errorHandler: (error) => {
+          errors.push(error.message);
+          reported.push(error);
+        },
       }),
     );
     stage.invoke(container.invoker);
@@ -210,7 +215,12 @@ describe('a service container', () => {
         service.cluster?.claim(5, (buffer, offset) => buffer.bytes.set(Buffer.from('claim'), offset));
         service.cluster?.offer('x'.repeat(5000));
         expect(() => service.cluster?.offer(new Uint8Array(20_000))).toThrow('maxMessageLength');
-        expect(() => service.cluster?.claim(1, () => service.cluster?.offer('inner'))).toThrow('inside of a claim');
+        expect(() => service.cluster?.claim(1, () => service.cluster?.offer('inner'))).toThrow(
+          expect.objectContaining({
+            code: 'CLUSTER_CALL_NOT_ALLOWED',
+            message: expect.stringContaining('inside a claim'),
+          }),
+        );
       }
     };
     module.commit(module.message(1, 'go'));
@@ -224,7 +234,12 @@ describe('a service container', () => {
     module.openSession(3, 'aeron:ipc');
     service.onText = (text) => {
       const session = service.cluster?.session(3);
-      expect(() => session?.claim(8, () => session.send('inner'))).toThrow('inside of a claim');
+      expect(() => session?.claim(8, () => session.send('inner'))).toThrow(
+        expect.objectContaining({
+          code: 'CLUSTER_CALL_NOT_ALLOWED',
+          message: expect.stringContaining('inside a claim'),
+        }),
+      );
       session?.claim(text.length + 1, (buffer, offset) => buffer.bytes.set(Buffer.from(text), offset));
     };
     const texts = ['waits', 'waits too', 'w', 'in place', 'x'.repeat(1900)];
@@ -302,6 +317,7 @@ describe('a service container', () => {
     expect(await module.awaitAck(2)).toMatchObject({ relevantId: -1 });
     await module.until(() => service.list.length === 1);
     expect(errors[0]).toContain(text);
+    expect(reported[0]).toMatchObject({ code: 'SNAPSHOT_FAILED' });
   });
 
   it.each([true, false])('takes a string as one message, and starts only if that is read: %s', async (isRead) => {
@@ -325,6 +341,14 @@ describe('a service container', () => {
     expect(errors.join().includes('has not read the whole snapshot')).toBe(!isRead);
   });
 
+  it('ends if the leader runs an incompatible version', async () => {
+    const module = await joined(new ListService());
+    const term = { leadershipTermId: 1, termBaseLogPosition: 0, logPosition: 0, leaderMemberId: 0, logSessionId: 0 };
+    module.commit(module.append('NewLeadershipTermEvent', { ...term, timestamp: 1, timeUnit: 0, appVersion: 1 << 16 }));
+    await module.until(() => reported.length > 0);
+    expect(reported[0]).toMatchObject({ code: 'TERMINATED', cause: { code: 'CLUSTER_APP_VERSION' } });
+  });
+
   it('goes on whatever the service throws, counts all of it, and logs some', async () => {
     const service = new ListService();
     service.onText = (text) => {
@@ -336,6 +360,7 @@ describe('a service container', () => {
     }
     await module.until(() => service.list.length === 30);
     expect(errors[0]).toBe('service 0 has failed in onSessionMessage: out of stock');
+    expect(reported[0]).toMatchObject({ code: 'CLUSTER_SERVICE' });
     expect(errors).toHaveLength(20);
     const counters = (service.cluster as Cluster).aeron.countersReader;
     expect(counters.getCounterValue(findClusterCounter(counters, 'CONTAINER_ERRORS', 0))).toBe(30);
@@ -472,7 +497,7 @@ describe('a service container', () => {
       expect(texts.slice(0, 3)).toEqual(
         ['offer', 'scheduleTimer', 'random'].map(
           (request) =>
-            `${request} is not possible in ${name}, because not all members would do the same. Call it in one of ` +
+            `${request} is not possible in ${name}, because the members would diverge. Call it in one of ` +
             'onSessionOpen, onSessionClose, onSessionMessage, onTimerEvent, onNewLeadershipTerm',
         ),
       );

@@ -58,6 +58,6 @@ function printed(print: () => string): string {
   try {
     return print();
   } catch {
-    return 'a value without a text';
+    return 'an unprintable value';
   }
 }

@@ -82,7 +82,7 @@ export class ServiceLife {
     this.hasStarted = true;
     for (;;) {
       if (requests.join === undefined) {
-        yield* this.#attend();
+        yield* this.#serveRequests();
         yield 'AWAIT_LOG';
       } else {
         const log = yield* this.#join(requests.join);
@@ -116,7 +116,7 @@ export class ServiceLife {
     }
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
-      yield* until('FLUSH', () => link.isClear || undefined);
+      yield* until('FLUSH', () => link.isFlushed || undefined);
       throw new AgentTerminationError(`the service can't start: ${failure.message}`, { cause: failure });
     }
   }
@@ -162,7 +162,7 @@ export class ServiceLife {
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
           const facts = `logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
-          throw new AeronError('TIMEOUT', `the service has got no image of the log: ${facts}`);
+          throw new AeronError('TIMEOUT', `timed out waiting for the log image: ${facts}`);
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isOld() ? 'OLD' : undefined);
@@ -196,7 +196,7 @@ export class ServiceLife {
     const { state, aeron, archiveConfig } = this.#parts;
     if (joinPosition !== logPosition || joinPosition < state.logPosition) {
       const facts = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
-      throw new AgentTerminationError(`the log does not continue where the service is: ${facts}`);
+      throw new AgentTerminationError(`the log does not continue at the position of the service: ${facts}`);
     }
     if (state.logPosition < joinPosition) {
       yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));
@@ -262,7 +262,7 @@ export class ServiceLife {
       for (;;) {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
         const fragments = yield* this.#readSome(image, endPosition);
-        yield* this.#attend();
+        yield* this.#serveRequests();
         if (fragments === 0 && this.#isOver(image, endPosition)) {
           break;
         }
@@ -283,13 +283,13 @@ export class ServiceLife {
     }
     // The local archive has the entries that a lost leader no longer sends.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
-    return this.#parts.requests.join !== undefined && isBehind && this.#parts.link.isClear && image.lag === 0;
+    return this.#parts.requests.join !== undefined && isBehind && this.#parts.link.isFlushed && image.lag === 0;
   }
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
     const { reader, entries, link } = this.#parts;
-    if (!link.isClear) {
+    if (!link.isFlushed) {
       return 1; // there is more, but not now
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
@@ -308,7 +308,7 @@ export class ServiceLife {
   }
 
   /** Carries out the consensus module's request for a position, once the service has reached it. */
-  *#attend(): Task<void> {
+  *#serveRequests(): Task<void> {
     const { requests, state, link } = this.#parts;
     const { termination, ackPosition } = requests;
     if (ackPosition !== undefined && state.logPosition >= ackPosition) {
@@ -320,7 +320,7 @@ export class ServiceLife {
       if (termination.ackRequired) {
         link.acknowledge(state.logPosition, state.time);
       }
-      yield* until('FLUSH', () => link.isClear || undefined);
+      yield* until('FLUSH', () => link.isFlushed || undefined);
       const isExpected = state.logPosition === termination.logPosition;
       const facts = `logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
       throw new AgentTerminationError(`the cluster has ended this member: ${facts}`, { isExpected });

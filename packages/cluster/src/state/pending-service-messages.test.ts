@@ -73,7 +73,10 @@ describe('pending service messages', () => {
     copy.load(state);
     expect(copy.snapshot()).toEqual(state);
     expect(() => copy.load({ ...state, messages: state.messages.slice(1) })).toThrow(
-      /messages of a service are missing/,
+      expect.objectContaining({
+        code: 'SNAPSHOT_UNUSABLE',
+        message: expect.stringContaining('messages of a service are missing'),
+      }),
     );
   });
 });

@@ -33,7 +33,7 @@ export function replacedSession(
 }
 
 /** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */
-export function welcomeDetail(clientInfo: string, firstTermId: number): string {
+export function openEventDetail(clientInfo: string, firstTermId: number): string {
   return REPLACES.test(clientInfo) ? `firstTermId=${firstTermId}` : '';
 }
 

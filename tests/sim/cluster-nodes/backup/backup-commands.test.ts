@@ -56,7 +56,7 @@ describe('cluster-tool', () => {
         sealFrames(frame, frame.getInt32(0), epoch);
         files.write(LOG_SEGMENT, bytes);
         expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
-          /^255 .*another log than the backup/,
+          /^255 .*logs of the member and the backup differ/,
         );
         files.write(LOG_SEGMENT, bytes.fill(0, 4096, 8192));
         expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^255 .*backup is not verified/s);

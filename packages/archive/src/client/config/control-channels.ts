@@ -46,7 +46,7 @@ export function checkNotControlStream(
     (streamId === controlRequestStreamId && isIpc(channels.request)) ||
     (streamId === controlResponseStreamId && isIpc(channels.response));
   if (isTaken && isIpc(channel)) {
-    const text = `clients and archive talk on this stream, use another stream id: channel=${channel} streamId=${streamId}`;
+    const text = `this is a control stream of the archive, use another stream id: channel=${channel} streamId=${streamId}`;
     throw new AeronError('INVALID_ARGUMENT', text);
   }
 }

@@ -7,15 +7,15 @@
  * @source aeron-archive/AeronArchive.AsyncConnect
  */
 export const CONNECT_STEPS = {
-  ADD_STREAMS: 'the media driver does not add the streams to and from the archive',
+  ADD_STREAMS: 'the media driver did not add the control streams',
   AWAIT_PUBLICATION_CONNECTED:
     'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
-  SEND_CONNECT_REQUEST: 'the archive does not take the connect request: it is overloaded',
+  SEND_CONNECT_REQUEST: "can't send the connect request: the archive is overloaded",
   AWAIT_CONNECT_RESPONSE:
     'the archive has the connect request, but its response does not arrive: can it reach controlResponseChannel?',
-  SEND_CHALLENGE_RESPONSE: 'the archive does not take the response to its challenge: it is overloaded',
-  AWAIT_CHALLENGE_RESPONSE: 'the authenticator of the archive does not decide about the response to its challenge',
-  AWAIT_ARCHIVE_ID_RESPONSE: 'the archive does not tell its id: it is overloaded',
+  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the archive is overloaded",
+  AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not answer the challenge response",
+  AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
   DONE: '',
 } as const;
 

@@ -19,7 +19,7 @@ export class ConsumedRecording {
   /** Undefined while there is nothing to read. */
   #task: Task<void, FollowState> | undefined;
   #isFinished: boolean;
-  #dealtWithPosition: number;
+  #processedPosition: number;
 
   /** @param position the position at which to begin. */
   constructor(client: ArchiveAccess, options: ConsumeOptions, descriptor: RecordingDescriptor, position: number) {
@@ -27,7 +27,7 @@ export class ConsumedRecording {
     this.#options = options;
     this.#descriptor = descriptor;
     this.#stream = new MessageStream(position);
-    this.#dealtWithPosition = position;
+    this.#processedPosition = position;
     this.#isFinished = position === descriptor.stopPosition;
   }
 
@@ -45,7 +45,7 @@ export class ConsumedRecording {
     const { recordingId, startTimestamp } = this.#descriptor;
     return {
       recordingId,
-      position: isLastIncluded ? this.#stream.position : this.#dealtWithPosition,
+      position: isLastIncluded ? this.#stream.position : this.#processedPosition,
       startTimestamp,
       isFinished: this.#isFinished,
     };
@@ -68,7 +68,7 @@ export class ConsumedRecording {
 
   /** Marks the previous message as processed. */
   settle(): void {
-    this.#dealtWithPosition = this.#stream.position;
+    this.#processedPosition = this.#stream.position;
   }
 
   read(): Message | undefined {

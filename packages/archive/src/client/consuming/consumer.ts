@@ -70,7 +70,7 @@ export class Consumer implements AsyncIterable<Message> {
   /** Starts to read. Only one loop at a time can read from a consumer. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     const checkpoint = await this.#store.load(this.#options.name);
-    await (checkpoint === undefined ? this.#beginNew() : this.#goOn(checkpoint));
+    await (checkpoint === undefined ? this.#beginNew() : this.#resume(checkpoint));
     this.#chooseCurrent();
     const source = {
       read: () => this.#read(),
@@ -108,7 +108,7 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /** @throws FollowError if a recording is gone before it was consumed. */
-  async #goOn({ recordings, nextRecordingId }: Checkpoint): Promise<void> {
+  async #resume({ recordings, nextRecordingId }: Checkpoint): Promise<void> {
     for (const { recordingId, position, startTimestamp, isFinished } of recordings) {
       const descriptor = await this.#client.listRecording(recordingId);
       if (descriptor?.startTimestamp === startTimestamp) {

@@ -26,7 +26,7 @@ import type { StorageSpace } from '../storage-space.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import { ArchiveRequest, type ArchiveRequestOptions, type RequestFollower } from './archive-request.ts';
 import { ControlStream } from './control-stream.ts';
-import { type DescriptorOf, mostDescriptors } from './listing-requests.ts';
+import { type DescriptorOf, maxDescriptorCount } from './listing-requests.ts';
 import { neededVersion, settleForOlderArchive } from './older-archives.ts';
 import { PendingRequests } from './pending-requests.ts';
 
@@ -132,7 +132,7 @@ export class ArchiveSession {
     const { proxy = this.proxy } = options;
     const request = new ArchiveRequest<DescriptorOf<Name>>(name, correlationId, options.onDone);
     const allFields = { ...fields, correlationId } as unknown as ArchiveRequestFields<Name>;
-    const remainingCount = mostDescriptors(name, allFields);
+    const remainingCount = maxDescriptorCount(name, allFields);
     if (options.onLaterError !== undefined || options.onSignal !== undefined) {
       this.#followers.set(correlationId, options);
     }

@@ -34,7 +34,7 @@ const MOST_DESCRIPTORS: {
 };
 
 /** The most descriptors that can answer a request; undefined if the request can be sent during a listing. */
-export function mostDescriptors<Name extends ArchiveRequestName>(
+export function maxDescriptorCount<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,
 ): number | undefined {

@@ -109,7 +109,7 @@ export class RecordingFollower {
         if (this.#hasEnded(descriptor)) {
           return;
         }
-        yield* this.#readOn(session, descriptor);
+        yield* this.#continueReading(session, descriptor);
       } catch (error) {
         const failure = finalFailure(error);
         if (failure !== undefined) {
@@ -134,7 +134,7 @@ export class RecordingFollower {
     return Math.max(this.#stream.position, this.#replayedPosition);
   }
 
-  *#readOn(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
+  *#continueReading(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
     if (this.#reached !== FROM_LIVE && this.#reached !== descriptor.stopPosition) {
       yield* this.#replay(session, descriptor);
     } else if (this.#options.live !== undefined) {
@@ -189,7 +189,7 @@ export class RecordingFollower {
     this.#stream.replay = replay.image;
     let live: LiveStream | undefined;
     try {
-      while (!this.#stream.isLevel && !replay.image.isClosed && !replay.image.isEndOfStream) {
+      while (!this.#stream.hasReachedLive && !replay.image.isClosed && !replay.image.isEndOfStream) {
         this.#meetLive(live?.findImage(descriptor));
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
           live = this.#addLiveStream(this.#options.live);
@@ -200,7 +200,7 @@ export class RecordingFollower {
       this.#stream.replay = undefined;
       replay.close();
       this.#checkProgress(position, failure);
-      if (this.#stream.isLevel) {
+      if (this.#stream.hasReachedLive) {
         yield* this.#readLive();
       }
     } finally {
@@ -276,7 +276,7 @@ export class RecordingFollower {
       throw new FollowError('GENERIC', `the live stream is behind the end of the recording: ${facts}`);
     }
     if ((yield* this.#describeRecording(session)).stopPosition === position) {
-      throw new AeronError('AERON', `the live stream goes on, but the archive does not record it: ${facts}`);
+      throw new AeronError('AERON', `the live stream continues, but the archive does not record it: ${facts}`);
     }
   }
 

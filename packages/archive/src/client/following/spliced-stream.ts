@@ -24,7 +24,7 @@ export class SplicedStream {
   }
 
   /** Whether the live stream can be read from here. */
-  get isLevel(): boolean {
+  get hasReachedLive(): boolean {
     return this.live !== undefined && this.live.position === this.position;
   }
 
@@ -35,7 +35,7 @@ export class SplicedStream {
       live.boundedPoll(skipFragment, this.position, SKIP_LIMIT);
     }
     const image = replay ?? live;
-    return image?.isClosed || (replay !== undefined && this.isLevel) ? undefined : image;
+    return image?.isClosed || (replay !== undefined && this.hasReachedLive) ? undefined : image;
   }
 }
 

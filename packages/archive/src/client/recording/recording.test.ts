@@ -47,7 +47,7 @@ describe('recording with an ArchiveClient', () => {
     for (let attempt = 0; attempt < 50; attempt++) {
       await expect(stage.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 10 }))).rejects.toMatchObject({
         code: 'TIMEOUT',
-        message: expect.stringContaining('nobody publishes'),
+        message: expect.stringContaining('has no publisher'),
       });
     }
     expect(await stage.settle(archive.listRecordingSubscriptions(0, 10, ''))).toEqual([]);

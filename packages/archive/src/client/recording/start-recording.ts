@@ -87,7 +87,7 @@ function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, 
   return client.isConnected
     ? new AeronError(
         'TIMEOUT',
-        `nobody publishes what is to be recorded: add the publication first, or use addRecordedPublication: ${facts}`,
+        `the stream to record has no publisher: add the publication first, or use addRecordedPublication: ${facts}`,
       )
-    : new AeronError('ARCHIVE_DISCONNECTED', `the archive has gone before the recording has begun: ${facts}`);
+    : new AeronError('ARCHIVE_DISCONNECTED', `lost the connection to the archive before the recording began: ${facts}`);
 }

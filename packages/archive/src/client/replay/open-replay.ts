@@ -129,7 +129,7 @@ class ReplayOpening {
         throw this.#laterError;
       }
       if (clock.nanoTime() >= deadlineNs) {
-        throw this.#nothingArrives(subscription);
+        throw this.#replayTimeoutError(subscription);
       }
       return subscription.imageBySessionId(sessionIdOf(request));
     });
@@ -146,7 +146,7 @@ class ReplayOpening {
     }
   }
 
-  #nothingArrives({ channel }: Subscription): AeronError {
+  #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
     const problem = 'the archive has started the replay, but nothing arrives: can it reach replayChannel?';
     const facts = `recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Optional parameters of replay and replication requests, and the request fields that they become. */
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { parseDurationNs } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from '../control/archive-proxy.ts';
 
@@ -58,7 +58,6 @@ export interface ReplicationParams {
   readonly srcResponseChannel?: string | undefined;
 }
 
-const NONE = -1;
 const WITHOUT_LIMIT = -1;
 const NO_BYTES = new Uint8Array(0);
 
@@ -75,11 +74,11 @@ export function replayFields(
     recordingId,
     replayChannel: withPlainLinger(replayChannel),
     replayStreamId,
-    position: params.position ?? NONE,
+    position: params.position ?? NULL_VALUE,
     length: params.length ?? REPLAY_ALL_AND_FOLLOW,
     limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
-    fileIoMaxLength: params.fileIoMaxLength ?? NONE,
-    replayToken: params.replayToken ?? BigInt(NONE),
+    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    replayToken: params.replayToken ?? BigInt(NULL_VALUE),
   };
 }
 
@@ -102,12 +101,12 @@ export function replayRequestName({ limitCounterId }: ReplayFields): 'ReplayRequ
 /** The fields of a replication request, apart from the source. */
 export function replicationFields(params: ReplicationParams) {
   return {
-    dstRecordingId: params.dstRecordingId ?? NONE,
-    stopPosition: params.stopPosition ?? NONE,
-    channelTagId: BigInt(params.channelTagId ?? NONE),
-    subscriptionTagId: BigInt(params.subscriptionTagId ?? NONE),
-    fileIoMaxLength: params.fileIoMaxLength ?? NONE,
-    replicationSessionId: params.replicationSessionId ?? NONE,
+    dstRecordingId: params.dstRecordingId ?? NULL_VALUE,
+    stopPosition: params.stopPosition ?? NULL_VALUE,
+    channelTagId: BigInt(params.channelTagId ?? NULL_VALUE),
+    subscriptionTagId: BigInt(params.subscriptionTagId ?? NULL_VALUE),
+    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    replicationSessionId: params.replicationSessionId ?? NULL_VALUE,
     liveDestination: params.liveDestination ?? '',
     replicationChannel: params.replicationChannel ?? '',
     encodedCredentials: params.encodedCredentials ?? NO_BYTES,

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The recording that a replication writes. */
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/recording-descriptor.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { segmentBasePosition } from '../../storage/segment-files.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import { knownRecording } from '../rules/known-recording.ts';
-import { NONE } from './replication-plan.ts';
 
 /** Fields that must be equal before one recording can continue the other. */
 const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
@@ -30,7 +30,7 @@ export function prepareDestination(
   const { recordingId, ...facts } = source;
   const { startPosition, startTimestamp } = source;
   const empty = { ...facts, stopPosition: startPosition, stopTimestamp: startTimestamp };
-  if (dstRecordingId === NONE) {
+  if (dstRecordingId === NULL_VALUE) {
     return catalog.add(empty);
   }
   const destination = knownRecording(catalog, dstRecordingId);

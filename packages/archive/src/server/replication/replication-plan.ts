@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks a requested replication, and derives the channels that it needs. Pure functions. */
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-
-/** Stands for "none" in the numbers of a request. */
-export const NONE = -1;
 
 /** A recording of another archive that a client wants to have in this one. */
 export interface RequestedReplication {
   readonly srcRecordingId: number | bigint;
-  /** The recording to continue; {@link NONE} for a new one. */
+  /** The recording to continue; -1 for a new one. */
   readonly dstRecordingId: number | bigint;
-  /** The position at which to stop; {@link NONE} for the end of the source recording, which may still grow. */
+  /** The position at which to stop; -1 for the end of the source recording, which may still grow. */
   readonly stopPosition: number;
-  /** {@link NONE}: chosen by the archive. */
+  /** -1: chosen by the archive. */
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
   readonly srcControlChannel: string;
@@ -25,22 +22,22 @@ export interface RequestedReplication {
   readonly liveDestination: string;
   /** The channel on which this archive receives the replay. */
   readonly replicationChannel: string;
-  /** Most bytes that the source archive reads at once; {@link NONE} for its own setting. */
+  /** Most bytes that the source archive reads at once; -1 for its own setting. */
   readonly fileIoMaxLength: number;
-  /** Session id of the replay; {@link NONE} for that of the source recording. */
+  /** Session id of the replay; -1 for that of the source recording. */
   readonly replicationSessionId: number;
   readonly encodedCredentials: Uint8Array;
 }
 
 /** The defaults for requests of clients that do not know these options. */
 export const NO_REPLICATION_OPTIONS = {
-  stopPosition: NONE,
-  channelTagId: BigInt(NONE),
-  subscriptionTagId: BigInt(NONE),
+  stopPosition: NULL_VALUE,
+  channelTagId: BigInt(NULL_VALUE),
+  subscriptionTagId: BigInt(NULL_VALUE),
   srcResponseChannel: '',
   replicationChannel: '',
-  fileIoMaxLength: NONE,
-  replicationSessionId: NONE,
+  fileIoMaxLength: NULL_VALUE,
+  replicationSessionId: NULL_VALUE,
   encodedCredentials: new Uint8Array(0),
 } as const satisfies Partial<RequestedReplication>;
 
@@ -55,7 +52,7 @@ export interface ReplicationPlan extends RequestedReplication {
 export function planReplication(requested: RequestedReplication, replicationId: number): ReplicationPlan {
   const { channelTagId, subscriptionTagId, liveDestination, replicationChannel } = requested;
   const uri = ChannelUri.parse(replicationChannel);
-  const isTagged = channelTagId !== BigInt(NONE) || subscriptionTagId !== BigInt(NONE);
+  const isTagged = channelTagId !== BigInt(NULL_VALUE) || subscriptionTagId !== BigInt(NULL_VALUE);
   const isLive = liveDestination !== '';
   if (uri.hasControlModeResponse && (isLive || isTagged)) {
     const other = isLive ? 'live destinations' : 'tagged replication';
@@ -67,7 +64,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
     throw new ArchiveError('GENERIC', `${text}: channel=${replicationChannel}`);
   }
   // No recording reaches such a position. Rounded, it would overflow in the replay request.
-  const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NONE : requested.stopPosition;
+  const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NULL_VALUE : requested.stopPosition;
   return {
     ...requested,
     dstRecordingId: Number(requested.dstRecordingId),
@@ -81,7 +78,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
  * The session id under which the source archive replays. Replay and live stream need the same one to become one image.
  */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
-  const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NONE;
+  const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
   return isChosen ? plan.replicationSessionId : source.sessionId;
 }
 
@@ -94,7 +91,7 @@ export function recordingChannel(plan: ReplicationPlan, sessionId: number): stri
     uri.put('session-id', String(sessionId));
   }
   if (isMultiDestination) {
-    const tagOf = (tag: bigint): bigint => (tag === BigInt(NONE) ? BigInt(replicationId) : tag);
+    const tagOf = (tag: bigint): bigint => (tag === BigInt(NULL_VALUE) ? BigInt(replicationId) : tag);
     uri.remove('endpoint');
     uri.put('tags', `${tagOf(channelTagId)},${tagOf(subscriptionTagId)}`);
     uri.put('control-mode', 'manual');

@@ -13,6 +13,7 @@
  */
 
 import type { Image, Subscription } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import { type AeronError, NS_PER_MS, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
@@ -28,7 +29,6 @@ import type { RecordingSubscription } from '../recording/recording-subscription.
 import type { Recordings } from '../recording/recordings.ts';
 import { prepareDestination } from './destination-recording.ts';
 import {
-  NONE,
   type ReplicationPlan,
   recordingChannel,
   replayChannel,
@@ -152,7 +152,7 @@ export class ReplicationSession implements Session {
       this.#request.session.protectsRecordings,
     );
     this.#dstRecordingId = recordingId;
-    if (plan.dstRecordingId === NONE) {
+    if (plan.dstRecordingId === NULL_VALUE) {
       this.#signal('REPLICATE', recording.startPosition);
     }
     if (plan.liveDestination !== '' && recording.stopPosition !== NULL_POSITION) {
@@ -215,7 +215,7 @@ export class ReplicationSession implements Session {
     replayPosition: number,
   ): ReplicationTask<string> {
     const { stopPosition: wantedPosition } = this.#plan;
-    const isAt = (position: number): boolean => position !== NONE && this.#position >= position;
+    const isAt = (position: number): boolean => position !== NULL_VALUE && this.#position >= position;
     yield* until('REPLICATE', () => {
       const isOver = isAt(stopPosition) || isAt(wantedPosition) || this.#recording?.isDone === true;
       return isOver || undefined;
@@ -263,7 +263,7 @@ export class ReplicationSession implements Session {
   }
 
   #signal(signal: 'REPLICATE' | 'SYNC', position: number): void {
-    const subscriptionId = this.#recording?.registrationId ?? NONE;
+    const subscriptionId = this.#recording?.registrationId ?? NULL_VALUE;
     this.#request.signal(signal, this.#dstRecordingId, { subscriptionId, position });
   }
 

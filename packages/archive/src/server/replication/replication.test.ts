@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SimpleAuthenticator } from '@aeron/client';
 import {
   ControlResponseCode,
@@ -6,6 +7,7 @@ import {
   RecordingSignal,
   SourceLocation,
 } from '@aeron/codecs/archive';
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import { archiveErrorCode } from '../../errors/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
@@ -20,7 +22,6 @@ import {
 const SOURCE_CHANNEL = 'aeron:udp?endpoint=localhost:8110';
 const SOURCE_STREAM_ID = 110;
 const MESSAGES = 500;
-const NONE = -1;
 const FAILED = 'REPLICATION_CONNECTION_FAILURE';
 const sourceLocation = SourceLocation.LOCAL;
 
@@ -34,12 +35,12 @@ async function openStage(options = {}, destinationOptions = {}) {
 }
 
 const REQUEST = {
-  dstRecordingId: NONE,
-  stopPosition: NONE,
+  dstRecordingId: NULL_VALUE,
+  stopPosition: NULL_VALUE,
   channelTagId: -1n,
   subscriptionTagId: -1n,
-  fileIoMaxLength: NONE,
-  replicationSessionId: NONE,
+  fileIoMaxLength: NULL_VALUE,
+  replicationSessionId: NULL_VALUE,
   srcControlChannel: SOURCE_CHANNEL,
   srcControlStreamId: 10,
 };
@@ -72,7 +73,7 @@ describe('a replication', () => {
       { name: 'REPLICATE', recordingId: 0, position: 0 },
       { name: 'EXTEND', recordingId: 0, position: 0 },
       { name: 'SYNC', recordingId: 0, position: stopPosition },
-      { name: 'REPLICATE_END', recordingId: 0, position: NONE },
+      { name: 'REPLICATE_END', recordingId: 0, position: NULL_VALUE },
       { name: 'STOP', recordingId: 0, position: stopPosition },
     ]);
     expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, MESSAGES));
@@ -84,7 +85,7 @@ describe('a replication', () => {
     const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel: RECORDED_CHANNEL });
     await source.messageFor('RecordingSignalEvent', start);
-    const [stopPosition = NONE] = (await publish(stage, publication, messagesFrom(0, MESSAGES))).slice(-1);
+    const [stopPosition = NULL_VALUE] = (await publish(stage, publication, messagesFrom(0, MESSAGES))).slice(-1);
     const first = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, stopPosition });
     expect(await signalsOf(destination, first)).toContainEqual({
       name: 'STOP',
@@ -102,7 +103,7 @@ describe('a replication', () => {
     expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
     expect(await signalsOf(destination, await destination.ask('ReplicateRequest2', again))).toEqual([
       { name: 'SYNC', recordingId: 0, position: end },
-      { name: 'REPLICATE_END', recordingId: 0, position: NONE },
+      { name: 'REPLICATE_END', recordingId: 0, position: NULL_VALUE },
     ]);
     expect(stage.errors).toEqual([]);
   });
@@ -168,7 +169,7 @@ describe('a replication', () => {
     const names = (await signalsOf(destination, replicationId)).map(({ name }) => name);
     // As in the reference, the empty copy exists before the live destination is checked.
     expect(names).toEqual('liveDestination' in wrong ? ['REPLICATE', 'REPLICATE_END'] : ['REPLICATE_END']);
-    expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NONE);
+    expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NULL_VALUE);
   });
 
   it.each([

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recordings of other archives that are being copied into this one. */
 
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import type { Recordings } from '../recording/recordings.ts';
-import { NONE, planReplication, type RequestedReplication } from './replication-plan.ts';
+import { planReplication, type RequestedReplication } from './replication-plan.ts';
 import { ReplicationSession } from './replication-session.ts';
 
 /**
@@ -39,8 +40,8 @@ export class Replications {
     const replicationChannel = requested.replicationChannel || config.replicationChannel;
     const plan = planReplication({ ...requested, replicationChannel }, nextSessionId());
     const { dstRecordingId } = requested;
-    const destination = dstRecordingId === NONE ? undefined : catalog.find(plan.dstRecordingId);
-    if (dstRecordingId !== NONE && destination === undefined) {
+    const destination = dstRecordingId === NULL_VALUE ? undefined : catalog.find(plan.dstRecordingId);
+    if (dstRecordingId !== NULL_VALUE && destination === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown destination recording id ${dstRecordingId}`);
     }
     if (destination?.stopPosition === NULL_POSITION) {

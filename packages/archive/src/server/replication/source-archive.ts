@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps of a replication that talk to the source archive. */
 import type { CredentialsSupplier, Subscription } from '@aeron/client';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { resolveArchiveClientOptions } from '../../client/config/archive-client-options.ts';
 import { AsyncConnect } from '../../client/connect/async-connect.ts';
@@ -14,7 +14,7 @@ import { replayFields } from '../../client/replay/replay-params.ts';
 import { openRequestStream } from '../../client/replay/request-stream.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ArchiveServices } from '../archive-services.ts';
-import { NONE, type ReplicationPlan, replayChannel } from './replication-plan.ts';
+import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
 /** Names as in the event log of the reference. */
 export type ReplicationState =
@@ -116,7 +116,7 @@ export function* replayFromSource(
     const endpoint = uri.isUdp
       ? yield* untilTimeout(source, 'REPLAY', () => subscription.resolvedEndpoint, notOpened)
       : undefined;
-    const length = stopPosition === NONE ? undefined : stopPosition - position;
+    const length = stopPosition === NULL_VALUE ? undefined : stopPosition - position;
     const channel = replayChannel(plan, sessionId, endpoint);
     const { limitCounterId, ...fields } = replayFields(recordingId, channel, streamId, {
       position,

@@ -69,7 +69,7 @@ export class PendingChanges {
    *
    * @param onProblem told if the file can't be read. Its changes are lost then.
    */
-  takeLeft(onProblem: (text: string) => void): readonly PendingChange[] {
+  takeUnfinished(onProblem: (text: string) => void): readonly PendingChange[] {
     const path = `${this.#directory}/${FILE_NAME}`;
     if (this.#files.kind(path) !== 'file') {
       return [];
@@ -87,7 +87,7 @@ export class PendingChanges {
   }
 
   /** Deletes the list of unfinished changes, after all of them were handled. */
-  forgetLeft(): void {
+  forgetUnfinished(): void {
     this.#write();
   }
 

@@ -55,7 +55,7 @@ export class Retention implements Session {
     try {
       const { value, done } = pass.next();
       if (value !== undefined) {
-        this.#say(value.recordingId, noticeOf(value));
+        this.#notify(value.recordingId, noticeOf(value));
       }
       return done !== true;
     } catch (error) {
@@ -64,7 +64,7 @@ export class Retention implements Session {
     }
   }
 
-  #say(recordingId: number, text: string): void {
+  #notify(recordingId: number, text: string): void {
     if (this.#notices.get(recordingId) !== text) {
       this.#notices.set(recordingId, text);
       this.#notice(text);

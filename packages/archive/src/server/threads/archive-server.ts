@@ -55,7 +55,7 @@ export interface ArchiveServer extends Server {
 }
 
 /** Resources of a running archive that must be closed, besides its agents. */
-interface Holdings {
+interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly events: ArchiveEvents;
@@ -100,15 +100,15 @@ export async function assembleArchiveServer(setup: ArchiveSetup): Promise<Archiv
   );
 }
 
-async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<ArchiveServer> {
+async function assemble(setup: ArchiveSetup, resources: Resources): Promise<ArchiveServer> {
   const { platform, config } = setup;
-  const { markFile, errors, events, servedDirectory, aeron } = holdings;
+  const { markFile, errors, events, servedDirectory, aeron } = resources;
   const { onError } = errors;
   try {
     const archiveId = config.archiveId ?? BigInt(aeron.clientId);
     const counters = await addServerCounters(aeron, archiveId, config);
     errors.counter = counters.errors;
-    counters.repairedRecordings.set(holdings.storage.repairCount);
+    counters.repairedRecordings.set(resources.storage.repairCount);
     const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
     const isDedicated = config.threadingMode === 'DEDICATED';
     const thread = { platform, wakeFile: aeron.poller.file, counters: aeron.countersReader };
@@ -116,7 +116,9 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       ? threadQueues(queueMemory, counters.cycles, thread)
       : new ThreadLocalQueues<ArchiveQueueContents>();
     const recordingEvents = await addRecordingEvents(aeron, config);
-    const operations = createOperations(newServices(setup, holdings, { archiveId, counters, queues, recordingEvents }));
+    const operations = createOperations(
+      newServices(setup, resources, { archiveId, counters, queues, recordingEvents }),
+    );
     operations.services.sessions.add(new Scrub(operations));
     if (hasRetention(config)) {
       operations.services.sessions.add(new Retention(operations, setup.hooks.notice));
@@ -151,7 +153,7 @@ async function assemble(setup: ArchiveSetup, holdings: Holdings): Promise<Archiv
       dormantParkPeriodNs: longestParkNs(config, thread.wakeFile !== undefined),
       threads,
       onError,
-      close: () => release(holdings),
+      close: () => release(resources),
     };
   } catch (error) {
     await aeron.close();
@@ -165,7 +167,7 @@ type NewParts = Pick<ArchiveServices, 'archiveId' | 'counters' | 'recordingEvent
 
 function newServices(
   { platform, config, authenticator, authorisationService }: ArchiveSetup,
-  { markFile, errors, events, storage, aeron }: Holdings,
+  { markFile, errors, events, storage, aeron }: Resources,
   { archiveId, counters, queues, recordingEvents }: NewParts,
 ): ArchiveServices {
   const { onError } = errors;
@@ -200,7 +202,7 @@ function newServices(
 }
 
 /** The mark file goes last: from then on another archive may use the directory. */
-function release({ markFile, errors, servedDirectory, storage, aeron }: Holdings): void {
+function release({ markFile, errors, servedDirectory, storage, aeron }: Resources): void {
   servedDirectory.close();
   try {
     storage.catalog.close();

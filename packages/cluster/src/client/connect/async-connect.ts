@@ -40,7 +40,7 @@ const FRAGMENT_LIMIT = 10;
  * The time to wait for a member's answer. A member that starts an election drops requests silently. The time doubles
  * with each attempt, because the member may only be slow.
  */
-const FIRST_PATIENCE_NS = 3e9;
+const FIRST_RESPONSE_TIMEOUT_NS = 3e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
@@ -81,7 +81,7 @@ export class AsyncConnect {
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
-  #patienceNs = FIRST_PATIENCE_NS;
+  #responseTimeoutNs = FIRST_RESPONSE_TIMEOUT_NS;
   /** The time at which the client stops waiting for the member that it asked. */
   #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
@@ -228,13 +228,13 @@ export class AsyncConnect {
   ): Task<Answer | undefined, ConnectStep> {
     const answers = new AnswerReader(subscription, correlationId);
     const { clock } = this.#config.platform;
-    const retryAtNs = clock.nanoTime() + this.#patienceNs;
+    const retryAtNs = clock.nanoTime() + this.#responseTimeoutNs;
     // Near the deadline, a slow answer has a better chance than another attempt.
-    this.#overdueNs = retryAtNs + FIRST_PATIENCE_NS <= this.#deadlineNs ? retryAtNs : Number.POSITIVE_INFINITY;
+    this.#overdueNs = retryAtNs + FIRST_RESPONSE_TIMEOUT_NS <= this.#deadlineNs ? retryAtNs : Number.POSITIVE_INFINITY;
     const isOverdue = (): boolean => clock.nanoTime() >= this.#overdueNs;
     yield* until(step, () => answers.poll() !== undefined || !publication.isConnected || isOverdue() || undefined);
     if (isOverdue()) {
-      this.#patienceNs *= 2;
+      this.#responseTimeoutNs *= 2;
     }
     return answers.poll();
   }

@@ -3,14 +3,14 @@
 
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
 export const CONNECT_STEPS = {
-  ADD_EGRESS_SUBSCRIPTION: 'the media driver does not add the subscription to egressChannel',
+  ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
     'no member accepts messages: does the cluster run, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
-  SEND_CONNECT_REQUEST: 'the member does not take the connect request: it is overloaded',
+  SEND_CONNECT_REQUEST: "can't send the connect request: the member is overloaded",
   AWAIT_CONNECT_RESPONSE:
     'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',
-  SEND_CHALLENGE_RESPONSE: 'the member does not take the response to its challenge: it is overloaded',
-  AWAIT_CHALLENGE_RESPONSE: 'the authenticator of the cluster does not decide about the response to its challenge',
+  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the member is overloaded",
+  AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not answer the challenge response",
 } as const;
 
 /** Name of a step. */

@@ -7,7 +7,7 @@ import { MemberIngress } from './member-ingress.ts';
 
 const ONLY_MEMBER = -1;
 /** Followers keep redirecting to a dead leader until its heartbeat times out. */
-const REDIRECT_PATIENCE_NS = 2e9;
+const REDIRECT_TIMEOUT_NS = 2e9;
 
 /** A member that takes messages. */
 export interface ConnectedMember {
@@ -70,7 +70,7 @@ export class IngressMembers {
    * @param list the endpoints of all members. If it lacks the leader's, all members are tried.
    */
   redirect(list: string, leaderMemberId: number): void {
-    this.#startOverAtNs = this.#config.platform.clock.nanoTime() + REDIRECT_PATIENCE_NS;
+    this.#startOverAtNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
     const all = parseEndpoints(list);
     const leader = all.get(leaderMemberId);
     const old = this.#members.get(leaderMemberId);

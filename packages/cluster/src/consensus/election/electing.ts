@@ -11,7 +11,7 @@ import type { Peer } from '../peers.ts';
 import { compareLogs, type LogEnd } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
 import { defersToOthers } from './give-way.ts';
-import { announceHandOver, holdsBack, statusIntervalMs, successorId } from './hand-over.ts';
+import { announceHandOver, defersToSuccessor, statusIntervalMs, successorId } from './hand-over.ts';
 import { meetLeader } from './meet-leader.ts';
 
 const comparing: StateRules = {
@@ -52,10 +52,10 @@ export const NOMINATE: StateRules = {
     if (!hasPreVotes(member)) {
       member.enter('CANVASS', 'has lost its support');
     } else if (
-      (member.hasBeenInStateFor(nominationDelayMs(member)) && !holdsBack(member)) ||
+      (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToSuccessor(member)) ||
       successorId(member) === member.memberId
     ) {
-      member.enter('CANDIDATE_BALLOT', 'nobody else stood');
+      member.enter('CANDIDATE_BALLOT', 'no other member campaigned');
     } else {
       canvass(member);
     }
@@ -141,7 +141,7 @@ function canCampaign(member: Member): boolean {
   if (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId) {
     return false;
   }
-  if (!hasPreVotes(member) || holdsBack(member) || !canVoteFor(member, log.end)) {
+  if (!hasPreVotes(member) || defersToSuccessor(member) || !canVoteFor(member, log.end)) {
     return false;
   }
   const isUnanimous = peers.all.every((peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer));

@@ -27,10 +27,10 @@ export function watchLeadership(member: Member, { publishedPosition }: LocalStat
     leader.handOverAtMs = nowMs + 2 * settings.electionTimeoutMs;
     handOverToFitFollower(member, publishedPosition);
   }
-  giveWayIfStalled(member);
+  stepDownIfStalled(member);
 }
 
-export function giveWayIfStalled(member: Member): void {
+export function stepDownIfStalled(member: Member): void {
   if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
     failElection(member, stallReason(member));
   }

@@ -35,7 +35,7 @@ export function successorId({ nowMs, succession }: Member): number {
 }
 
 /** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
-export function holdsBack(member: Member): boolean {
+export function defersToSuccessor(member: Member): boolean {
   const { detector, memberId, nowMs, succession } = member;
   if (succession?.handOver.leaderMemberId === memberId) {
     return nowMs < succession.deadlineMs + detector.timeoutMs;

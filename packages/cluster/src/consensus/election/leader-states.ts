@@ -9,7 +9,7 @@
  */
 import type { Member } from '../member.ts';
 import type { StateRules } from '../state-rules.ts';
-import { giveWayIfStalled } from './give-way.ts';
+import { stepDownIfStalled } from './give-way.ts';
 import { announceTerm, checkQuorum, confirmedByQuorum, countLog, leading } from './leading.ts';
 import { failElection } from './start-election.ts';
 
@@ -33,7 +33,7 @@ export const LEADER_LOG_REPLICATION: StateRules = {
       member.log.confirmTo(member.asLeader.termBaseLogPosition);
       member.enter('LEADER_REPLAY', 'a quorum has the log');
     } else {
-      giveWayIfStalled(member);
+      stepDownIfStalled(member);
     }
   },
 };
@@ -78,7 +78,7 @@ export const LEADER_READY: StateRules = {
   tick: (member) => {
     if (keepLeading(member)) {
       appendTermEvent(member);
-      giveWayIfStalled(member);
+      stepDownIfStalled(member);
     }
   },
   termEventAppended: (member) => member.completeElection(),

@@ -26,7 +26,7 @@ export function meetLeader(member: Member, message: NewLeadershipTerm): void {
   switch (difference.type) {
     case 'unknown':
       if (member.electionState !== 'CANVASS') {
-        member.enter('CANVASS', `member ${leaderMemberId} leads, but knows another log`);
+        member.enter('CANVASS', `member ${leaderMemberId} leads, but its message is for another log`);
       }
       break;
     case 'conflictingSuffix':

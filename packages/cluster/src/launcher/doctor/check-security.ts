@@ -61,7 +61,7 @@ function checkChannels(config: ConsensusModuleConfig): Finding[] {
     const security = ChannelUri.parse(config[name]).get('security', 'members');
     return security === 'members'
       ? []
-      : [found('warning', `${name} has security=${security}. Others than members can use it.`)];
+      : [found('warning', `${name} has security=${security}. Non-members can use it.`)];
   });
 }
 

@@ -126,7 +126,7 @@ export class ExtensionHost {
       );
       assert(
         image.joinPosition === position,
-        `the log has moved on: joinPosition=${image.joinPosition} expected=${position}`,
+        `the log has advanced: joinPosition=${image.joinPosition} expected=${position}`,
       );
       this.#ownLog = image;
     }

@@ -3,13 +3,11 @@
 
 import { stopReplay } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
-import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, NULL_VALUE, readStreamCounterKey } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { catchupReplayChannel } from './log-channels.ts';
-
-const NONE = -1;
 
 export class CatchupReplays {
   readonly #services: ModuleServices;
@@ -50,8 +48,8 @@ export class CatchupReplays {
         length: Number.MAX_SAFE_INTEGER,
         replayChannel: catchupReplayChannel(config, { memberId, catchupEndpoint, logSessionId: log.logSessionId }),
         replayStreamId: config.logStreamId,
-        fileIoMaxLength: NONE,
-        replayToken: BigInt(NONE),
+        fileIoMaxLength: NULL_VALUE,
+        replayToken: BigInt(NULL_VALUE),
       },
       {
         onLaterError: onFailure,

@@ -34,7 +34,7 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
   });
   if (!hasSynced) {
     const facts = `position=${position} stopPosition=${stopPosition}`;
-    throw new AeronError('AERON', `the copy of the log is incomplete: ${facts}`);
+    throw new AeronError('CLUSTER', `the copy of the log is incomplete: ${facts}`);
   }
   return { type: 'replicationEnded', position };
 }
@@ -56,7 +56,7 @@ export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollowe
   const deadlineNs = platform.clock.nanoTime() + config.leaderHeartbeatTimeoutNs;
   const image = yield* until('AWAIT_LOG', () => {
     if (platform.clock.nanoTime() >= deadlineNs) {
-      throw new AeronError('TIMEOUT', `nothing arrives from the leader: destination=${destination}`, {
+      throw new AeronError('TIMEOUT', `timed out waiting for the log image: destination=${destination}`, {
         category: 'WARN',
       });
     }
@@ -64,7 +64,7 @@ export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollowe
   });
   if (image.joinPosition !== position) {
     const facts = `joinPosition=${image.joinPosition} expected=${position}`;
-    throw new AeronError('LOG_GAP', `the log of the leader does not begin where that of this member ends: ${facts}`, {
+    throw new AeronError('LOG_GAP', `the log image does not begin at this member's append position: ${facts}`, {
       category: 'WARN',
     });
   }

@@ -32,7 +32,7 @@ export function* joinServices(
   const { logPosition } = yield* awaitServices(serviceAcks);
   if (logPosition !== log.position) {
     const facts = `logPosition=${logPosition} expected=${log.position}`;
-    throw new AeronError('AERON', `the services have joined the log at another position: ${facts}`);
+    throw new AeronError('CLUSTER', `the services joined the log at an unexpected position: ${facts}`);
   }
 }
 

@@ -32,7 +32,7 @@ export function* replayLog(context: LogContext, { position, stopPosition }: Repl
     yield* until('REPLAY_LOG', () => {
       if (image.isClosed && image.position < stopPosition) {
         const facts = `position=${image.position} stopPosition=${stopPosition}`;
-        throw new AeronError('AERON', `the replay of the log has ended too early: ${facts}`);
+        throw new AeronError('CLUSTER', `the replay of the log has ended too early: ${facts}`);
       }
       return image.position >= stopPosition || undefined;
     });

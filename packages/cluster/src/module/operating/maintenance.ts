@@ -5,7 +5,7 @@
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { maySitOut } from '../../consensus/plan-rejoin.ts';
+import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
 import type { LogContext } from '../log/log-context.ts';
 import { DamageWatch } from '../repair/damage-watch.ts';
 import { canRepair, requestRepair } from '../repair/request-repair.ts';
@@ -51,7 +51,7 @@ export class Maintenance {
     const task = within(
       platform.clock,
       config.stepDownTimeoutNs,
-      'the hand-over has not ended:',
+      'timed out waiting for the hand-over:',
       this.#stepDown(successorId),
     );
     this.#stepDowns.add(task, outcome);
@@ -160,8 +160,8 @@ export class Maintenance {
           (each) => each.logStartPosition > recording.position,
         )) {
           const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
-          const reason = `member ${memberId} lacks log that this member needs: ${facts}`;
-          if (canRepair(config) && maySitOut(config.members.length, reports)) {
+          const reason = `member ${memberId} lacks a part of the log that this member needs: ${facts}`;
+          if (canRepair(config) && canLeaveForRepair(config.members.length, reports)) {
             throw requestRepair(this.#context, reason);
           }
           onError(new AeronError('CLUSTER', `${reason}; start all members, or let one with a longer log lead`));

@@ -4,7 +4,7 @@
 import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import { maySitOut } from '../../consensus/plan-rejoin.ts';
+import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { ControlToggle } from '../control-toggle.ts';
@@ -121,9 +121,9 @@ export class DamageWatch {
     }
     if (!isNeeded) {
       if (isNew) {
-        yield* this.#giveWay();
+        yield* this.#stepDown();
       }
-      if (canRepair(config) && maySitOut(config.members.length, yield* this.survey.ask())) {
+      if (canRepair(config) && canLeaveForRepair(config.members.length, yield* this.survey.ask())) {
         throw requestRepair(this.#context, reason);
       }
     } else if (config.members.length === 1 && this.#view.electionState === 'CLOSED') {
@@ -131,13 +131,13 @@ export class DamageWatch {
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
       readiness.report(REPAIR_TOPIC, reason);
-      yield* this.#giveWay();
+      yield* this.#stepDown();
       throw restartRequest(reason); // the start finds the damage again
     }
   }
 
   /** A hand-over saves the others from waiting for a timeout. */
-  *#giveWay(): Task<void> {
+  *#stepDown(): Task<void> {
     const { config, platform, streams, submit } = this.#context;
     const { leadershipTermId, role } = this.#view;
     if (role === 'LEADER' && config.members.length > 1) {

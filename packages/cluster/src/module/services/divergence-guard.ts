@@ -23,7 +23,7 @@ const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
 /** Failures in quick succession must leave room for heartbeats on the channel. */
-const NEWS_INTERVAL_NS = 5e6;
+const SEND_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 
 interface GuardedMember {
@@ -60,7 +60,7 @@ export class DivergenceGuard {
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
-  #newsAtNs = Number.NEGATIVE_INFINITY;
+  #nextSendNs = Number.NEGATIVE_INFINITY;
   #hasSteppedDown = false;
   #snapshotAtNs = Number.NEGATIVE_INFINITY;
 
@@ -94,11 +94,11 @@ export class DivergenceGuard {
   }
 
   /** Call it in each duty cycle, because answers may wait for the vote on a new digest. */
-  sendNews(nowNs: number): void {
+  sendDigests(nowNs: number): void {
     const { digests } = this.#member;
-    if (digests.hasNews && nowNs >= this.#newsAtNs) {
-      digests.hasNews = false;
-      this.#newsAtNs = nowNs + NEWS_INTERVAL_NS;
+    if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
+      digests.hasUnsentDigest = false;
+      this.#nextSendNs = nowNs + SEND_INTERVAL_NS;
       this.poll(nowNs);
     }
   }

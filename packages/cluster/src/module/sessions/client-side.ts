@@ -50,9 +50,9 @@ export class ClientSide {
     return this.#open.poll(nowNs);
   }
 
-  /** See `OpenClients.sendNews`. */
-  sendNews(): void {
-    this.#open.sendNews();
+  /** See `OpenClients.sendPendingEvents`. */
+  sendPendingEvents(): void {
+    this.#open.sendPendingEvents();
   }
 
   /** @returns whether the message was sent to the client. */

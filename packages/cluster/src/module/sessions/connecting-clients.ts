@@ -48,8 +48,8 @@ export class ConnectingClients {
       return;
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
-    const asker = request.sourceIdentity === 'aeron:ipc' ? 'client' : 'new-remote-client';
-    const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId, asker);
+    const requester = request.sourceIdentity === 'aeron:ipc' ? 'client' : 'new-remote-client';
+    const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId, requester);
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);

@@ -274,7 +274,7 @@ export class ClientRequests {
     }
     const isOpen = state.sessions.isOpen(clusterSessionId);
     if (!isOpen) {
-      this.#open.onHeardOfFormer(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
+      this.#open.onClosedSessionUsed(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
     }
     return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }

@@ -9,7 +9,7 @@
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
-import { welcomeDetail } from '../../state/replaced-session.ts';
+import { openEventDetail } from '../../state/replaced-session.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { logEvent, logSessionState } from '../events/member-events.ts';
 import type { ConnectingClient } from './connecting-client.ts';
@@ -108,7 +108,7 @@ export class OpenClients {
   }
 
   /** A client still uses a closed session, so the close notice is sent again. */
-  onHeardOfFormer(clusterSessionId: number, nowMs: number): void {
+  onClosedSessionUsed(clusterSessionId: number, nowMs: number): void {
     const session = this.#context.state.sessions.former(clusterSessionId);
     const hasNotice = this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
     if (session !== undefined && !hasNotice) {
@@ -116,7 +116,7 @@ export class OpenClients {
       this.#closeNotices.push({
         session,
         stream,
-        detail: 'the session has ended before',
+        detail: 'the session is already closed',
         untilMs: nowMs + CLOSE_NOTICE_MS,
       });
     }
@@ -145,7 +145,7 @@ export class OpenClients {
       stream.poll(nowNs);
       counter.link(stream.publicationId);
     }
-    this.sendNews();
+    this.sendPendingEvents();
     for (const response of this.#unsentResponses.splice(0)) {
       this.sendAdminResponse(response);
     }
@@ -161,7 +161,7 @@ export class OpenClients {
    * Sends the pending session events. A client ignores all messages before that event, so call this before the services
    * see a new commit position.
    */
-  sendNews(): void {
+  sendPendingEvents(): void {
     if (this.#pendingEvents.size === 0) {
       return;
     }
@@ -209,7 +209,7 @@ export class OpenClients {
         return false; // the next leader may not know the session
       }
       const { correlationId } = session;
-      const detail = welcomeDetail(clientInfo, this.#firstTermId ?? view.leadershipTermId);
+      const detail = openEventDetail(clientInfo, this.#firstTermId ?? view.leadershipTermId);
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#context, event));
     }

@@ -24,7 +24,7 @@ import type { ModuleServices } from '../module-services.ts';
 const JOIN_DELAY_NS = 250_000_000;
 
 /** The party that named the channel. A member asks on the consensus channel. */
-type Asker = 'client' | 'new-remote-client' | 'member';
+type Requester = 'client' | 'new-remote-client' | 'member';
 
 /**
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
@@ -43,17 +43,17 @@ export class ResponseStream {
   #hasFailed = false;
   #joinedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(services: ModuleServices, channel: string, streamId: number, asker: Asker = 'client') {
+  constructor(services: ModuleServices, channel: string, streamId: number, requester: Requester = 'client') {
     const { aeron, config } = services;
     this.#services = services;
     this.channel = channel;
     try {
-      const isRestricted = asker !== 'member' && isSecure(aeron);
+      const isRestricted = requester !== 'member' && isSecure(aeron);
       this.channel = responseChannel(config, requestedChannel(channel, isRestricted));
-      if (isRestricted && asker === 'new-remote-client') {
+      if (isRestricted && requester === 'new-remote-client') {
         checkRemoteReplies(config, this.channel, streamId);
       }
-      const secured = asker === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
+      const secured = requester === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
     } catch (error) {
       this.#fail(error); // the channel is not a valid URI

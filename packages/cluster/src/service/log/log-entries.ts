@@ -215,8 +215,8 @@ export class LogReader {
         return ControlledAction.BREAK;
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
-      const goesOn = link.isClear && entries.snapshotRequest === undefined && clock.nanoTime() < this.#endNs;
-      return goesOn ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+      const continues = link.isFlushed && entries.snapshotRequest === undefined && clock.nanoTime() < this.#endNs;
+      return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }
 

@@ -15,7 +15,7 @@ import { withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
-import { newSessionHeader, offerBehind } from '../../session-header.ts';
+import { newSessionHeader, offerWithHeader } from '../../session-header.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../log-state.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
@@ -270,7 +270,7 @@ export class SessionEgress {
   /** @returns false if the message has to wait. */
   #offer(publication: Publication, message: MessageBytes | MessageParts, offset?: number, length?: number): boolean {
     try {
-      return this.#isDone(offerBehind(this.#header, publication, message, offset, length));
+      return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
       // The client chooses the channel, and with it the longest message. An error would interrupt the service on the
       // leader alone.

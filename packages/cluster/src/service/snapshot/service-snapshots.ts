@@ -132,7 +132,7 @@ export class ServiceSnapshots {
       return sequenceOf(snapshot);
     }
     // The reference treats an acknowledged snapshot as complete.
-    if (link.isGreeted) {
+    if (link.hasExtendedProtocol) {
       link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
       this.#acknowledge(recordingId);
       this.#isInBackground = true;

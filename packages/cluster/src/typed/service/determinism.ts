@@ -11,7 +11,10 @@ export interface ClusterValues {
 }
 
 const refuse = (name: string, advice: string) => (): never => {
-  throw new AeronError('CLUSTER', `${name} is not possible in a handler, because members would differ: ${advice}`);
+  throw new AeronError(
+    'CLUSTER_CALL_NOT_ALLOWED',
+    `${name} is not possible in a handler, because members would differ: ${advice}`,
+  );
 };
 const IN_COMMAND = 'pass the value as input, or use a command';
 

@@ -110,7 +110,7 @@ export class Requests {
   onQuery(session: ClientSession, message: unknown): void {
     if (isRequest(message) && message[0] === QUERY) {
       const [, id, name, input] = message;
-      answer(session, id, this.#noting(this.#executor.query(name, input), name).outcome);
+      answer(session, id, this.#trackDefect(this.#executor.query(name, input), name).outcome);
     } else if (isRequest(message) && message[0] === STATUS) {
       answer(session, message[1], [null, this.#status()]);
     } else {
@@ -167,7 +167,7 @@ export class Requests {
     const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: name, 7: input } = command;
     const { callers, keys } = this.#state;
     const { rules, nowMs } = this.#executor;
-    const caller = callers.hear(callerId, secret, oldestPendingId);
+    const caller = callers.onCommand(callerId, secret, oldestPendingId);
     if (caller === undefined) {
       return refusal('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
     }
@@ -183,7 +183,7 @@ export class Requests {
       stored = { outcome: execution.outcome, length: execution.length };
       callers.store(caller, id, stored);
       callers.trim(rules.limits.answerMemoryLength);
-      this.#noting(execution, name);
+      this.#trackDefect(execution, name);
       this.#onChange();
     }
     return stored;
@@ -297,7 +297,7 @@ export class Requests {
     };
   }
 
-  #noting(execution: Execution, name: string): Execution {
+  #trackDefect(execution: Execution, name: string): Execution {
     if (execution.defect !== undefined) {
       this.#requireSuccess(execution, `the call ${name} has failed`);
     }

@@ -53,7 +53,7 @@ export class Callers {
   }
 
   /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
-  hear(callerId: number, secret: number, oldestPendingId: number): Caller | undefined {
+  onCommand(callerId: number, secret: number, oldestPendingId: number): Caller | undefined {
     const caller = this.#callers.get(callerId);
     if (caller?.secret !== secret) {
       return undefined;

@@ -69,7 +69,7 @@ function* piecesOf(records: Iterable<unknown>): Generator<Uint8Array> {
   }
 }
 
-/** @throws AeronError CLUSTER unless it is a whole snapshot of a typed service. */
+/** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
 export async function readSections(pieces: AsyncIterable<{ readonly data: Uint8Array }>): Promise<LoadedSections> {
   const loaded = new LoadedSections();
   const start = Buffer.concat([encode(FORMAT)]);
@@ -78,7 +78,10 @@ export async function readSections(pieces: AsyncIterable<{ readonly data: Uint8A
   let isComplete = false;
   for await (const { data } of pieces) {
     if (rows === undefined && !start.equals(data.subarray(1, 1 + start.length))) {
-      throw new AeronError('CLUSTER', `the snapshot is not that of a typed service: expectedFormat=${FORMAT}`);
+      throw new AeronError(
+        'SNAPSHOT_UNUSABLE',
+        `the snapshot is not that of a typed service: expectedFormat=${FORMAT}`,
+      );
     }
     rows ??= new PagedMap();
     parts.push(Buffer.from(data.subarray(1)));
@@ -93,7 +96,10 @@ export async function readSections(pieces: AsyncIterable<{ readonly data: Uint8A
     }
   }
   if (!isComplete) {
-    throw new AeronError('CLUSTER', `the snapshot of the typed service ends early: sections=${loaded.byName.size}`);
+    throw new AeronError(
+      'SNAPSHOT_UNUSABLE',
+      `the snapshot of the typed service ends early: sections=${loaded.byName.size}`,
+    );
   }
   return loaded;
 }

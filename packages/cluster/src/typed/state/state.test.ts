@@ -72,7 +72,7 @@ describe('a snapshot', () => {
       }
     });
     state.callers.add(7, 42);
-    state.callers.store(state.callers.hear(7, 42, 3) as never, 4, { outcome: [null, 'kept'], length: 20 });
+    state.callers.store(state.callers.onCommand(7, 42, 3) as never, 4, { outcome: [null, 'kept'], length: 20 });
     state.keys.add('key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
     state.events.append([40, 'first', 1], 200);
     state.events.append([40, 'second', 2, null], 200);
@@ -91,7 +91,7 @@ describe('a snapshot', () => {
         rowsOf(state).set('key 450', pieces.length);
       });
       state.events.append([40, 'later', 3], 200);
-      state.callers.hear(7, 42, 5);
+      state.callers.onCommand(7, 42, 5);
       void state.snapshot()[Symbol.iterator]().next(); // uses the encoder
     }
     const loaded = await load(pieces);
@@ -106,8 +106,15 @@ describe('a snapshot', () => {
   });
 
   it('is refused if it is cut off, or of another service', async () => {
-    await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow('ends early');
-    await expect(load([Buffer.from('42')])).rejects.toThrow('not that of a typed service');
+    await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow(
+      expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('ends early') }),
+    );
+    await expect(load([Buffer.from('42')])).rejects.toThrow(
+      expect.objectContaining({
+        code: 'SNAPSHOT_UNUSABLE',
+        message: expect.stringContaining('not that of a typed service'),
+      }),
+    );
   });
 });
 
@@ -115,9 +122,9 @@ it('a caller keeps only the answers that it may lack', () => {
   const { callers } = new ServiceState();
   callers.add(1, 42);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.hear(1, 42, id - 2) as never, id, { outcome: [null], length: 100 });
+    callers.store(callers.onCommand(1, 42, id - 2) as never, id, { outcome: [null], length: 100 });
     callers.trim(5000);
   }
-  expect([...(callers.hear(1, 42, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
-  expect(callers.hear(1, 42, Number.MAX_SAFE_INTEGER)?.answers.size).toBe(0);
+  expect([...(callers.onCommand(1, 42, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
+  expect(callers.onCommand(1, 42, Number.MAX_SAFE_INTEGER)?.answers.size).toBe(0);
 });

@@ -58,10 +58,13 @@ export class TableStore {
     this.hash = 0;
   }
 
-  /** @throws AeronError CLUSTER outside a transaction. */
+  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
   requireOpen(operation: string): void {
     if (!this.#isOpen) {
-      throw new AeronError('CLUSTER', `${operation} is possible only while a command, a timer or a migration runs`);
+      throw new AeronError(
+        'CLUSTER_CALL_NOT_ALLOWED',
+        `${operation} is possible only while a command, a timer or a migration runs`,
+      );
     }
   }
 

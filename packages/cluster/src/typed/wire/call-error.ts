@@ -54,6 +54,6 @@ export function messageOf(thrown: unknown): string {
   try {
     return String((thrown as Error | undefined)?.message ?? thrown);
   } catch {
-    return 'a value without a text';
+    return 'an unprintable value';
   }
 }
