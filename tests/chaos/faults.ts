@@ -14,10 +14,12 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@aeron/core/testing';
 import { type Machine, shell, timed } from './machine.ts';
 
 export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin');
+const KILLS_DURING_START = 4;
 const DAMAGE_RANGE_LENGTH = 32 * 1024 * 1024;
 
 export interface Scene {
@@ -48,6 +50,14 @@ export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
   none: () => undefined,
   kill: ({ victim }) => victim.stop(),
   stop: ({ victim }) => victim.stop('SIGTERM'),
+  killDuringStart: async ({ victim, random }) => {
+    for (let count = 0; count < KILLS_DURING_START; count++) {
+      await victim.stop();
+      victim.start();
+      await delay(random.nextBetween(300, 2500));
+    }
+    await victim.stop();
+  },
   killAll: ({ machines }) => Promise.all(machines.map((machine) => machine.stop())),
   powerCut: ({ victim, leader }) => Promise.all([victim.cutPower(), leader.stop()]),
   blackout: ({ machines }) => Promise.all(machines.map((machine) => machine.cutPower())),

@@ -111,8 +111,8 @@ describe('a driver', () => {
   });
 
   it('that never becomes ready is reported', async () => {
-    const { world, ports } = newDirectory();
-    const found = isDriverActive(ports, DIRECTORY, 20).catch((error: Error) => error.message);
+    const { world } = newDirectory();
+    const found = isDriverActive(world.platform('host'), DIRECTORY, 20).catch((error: Error) => error.message);
     for (let i = 0; i < 30; i++) {
       world.step(1e6);
       await Promise.resolve();

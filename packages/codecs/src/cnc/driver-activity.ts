@@ -14,7 +14,7 @@ import {
 import { CommandId } from '../command/commands.ts';
 import { TerminateDriverFlyweight } from '../command/generated/terminate-driver.ts';
 import { cncFilePath } from './aeron-directory.ts';
-import { type CncFile, existingLength, mapCncFile } from './cnc-file.ts';
+import { type CncFile, existingLength, mapCncFile, readCncCreator } from './cnc-file.ts';
 import { CNC_BLOCK_LENGTH } from './generated/cnc-metadata.ts';
 
 /** Maximum age of the heartbeat of a running driver. The default of clients, drivers and tools. */
@@ -39,7 +39,7 @@ export interface DriverLookOptions {
 /**
  * Whether a driver is running in the directory: see `isDriverRunning`. Without a CnC file there is no driver.
  *
- * @throws AeronError DRIVER_TIMEOUT when a driver has created the file and is not ready within `driverTimeoutMs`; CNC_VERSION;
+ * @throws AeronError DRIVER_TIMEOUT when a living process has created the file and is not ready within `driverTimeoutMs`; CNC_VERSION;
  * CNC_CORRUPT; the signal's reason.
  * @source aeron-client/CommonContext
  */
@@ -60,7 +60,7 @@ export async function isDriverActive(
 /**
  * Maps the CnC file of a directory. Waits while a driver is still creating it.
  *
- * @returns the file, which the caller closes; undefined when there is none.
+ * @returns the file, which the caller closes; undefined when there is none, or its driver has ended before it was ready.
  * @throws AeronError as `isDriverActive`.
  */
 export async function mapExistingCncFile(
@@ -86,12 +86,43 @@ export async function mapExistingCncFile(
         throw error;
       }
     }
-    if (ports.clock.nanoTime() > deadlineNs) {
-      const text = `CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs}`;
+    const { pid, state } = findCreator(ports, path);
+    const isOverdue = ports.clock.nanoTime() > deadlineNs;
+    // An unknown process that gives no sign of life counts as ended, as it does when its heartbeat is too old.
+    if (state === 'ended' || (state === 'unknown' && isOverdue)) {
+      return undefined;
+    }
+    if (isOverdue) {
+      const text = `CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs} pid=${pid}`;
       throw new AeronError('DRIVER_TIMEOUT', text);
     }
     await new Promise<void>((resolve) => ports.scheduler.after(POLL_INTERVAL_MS, resolve, true));
   }
+}
+
+/** The process of a driver that is not ready. One with our own id can be a predecessor, because containers repeat their ids. */
+function findCreator(
+  { files, host, mapper }: DriverActivityPorts,
+  path: string,
+): { readonly pid: number; readonly state: 'alive' | 'ended' | 'unknown' } {
+  let creator = { pid: 0, pidNamespace: 0 };
+  try {
+    creator = readCncCreator(mapper, path);
+  } catch (error) {
+    // Another driver may just have deleted the file. The next attempt notices that.
+    if ((existingLength(files, path) ?? 0) > CNC_BLOCK_LENGTH) {
+      throw error;
+    }
+  }
+  const { pid, pidNamespace } = creator;
+  if (pid <= 0 || pid === host.pid) {
+    return { pid, state: 'unknown' };
+  }
+  if (hasDriverProcessEnded(creator, host)) {
+    return { pid, state: 'ended' };
+  }
+  const isInSight = pidNamespace === host.pidNamespace || pidNamespace === 0;
+  return { pid, state: isInSight && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
 }
 
 /** Age of a driver's heartbeat. Infinity before the first one and after the driver has shut down. */
@@ -103,7 +134,10 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
  * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID namespace, and the
  * reference implementation does not store the namespace.
  */
-export function hasDriverProcessEnded({ pid, pidNamespace }: CncFile, host: Platform['host']): boolean {
+export function hasDriverProcessEnded(
+  { pid, pidNamespace }: Pick<CncFile, 'pid' | 'pidNamespace'>,
+  host: Platform['host'],
+): boolean {
   return pidNamespace === host.pidNamespace && !host.isProcessAlive(pid);
 }
 

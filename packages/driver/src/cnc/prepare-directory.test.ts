@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { setImmediate } from 'node:timers/promises';
 import { cncFilePath } from '@aeron/codecs/internal';
 import { DistinctErrorLog, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
@@ -7,6 +8,7 @@ import { createCncFile, signalReady, signalShutdown } from './create-cnc-file.ts
 import { prepareDirectory } from './prepare-directory.ts';
 
 const DIRECTORY = '/dev/shm/aeron-sim';
+const CNC_PATH = cncFilePath(DIRECTORY);
 const HEARTBEAT_LIMIT_MS = 10_000;
 
 function newWorld() {
@@ -39,6 +41,19 @@ async function failureOf(work: Promise<unknown>): Promise<string> {
     return isAeronError(error) ? `${error.code} ${error.message}` : String(error);
   }
   return 'nothing was thrown';
+}
+
+/** Prepares the directory in a new process, while simulated time passes. */
+async function prepareAndWait(world: SimulatedWorld) {
+  let outcome: string | undefined;
+  void failureOf(prepare(world.platform('host'))).then((text) => (outcome = text));
+  for (let waitedS = 0; ; waitedS++) {
+    await setImmediate();
+    if (outcome !== undefined) {
+      return { outcome, waitedS };
+    }
+    world.step(1e9);
+  }
 }
 
 describe('preparing the directory', () => {
@@ -76,6 +91,33 @@ describe('preparing the directory', () => {
     const next = world.platform('host');
     await prepare(next);
     expect(next.files.list(DIRECTORY)).toEqual([]);
+  });
+
+  it('succeeds immediately after a driver was killed during its start', async () => {
+    const { world, ports } = newWorld();
+    await prepare(ports);
+    createCncFile(ports, configOf(ports));
+    ports.crash();
+    expect(await prepareAndWait(world)).toEqual({ outcome: 'nothing was thrown', waitedS: 0 });
+  });
+
+  it.each([
+    ['in another container', (ports: SimulatedPlatform) => (createCncFile(ports, configOf(ports)).pidNamespace = 1)],
+    ['before it wrote its id', ({ files }: SimulatedPlatform) => files.write(CNC_PATH, new Uint8Array(4096))],
+  ])('succeeds after the driver timeout if a starting driver was killed %s', async (_, createFile) => {
+    const { world, ports } = newWorld();
+    await prepare(ports);
+    createFile(ports);
+    ports.crash();
+    expect(await prepareAndWait(world)).toEqual({ outcome: 'nothing was thrown', waitedS: 11 });
+  });
+
+  it('is refused while the process of a starting driver lives', async () => {
+    const { world, ports } = newWorld();
+    await prepare(ports);
+    createCncFile(ports, configOf(ports));
+    expect((await prepareAndWait(world)).outcome).toMatch(/^DRIVER_TIMEOUT .*not initialised: .* pid=\d+/);
+    expect(ports.files.kind(CNC_PATH)).toBe('file');
   });
 
   it('succeeds immediately after a driver has stopped', async () => {
