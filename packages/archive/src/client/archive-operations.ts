@@ -52,7 +52,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.#stopRecording(given);
   }
 
-  /** As `stopRecording`. @returns false if there was nothing to stop. */
+  /** Like `stopRecording`. @returns false if there was nothing to stop. */
   tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   async tryStopRecording(...given: StopRecordingArguments): Promise<boolean> {
@@ -274,7 +274,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('StopReplicationRequest', { replicationId }, options);
   }
 
-  /** As `stopReplication`. @returns false if it has ended. */
+  /** Like `stopReplication`. @returns false if it has ended. */
   async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
     return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }

@@ -9,7 +9,7 @@ import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/interna
 
 /** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
 const EAGER_ROUNDS = 100;
-/** For retries, and for a subscription whose publisher wakes nobody. */
+/** The interval for retries, and for a subscription whose publisher wakes nobody. */
 const RETRY_INTERVAL_NS = 20_000_000;
 /** The application can make requests on a session directly. Their deadlines are found this late. */
 const LONGEST_PAUSE_NS = 1_000_000_000;

@@ -5,9 +5,9 @@
  * this one is lost.
  *
  * ```text
- *   CONNECTED ──── leader lost ───→ AWAIT_NEW_LEADER ── new leader ──→ AWAIT_NEW_LEADER_CONNECTION ── message sent ──→ CONNECTED
- *       └ closed by the cluster ┐          └ too late ┐                          └ too late ┐
- *                               └─────────────────────┴──→ CLOSED ←─────────────────────────┘
+ *   CONNECTED ── leader lost ─→ AWAIT_NEW_LEADER ── new leader ─→ AWAIT_NEW_LEADER_CONNECTION ── sent ─→ CONNECTED
+ *       │ closed by the cluster        │ timeout                              │ timeout
+ *       └──────────────────────────────┴───────────────→ CLOSED ←─────────────┘
  * ```
  */
 import { untilConnected } from '@aeron/archive/internal';

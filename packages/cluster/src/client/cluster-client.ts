@@ -66,7 +66,7 @@ export interface ClusterWaitOptions {
 export type ClusterConnectOptions = ClusterClientOptions & {
   /** Ends the wait for the first session. */
   readonly signal?: AbortSignal | undefined;
-  /** For requests by key: reads the key from an answer. It returns undefined for any other message. */
+  /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
   readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
 
@@ -150,7 +150,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Opens a session with the leader of a cluster.
    *
-   *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=host0:9002,1=host1:9102,2=host2:9202' });
+   *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
    * @throws AeronError TIMEOUT that names the step that did not succeed, CLUSTER if the cluster refuses,
    * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the reason of the

@@ -5,8 +5,8 @@ import { majorVersion } from '@aeron/codecs/internal';
 import { createConfigured } from '@aeron/core/internal';
 
 /**
- * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are major *
- * 65536 + minor * 256 + patch.
+ * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are
+ * major * 65536 + minor * 256 + patch.
  *
  * @source aeron-cluster/AppVersionValidator
  */

@@ -44,7 +44,7 @@ export class Member {
   #isStorageLow = false;
   #nowMs = 0;
   #stateEnteredMs = 0;
-  /** When this state last sent its message. */
+  /** The time at which this state last sent its message. */
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #lastProgressMs = 0;
   #stateCount = 0;

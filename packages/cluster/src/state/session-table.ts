@@ -14,7 +14,7 @@ export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 /** The properties of a session, as logged when it opened. */
 export interface SessionIdentity {
   readonly clusterSessionId: number;
-  /** From the request of the client. */
+  /** The correlation id of the client's connect request. */
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;

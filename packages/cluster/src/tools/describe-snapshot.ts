@@ -29,7 +29,7 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
   let endPosition: number | undefined;
   await withNodeArchive(call, (archive) =>
     readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
-      // What follows the end marker belongs to an extension.
+      // Messages after the end marker belong to an extension.
       const text =
         endPosition === undefined ? router.route(buffer, offset, length, buffer.subarray(offset, length)) : undefined;
       if (text !== undefined) {

@@ -29,7 +29,7 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
 }
 
 /**
- * By default the mark file of the consensus module or backup.
+ * Reads a mark file, by default that of the consensus module or backup.
  *
  * @throws AeronError FILE_ACCESS if it is missing or damaged.
  */

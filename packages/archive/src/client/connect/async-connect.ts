@@ -3,8 +3,8 @@
  * Connects to an archive step by step: each `poll` does what can be done without waiting.
  *
  * ```text
- *   streams are there → an archive is connected → connect request ─┬──────────────────────────→ response → archive id → done
- *                                                                  └→ challenge ⇄ its response ─┘
+ *   add streams → await connection → connect request ─┬──────────────────────────→ response → archive id → done
+ *                                                     └→ challenge ⇄ its response ─┘
  * ```
  */
 import { type Aeron, NULL_VALUE, type Subscription } from '@aeron/client';

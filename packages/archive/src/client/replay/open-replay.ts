@@ -5,7 +5,7 @@
  * | replay channel | order |
  * | --- | --- |
  * | UDP with a free port (`endpoint=localhost:0`) | subscribe, learn the port, ask for the replay |
- * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask for the replay |
+ * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask |
  * | any other | ask for the replay, subscribe to its session only |
  */
 

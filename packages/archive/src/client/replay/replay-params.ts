@@ -25,7 +25,7 @@ export interface ReplayParams {
   readonly boundingLimitCounterId?: number | undefined;
   /** Most bytes that the archive reads at once. By default its own setting. */
   readonly fileIoMaxLength?: number | undefined;
-  /** For a replay over a response channel; see `ArchiveSession`. By default none. */
+  /** The token for a replay over a response channel; see `ArchiveSession`. By default none. */
   readonly replayToken?: bigint | undefined;
 }
 

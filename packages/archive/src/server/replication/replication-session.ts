@@ -85,7 +85,7 @@ export class ReplicationSession implements Session {
     return this.isEnding && (this.#merge?.isMerged === true || this.#recording?.isDone !== false);
   }
 
-  /** What was copied stays. */
+  /** Stops the replication. The copied data stays. */
   stop(reason: string): void {
     this.#enter('DONE', reason);
     if (this.#merge?.isMerged !== true) {

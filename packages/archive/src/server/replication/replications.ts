@@ -55,7 +55,7 @@ export class Replications {
     return replicationId;
   }
 
-  /** What has been copied stays. @throws ArchiveError UNKNOWN_REPLICATION. */
+  /** Stops a replication. The copied data stays. @throws ArchiveError UNKNOWN_REPLICATION. */
   stop(replicationId: number | bigint): Completion {
     const session = this.#active.get(replicationId);
     if (session === undefined || session.isEnding) {

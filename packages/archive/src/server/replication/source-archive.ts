@@ -134,7 +134,7 @@ export function* replayFromSource(
   }
 }
 
-/** As `until`. @throws AeronError TIMEOUT with the text `problem` after the message timeout. */
+/** Like `until`. @throws AeronError TIMEOUT with the text `problem` after the message timeout. */
 function untilTimeout<Result>(
   { config }: ArchiveSession,
   state: ReplicationState,

@@ -8,7 +8,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import { segmentBasePosition } from '../../storage/segment-files.ts';
 import { SegmentStore } from '../../storage/segment-store.ts';
 
-/** As long as the shortest term. */
+/** The length of the shortest term. */
 const CHUNK_LENGTH = 64 * 1024;
 
 export interface DetachedSegments {

@@ -3,7 +3,7 @@
  * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in threads
  * of their own. Each step needs the ones before it, and a step that fails undoes them:
  *
- *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ recorder and replayer ─▶ conductor
+ *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ other agents ─▶ conductor
  */
 
 import type { Aeron, Image } from '@aeron/client';

@@ -2,7 +2,7 @@
 /**
  * The states between the first message of a leader and following it:
  *
- *     FOLLOWER_LOG_REPLICATION   copies terms that are missing from the leader's archive ─▶ CANVASS, to ask what comes next
+ *     FOLLOWER_LOG_REPLICATION   copies a missing term from the leader's archive ─▶ CANVASS, to ask for the next
  *     FOLLOWER_REPLAY            has the log up to the leader's term; applies it as far as it is committed
  *     FOLLOWER_CATCHUP_…         the leader replays what it has written since then, until the live log takes over
  *     FOLLOWER_LOG_…             or nothing was written, and the live log is enough

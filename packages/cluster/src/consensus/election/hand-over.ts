@@ -2,7 +2,7 @@
 /**
  * A planned change of leader:
  *
- *     the leader stops appending ─▶ its log is committed, and a follower has all of it ─▶ HandOver ─▶ it campaigns at once
+ *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ HandOver ─▶ that follower campaigns
  *
  * These rules only decide who campaigns when. Votes are given as always, so a lost or late HandOver costs time but
  * never an entry.

@@ -2,7 +2,7 @@
 /**
  * The states between a won ballot and the first entry of the term:
  *
- *     LEADER_LOG_REPLICATION   a quorum takes over the log, and stores the term ─▶ everything before the term is committed
+ *     LEADER_LOG_REPLICATION   a quorum copies the log and stores the term, which commits all earlier entries
  *     LEADER_REPLAY            the services apply what they have not applied yet
  *     LEADER_INIT              they join the new log
  *     LEADER_READY             followers join it too; then the term's first entry is appended

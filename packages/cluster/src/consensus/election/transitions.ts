@@ -2,7 +2,7 @@
 /**
  *                     ┌──────────────────────────── a leader is known ────────────────────────────┐
  *  INIT ──▶ CANVASS ──┤                                                                           ▼
- *    ▲         ▲      └─▶ NOMINATE ─▶ CANDIDATE_BALLOT ─▶ LEADER_LOG_REPLICATION     FOLLOWER_LOG_REPLICATION, FOLLOWER_REPLAY
+ *    ▲         ▲      └─▶ NOMINATE ─▶ CANDIDATE_BALLOT ─▶ LEADER_LOG_REPLICATION     FOLLOWER_LOG_REPLICATION, REPLAY
  *    │         └──────────── no result ────┘                       │                              │
  *    │                                                    REPLAY, INIT, READY          CATCHUP…, LOG…, READY
  *    │                                                             └──────────▶ CLOSED ◀──────────┘

@@ -16,7 +16,7 @@ import type { ModuleServices } from '../module-services.ts';
 import { requestRepair } from '../repair/request-repair.ts';
 
 const TOPIC = 'divergence';
-/** How long a snapshot waits for the vote. Other members may need much longer to write theirs. */
+/** The time that a snapshot waits for the vote. Other members may need much longer to write theirs. */
 const VOTE_TIMEOUT_NS = 30e9;
 /** The timeout if some members don't vote, or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;

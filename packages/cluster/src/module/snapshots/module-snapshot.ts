@@ -2,7 +2,8 @@
 /**
  * The snapshot of the consensus module:
  *
- *     BEGIN, ConsensusModule, ClusterSession…, Timer…, (PendingMessageTracker, message…)… per service, END, messages of an extension…
+ *     BEGIN, ConsensusModule, ClusterSession…, Timer…, (PendingMessageTracker, message…)… per service, END,
+ *     messages of an extension…
  *
  * @source aeron-cluster/ConsensusModuleSnapshotTaker, aeron-cluster/ConsensusModuleSnapshotAdapter
  */

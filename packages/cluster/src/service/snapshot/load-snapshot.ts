@@ -41,7 +41,7 @@ export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionFacts[];
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
-  /** To be read before the snapshot is closed. */
+  /** Read them before the snapshot is closed. */
   readonly messages: SnapshotMessages;
   /** @throws AeronError CLUSTER if the service has left messages unread. */
   checkRead(): void;
