@@ -8,6 +8,7 @@ export { MAX_CLIENT_NAME_LENGTH } from './config/client-settings.ts';
 export * from './index.ts';
 export { addCounter, addPublication, addSubscription, PendingResource } from './pending-resource.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
+export { RequestIndex } from './request/request-index.ts';
 export * from './security/fail-closed.ts';
 export { EventLoopPace } from './streams/event-loop-pace.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';

@@ -20,6 +20,7 @@ import type { Subscription } from '../subscription/subscription.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
 import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
+import { RequestIndex } from './request-index.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
@@ -44,7 +45,7 @@ export class Requester {
   readonly #subscription: Subscription;
   readonly #conductor: ClientConductor;
   readonly #polling: Polling;
-  readonly #pending = new Map<number, PendingRequest>();
+  readonly #pending = new RequestIndex<number, PendingRequest>();
   readonly #deadlines: DeadlineTimer;
   #lastId = 0;
 
@@ -119,7 +120,7 @@ export class Requester {
       const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
       const removeAbortListener = signal && onAbort(signal, () => this.#take(id)?.reject(signal.reason));
       const pending = { timeoutMs, deadlineNs, removeAbortListener, resolve, reject };
-      this.#pending.set(id, pending);
+      this.#pending.add(id, pending);
       if (isSent) {
         this.#onSent(deadlineNs);
       } else {
@@ -180,7 +181,8 @@ export class Requester {
 
   #expire(nowNs: number): void {
     const { channel, streamId } = this.#publication;
-    for (const [id, { deadlineNs, timeoutMs }] of this.#pending) {
+    for (const id of this.#pending.keys()) {
+      const { deadlineNs, timeoutMs } = this.#pending.get(id) as PendingRequest;
       if (nowNs >= deadlineNs) {
         const facts = `timeoutMs=${timeoutMs} channel=${channel} streamId=${streamId}`;
         this.#take(id)?.reject(new AeronError('TIMEOUT', `no response to a request: ${facts}`));

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
+import { RequestIndex } from '@aeron/client/internal';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ClusterMessage } from '../egress/egress-stream.ts';
 import { AbortGroups } from './abort-groups.ts';
-import { RequestIndex } from './request-index.ts';
 import { type PendingRequest, type RequestKey, RequestList } from './request-list.ts';
 
 /** A request that makes the service close the session would do so for ever. */
@@ -30,7 +30,7 @@ export class PendingRequests {
   readonly #unsent = new RequestList();
   readonly #sentWithKey = new RequestList();
   readonly #sentWithPredicate = new RequestList();
-  readonly #byKey = new RequestIndex();
+  readonly #byKey = new RequestIndex<RequestKey, PendingRequest>();
   readonly #signals = new AbortGroups<PendingRequest>((request, reason) => this.#fail(request, reason));
   #sequence = 0;
 

@@ -5,15 +5,19 @@
  * The Map holds only numbers of slots. V8 replaces the table of a Map after many removals, and each old table keeps its
  * values and the next table alive until a full collection. So requests in a Map would all move to the old generation.
  */
-import type { PendingRequest, RequestKey } from './request-list.ts';
 
-export class RequestIndex {
+export class RequestIndex<RequestKey, PendingRequest> {
   readonly #slotByKey = new Map<RequestKey, number>();
   readonly #slots: (PendingRequest | undefined)[] = [];
   readonly #freeSlots: number[] = [];
 
   get size(): number {
     return this.#slotByKey.size;
+  }
+
+  /** In the order in which they were added. Requests may be deleted meanwhile. */
+  keys(): Iterable<RequestKey> {
+    return this.#slotByKey.keys();
   }
 
   has(key: RequestKey): boolean {
