@@ -17,9 +17,10 @@ export async function runServer(server: Server, platform: ThreadPlatform, use: T
     termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
     server.onError(error);
   };
-  const { agent: work, idleStrategy, dormantParkPeriodNs } = server;
+  const { agent: work, idleStrategy, dormantParkPeriodNs, countsBytes } = server;
   try {
-    const agent = runAgent({ agent: work, idleStrategy, dormantParkPeriodNs, errorHandler }, platform, use);
+    const options = { agent: work, idleStrategy, dormantParkPeriodNs, countsBytes, errorHandler };
+    const agent = runAgent(options, platform, use);
     return new LocalServer(server, agent, () => termination);
   } catch (error) {
     await server.threads?.close().catch(() => undefined); // the first error is thrown

@@ -22,6 +22,8 @@ export interface RunAgentOptions {
   readonly idleStrategy: IdleStrategy;
   /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
   readonly dormantParkPeriodNs?: number | undefined;
+  /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
+  readonly countsBytes?: boolean | undefined;
   readonly errorHandler: ErrorHandler;
 }
 
@@ -84,14 +86,15 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
 
 function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): AgentRunner | ThreadOwnerRunner {
   const { clock, scheduler, eventLoop, watches, doorbells } = platform;
-  const { agent, errorHandler, idleStrategy: backoff, dormantParkPeriodNs = 0 } = options;
+  const { agent, errorHandler, idleStrategy: backoff, dormantParkPeriodNs = 0, countsBytes = false } = options;
   const isWoken = backoff.alias === 'wake';
   const seesSyncs = isWoken && doorbells?.wait !== undefined;
   const needsEventLoop = (): boolean =>
     use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
   // A guest that spins would hold up the application, which may be what it waits for.
-  const wake = { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin: use === 'owner' };
+  const maySpin = use === 'owner';
+  const wake = { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken
     ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
     : { idleStrategy: backoff };

@@ -18,6 +18,8 @@ export interface Server {
   readonly idleStrategy: IdleStrategy;
   /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
   readonly dormantParkPeriodNs?: number | undefined;
+  /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
+  readonly countsBytes?: boolean | undefined;
   /** Running threads with the other agents. They are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;
   /** Takes the errors of the agents. Must not throw. */

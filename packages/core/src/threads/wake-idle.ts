@@ -5,15 +5,20 @@
  *     no work ─▶ spin, if that pays ─▶ arm ─▶ one more duty cycle ─┬─ a producer wakes nobody ─▶ as `backoff`
  *                                                                  ├─ the agent is dormant ────▶ one long park
  *                                                                  └─ else ────────────────────▶ parks of up to 1 ms
+ *
+ * Under a heavy load it first idles as `backoff` does, until the parks become long.
  */
 import type { Agent } from '../agent/agent.ts';
 import { IDLE_CONTINUE, type IdleStrategy } from '../agent/idle-strategy.ts';
 import type { Platform } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
+import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
 const FIRST_PARK_NS = 125_000;
+/** The parks of `backoff` up to this one take less than a millisecond together. */
+const MAX_HEAVY_PARK_NS = 200_000;
 
 export interface WakeIdleOptions {
   readonly agent: Agent;
@@ -24,6 +29,8 @@ export interface WakeIdleOptions {
   /** Whether the thread has sockets that would not end a park. */
   readonly hasUnwatchedSockets: () => boolean;
   readonly maySpin: boolean;
+  /** Whether large work counts are bytes, which tell a heavy load. */
+  readonly countsBytes: boolean;
 }
 
 export class WakeIdleStrategy implements IdleStrategy {
@@ -31,6 +38,7 @@ export class WakeIdleStrategy implements IdleStrategy {
   readonly #options: WakeIdleOptions;
   readonly #ports: Pick<Platform, 'clock' | 'doorbells'>;
   readonly #spin: Spin;
+  readonly #load: HeavyLoad;
   #parkNs = FIRST_PARK_NS;
   #lastFallbackNs = 0;
   #changeCount = 0;
@@ -39,13 +47,24 @@ export class WakeIdleStrategy implements IdleStrategy {
     this.#options = options;
     this.#ports = ports;
     this.#spin = new Spin(ports.clock, ports.doorbells);
+    this.#load = new HeavyLoad(ports.clock);
   }
 
   idle(workCount: number): number {
-    const { watches, maySpin } = this.#options;
+    const { watches, backoff, maySpin, countsBytes } = this.#options;
     if (workCount > 0) {
       this.reset();
+      if (countsBytes && maySpin) {
+        this.#load.onBytes(workCount);
+      }
       return IDLE_CONTINUE;
+    }
+    if (this.#load.isHeavy && !watches.isPolled) {
+      const answer = backoff.idle(0);
+      if (answer <= MAX_HEAVY_PARK_NS) {
+        return answer;
+      }
+      this.#load.isHeavy = false;
     }
     if (maySpin && !watches.isPolled && this.#spin.goOn()) {
       return IDLE_CONTINUE;

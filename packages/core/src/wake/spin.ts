@@ -5,12 +5,17 @@
  */
 import type { Clock, Doorbells } from '../platform/ports.ts';
 
+/** Time for polls. What other threads do during a yield is left out, because that is often the awaited work (ADR 164). */
 const SPIN_NS = 50_000;
+/** The same with the yields. */
+const MAX_SPIN_NS = 300_000;
 const MAX_SKIP_COUNT = 63;
 /** A thread that never sleeps has got the core, and has kept it. A sleeper would have got it back at once. */
 const LOST_CORE_NS = 1_500_000;
 /** Spinning then pauses for so long that such losses take 2 % of the time. */
 const LOST_CORE_PAUSE_FACTOR = 50;
+/** A pause is left out until the pauses add up to this. So a compiler or a collector that runs once causes none. */
+const FORGIVEN_PAUSE_NS = 400_000_000;
 const MAX_PAUSE_NS = 10_000_000_000;
 
 export class Spin {
@@ -18,7 +23,9 @@ export class Spin {
   readonly #doorbells: Pick<Doorbells, 'yieldCore'> | undefined;
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
-  #pauseEndNs = 0;
+  #latestEndNs = 0;
+  /** When the losses of the core are paid off. */
+  #paidOffNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;
 
@@ -44,11 +51,16 @@ export class Spin {
       return false;
     }
     const nowNs = this.#clock.nanoTime();
+    if (nowNs < this.#paidOffNs - FORGIVEN_PAUSE_NS) {
+      this.#state = 'over';
+      return false;
+    }
     if (this.#state === 'working') {
       this.#state = 'spinning';
       this.#endNs = nowNs + SPIN_NS;
+      this.#latestEndNs = nowNs + MAX_SPIN_NS;
     }
-    if (nowNs >= this.#endNs || nowNs < this.#pauseEndNs) {
+    if (nowNs >= this.#endNs) {
       this.#state = 'over';
       this.#skipCount = Math.min(2 * this.#skipCount + 1, MAX_SKIP_COUNT);
       this.#skipsLeft = this.#skipCount;
@@ -56,8 +68,9 @@ export class Spin {
     }
     this.#doorbells?.yieldCore();
     const lostNs = this.#clock.nanoTime() - nowNs;
+    this.#endNs = Math.min(this.#endNs + lostNs, this.#latestEndNs);
     if (lostNs > LOST_CORE_NS) {
-      this.#pauseEndNs = nowNs + Math.min(lostNs * LOST_CORE_PAUSE_FACTOR, MAX_PAUSE_NS);
+      this.#paidOffNs = Math.max(this.#paidOffNs, nowNs) + Math.min(lostNs * LOST_CORE_PAUSE_FACTOR, MAX_PAUSE_NS);
     }
     return true;
   }

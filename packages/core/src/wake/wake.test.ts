@@ -90,7 +90,7 @@ describe('a topic', () => {
 
 describe('spinning', () => {
   /** @returns in how many of 640 pauses between work there was a spin. */
-  function spinCount(pauseNs: number, yieldNs: number): number {
+  function spinCount(pauseNs: number, yieldNs: number, pollNs = 1000): number {
     let nowNs = 0;
     const yieldCore = (): void => {
       nowNs += yieldNs;
@@ -100,7 +100,7 @@ describe('spinning', () => {
       const startNs = nowNs;
       spin.onWork();
       while (nowNs < startNs + pauseNs && spin.goOn()) {
-        // the yield moves the clock
+        nowNs += pollNs;
       }
       const hasSpun = nowNs > startNs;
       nowNs = Math.max(nowNs, startNs + pauseNs);
@@ -113,7 +113,14 @@ describe('spinning', () => {
     expect(spinCount(20e6, 1000)).toBeLessThan(20);
   });
 
-  it('stops when another thread needs the core', () => {
-    expect(spinCount(10_000, 3e6)).toBe(1);
+  it('counts the time of its polls, and not what other threads do in between', () => {
+    expect(spinCount(200_000, 20_000)).toBe(640);
+    expect(spinCount(200_000, 0)).toBeLessThan(20);
+    expect(spinCount(400_000, 20_000)).toBeLessThan(20);
+  });
+
+  it('stops when another thread needs the core again and again, or for long', () => {
+    expect(spinCount(10_000, 3e6)).toBe(3);
+    expect(spinCount(10_000, 20e6)).toBe(1);
   });
 });

@@ -129,6 +129,7 @@ export function startThreadAgents(
       agent,
       idleStrategy: threadIdleStrategy(thread, config, status),
       dormantParkPeriodNs: longestParkNs(config),
+      countsBytes: true,
       errorHandler: onError,
     },
     platform,

@@ -38,6 +38,7 @@ function openServer(driver: AssembledDriver, threads?: AgentThreads): Server {
     agent: driver.agent,
     idleStrategy: driver.idleStrategy(),
     dormantParkPeriodNs: longestParkNs(driver.resources.config),
+    countsBytes: true,
     threads,
     onError: driver.resources.onError,
     close: () => driver.close(),

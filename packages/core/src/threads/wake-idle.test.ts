@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import { BackoffIdleStrategy } from '../agent/idle-strategy.ts';
+import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
+import { Sleeper } from '../wake/sleeper.ts';
+import { namedTopic, WakeFile } from '../wake/wake-file.ts';
+import { WatchSet } from '../wake/watch-set.ts';
+import { WakeIdleStrategy } from './wake-idle.ts';
+
+const BURST_COUNT = 200;
+const DORMANT_PARK_NS = 20e6;
+
+function scene(countsBytes: boolean) {
+  const world = new SimulatedWorld(1);
+  const platform = world.platform('host');
+  const topic = namedTopic(WakeFile.create(platform, '/dev/shm/aeron'), 'sender');
+  let nowNs = 0;
+  const clock = { nanoTime: () => nowNs, epochMs: () => Math.floor(nowNs / 1e6) };
+  const watches = new WatchSet(new Sleeper(), clock);
+  const onSignal = jest.fn();
+  watches.add(topic, 'standing', onSignal);
+  const strategy = new WakeIdleStrategy(
+    {
+      agent: { roleName: 'test', doWork: () => 0, isDormant: true },
+      watches,
+      backoff: new BackoffIdleStrategy(),
+      dormantParkPeriodNs: DORMANT_PARK_NS,
+      hasUnwatchedSockets: () => false,
+      maySpin: true,
+      countsBytes,
+    },
+    { clock, doorbells: undefined },
+  );
+  /** @returns the last answer of the strategy. */
+  const idleFor = (durationNs: number): number => {
+    const endNs = nowNs + durationNs;
+    let answer = 0;
+    while (nowNs < endNs) {
+      answer = strategy.idle(0);
+      nowNs = Math.min(nowNs + Math.max(answer, 2000), endNs);
+    }
+    return answer;
+  };
+  /** @returns how many bursts have woken the thread. */
+  const produce = (length: number, pauseNs: number, count = BURST_COUNT): number => {
+    onSignal.mockClear();
+    for (let i = 0; i < count; i++) {
+      idleFor(pauseNs);
+      topic.signal();
+      watches.sleeper.takeSignals();
+      strategy.idle(length);
+    }
+    return onSignal.mock.calls.length;
+  };
+  return { idleFor, produce };
+}
+
+describe('the idle strategy wake', () => {
+  it('polls under a heavy load instead of being woken', () => {
+    expect(scene(true).produce(16_384, 250_000)).toBeLessThan(6);
+  });
+
+  it.each([
+    ['small bursts', true, 64, 2e6],
+    ['large bursts with long pauses', true, 65_536, 20e6],
+    ['work that is not counted in bytes', false, 16_384, 2e6],
+  ])('is woken for %s', (_what, countsBytes, length, pauseNs) => {
+    expect(scene(countsBytes).produce(length, pauseNs)).toBe(BURST_COUNT);
+  });
+
+  it('sleeps again, and can be woken, soon after a heavy load has ended', () => {
+    const { produce, idleFor } = scene(true);
+    produce(16_384, 250_000);
+    expect(idleFor(3e6)).toBe(DORMANT_PARK_NS);
+    expect(produce(64, 0, 1)).toBe(1);
+  });
+});
