@@ -24,7 +24,7 @@ jobs:
           cache: npm
       - run: npm test
 
-  # Many other tests of `npm test` use signals or paths that only POSIX has.
+  # Some other tests of `npm test` need POSIX: they delete mapped files, or use signals and FIFOs.
   windows:
     runs-on: windows-latest
     timeout-minutes: 30
@@ -36,7 +36,7 @@ jobs:
           cache: npm
       - run: npm start
       - run: npm start -- cluster
-      - run: npm test -- conformance
+      - run: npm test -- conformance packages/client
 
   everything:
     runs-on: ubuntu-latest

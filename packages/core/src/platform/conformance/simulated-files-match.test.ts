@@ -80,7 +80,10 @@ function outcome(run: () => unknown): unknown {
   }
 }
 
-it('gives the same results and the same error codes as the operating system', () => {
+// The simulated disk follows POSIX. Windows has other error codes, such as ENOENT for a path below a file.
+const itOnPosix = process.platform === 'win32' ? it.skip : it;
+
+itOnPosix('gives the same results and the same error codes as the operating system', () => {
   const real = new NodeFiles();
   fc.assert(
     fc.property(fc.array(call, { maxLength: 40 }), (calls) => {
