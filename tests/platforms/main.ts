@@ -22,6 +22,7 @@ import { buildSync } from 'esbuild';
 import { PLATFORMS, type Platform, type Trial } from './platforms.ts';
 
 const LIMIT_MS = 5 * 60_000;
+const CONFORMANCE = 'conformance.cjs';
 const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'];
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'aeron-platforms-'));
@@ -36,7 +37,7 @@ const environment = {
 
 /** The arguments of each program of a trial. Each must end with status 0. */
 const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
-  conformance: [['conformance.cjs']],
+  conformance: [[CONFORMANCE]],
   transport: [['transport.mjs']],
   archive: [['archive.mjs']],
   cluster: [['cluster.mjs']],
@@ -68,10 +69,17 @@ function tryPlatform(platform: Platform): boolean[] {
   return platform.trials
     .flatMap((trial) => PROGRAMS[trial])
     .map((args) => {
-      const problem = run(project, [...platform.command(tools), ...args], emulation(platform, project));
-      console.log(problem === undefined ? `ok     ${platform.name} ${args[0]}` : `FAILED ${platform.name}: ${problem}`);
+      const startMs = Date.now();
+      const command = [...platform.command(tools), ...(args[0] === CONFORMANCE ? testOptions(platform) : []), ...args];
+      const problem = run(project, command, emulation(platform, project));
+      const name = `${platform.name} ${args[0]} (${Math.round((Date.now() - startMs) / 1000)} s)`;
+      console.log(problem === undefined ? `ok     ${name}` : `FAILED ${name}: ${problem}`);
       return problem === undefined;
     });
+}
+
+function testOptions({ skippedTests }: Platform): string[] {
+  return ['--test-reporter=spec', ...(skippedTests === undefined ? [] : [`--test-skip-pattern=${skippedTests}`])];
 }
 
 function install(platform: Platform, project: string): void {
@@ -125,7 +133,7 @@ function bundleConformance(project: string): void {
   cpSync(join(suites, 'fixtures'), join(project, 'fixtures'), { recursive: true });
   buildSync({
     entryPoints: [join(suites, 'node-conformance.test.ts')],
-    outfile: join(project, 'conformance.cjs'),
+    outfile: join(project, CONFORMANCE),
     inject: [fileURLToPath(new URL('./jest-globals.ts', import.meta.url))],
     bundle: true,
     platform: 'node',
