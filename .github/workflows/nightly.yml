@@ -28,7 +28,12 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: stable
+          cache-dependency-path: tests/interop/go/go.sum
       - run: sudo -E env "PATH=$PATH" apt-get update
+      # For the steps `chaos`, `interop` and `bench`.
+      - run: sudo -E env "PATH=$PATH" apt-get install --yes e2fsprogs iproute2 nftables maven strace
+      - run: go install github.com/nats-io/nats-server/v2@v2.15.3
+      # For the step `platforms`.
       - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross
       # Network namespaces and loop devices need root.
       - run: sudo -E env "PATH=$PATH" npm run nightly -- --shard=${{ matrix.shard }}/3

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 
 const root = join(__dirname, '..', '..');
 const folder = join(root, '.github', 'workflows');
-const ANY_MACHINE = ['apt-get', 'git', 'sed'];
+const ANY_MACHINE = ['apt-get', 'git', 'go', 'sed'];
 const SUPPORTED_MAJORS = [20, 22, 24, 26];
 
 interface Step {
