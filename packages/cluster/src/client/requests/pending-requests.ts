@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them. */
+/**
+ * Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them.
+ */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { RequestIndex } from '@aeron/client/internal';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -7,9 +9,9 @@ import type { ClusterMessage } from '../egress/egress-stream.ts';
 import { AbortGroups } from './abort-groups.ts';
 import { type PendingRequest, type RequestKey, RequestList } from './request-list.ts';
 
-/** A request that makes the service close the session would do so for ever. */
+/** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
-/** Pause between two searches for expired requests, per request. It bounds their share of the processor. */
+/** The pause between two scans for expired requests, per pending request. It bounds the CPU time of the scans. */
 const SWEEP_PAUSE_NS = 1000;
 
 interface RequestPort {
@@ -17,7 +19,7 @@ interface RequestPort {
   readonly keyOf: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
   readonly onError: ErrorHandler;
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number;
-  /** What keeps answers from arriving, as the end of an error text. Empty if nothing is known. */
+  /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
   obstacle(): string;
 }
 
