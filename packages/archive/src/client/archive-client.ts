@@ -44,6 +44,7 @@ import { Waiters, type WaitLimits } from './waiters.ts';
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
   'ArchiveIdRequest',
+  'CutCountRequest',
   'DurablePositionRequest',
   'FindLastMatchingRecordingRequest',
   'ListRecordingRequest',
@@ -227,10 +228,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * As `awaitRecorded`, until the data would survive a power failure of the archive's machine.
    * It starts a sync at once, which covers all that was recorded.
    *
-   * @throws AeronError ARCHIVE also if the archive can't tell: the reference's can't.
+   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't tell: the
+   * reference's can't.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    return this.#publications.checked(recordingId, awaitDurable(this, recordingId, position, options), options);
+    return this.#publications.checkedDurable(recordingId, awaitDurable(this, recordingId, position, options), options);
   }
 
   /**

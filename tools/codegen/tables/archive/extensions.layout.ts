@@ -77,6 +77,15 @@ export const awaitDurableRequest = message(
   },
 );
 
+export const cutCountRequest = message(
+  archive,
+  1007,
+  'CutCountRequest',
+  RECORDING,
+  {},
+  { doc: 'Asks how often a recording has lost its end since the archive started.' },
+);
+
 export const protectRecordingsRequest = message(
   archive,
   1110,

@@ -42,13 +42,21 @@ export function notRecordedInTime(
   );
 }
 
-/** @returns how much of the recording is durable, at least up to `position`. */
+/** What the archive has confirmed. */
+export interface DurableAnswer {
+  /** At least the wanted position. */
+  readonly position: number;
+  /** Whether the recording was truncated before the wait, and since the archive started. */
+  readonly wasCut: boolean;
+}
+
+/** @throws AeronError ARCHIVE if the recording is truncated during the wait. */
 export async function awaitDurable(
   client: ArchiveAccess,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
-): Promise<number> {
+): Promise<DurableAnswer> {
   const facts = `recordingId=${recordingId} position=${position}`;
   const timeoutError = () => new AeronError('TIMEOUT', `not durable in time: ${facts} timeoutMs=${options.timeoutMs}`);
   const answerLimitMs = LONGEST_HOLD_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
@@ -64,12 +72,22 @@ export async function awaitDurable(
       throw isAeronError(error, 'TIMEOUT') && leftMs < answerLimitMs ? timeoutError() : error;
     }
   };
-  const query = async (leftMs: number): Promise<number | undefined> => {
-    // This call fails on an archive of the reference. That comes first, because it would never answer an AwaitDurableRequest.
-    const known = await client.getDurablePosition(recordingId, options);
+  const countCuts = async (): Promise<number> =>
+    (await client.request('CutCountRequest', { recordingId }, options)).relevantId;
+  let firstCutCount: number | undefined;
+  const query = async (leftMs: number): Promise<DurableAnswer | undefined> => {
+    // The second call fails on an archive of the reference, which would never answer the other requests.
+    const [cutCount, known] = await Promise.all([
+      firstCutCount ?? countCuts(),
+      client.getDurablePosition(recordingId, options),
+    ]);
+    firstCutCount = cutCount;
     const durablePosition = known >= position ? known : await awaitAnswer(leftMs);
     if (durablePosition >= position) {
-      return durablePosition;
+      if ((await countCuts()) !== cutCount) {
+        throw new AeronError('ARCHIVE', `the recording was truncated, so the position may hold other data: ${facts}`);
+      }
+      return { position: durablePosition, wasCut: cutCount > 0 };
     }
     checkNotStoppedBefore(position, await client.getStopPosition(recordingId, options), facts);
     return undefined;

@@ -8,6 +8,7 @@ import { AeronError } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
+import type { DurableAnswer } from './await-recorded.ts';
 import type { RecordedPublication } from './recorded-publication.ts';
 
 /** The publications of so many recordings are remembered. */
@@ -15,7 +16,10 @@ const MAX_COUNT = 1000;
 
 /** Options of a wait for a position. */
 export interface PositionWaitOptions extends ArchiveWaitOptions {
-  /** The publication that returned the position. By default the last one that this client added to the recording. */
+  /**
+   * The publication that returned the position. By default the last one that this client added to the recording.
+   * Without any, the position stands for what the recording has there when the wait begins, or gets there next.
+   */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
 
@@ -45,9 +49,31 @@ export class OwnPublications {
   async checked(recordingId: number, answer: Promise<number>, options: PositionWaitOptions): Promise<number> {
     const { publication = this.#last.get(recordingId)?.publication } = options;
     const position = await answer;
-    if (publication === undefined || this.#isUninterrupted(recordingId, publication)) {
-      return position;
+    if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
+      await this.#checkIsLast(recordingId, publication, options);
     }
+    return position;
+  }
+
+  /** As `checked`. It also notices that another client has truncated the recording, and continued it. */
+  async checkedDurable(
+    recordingId: number,
+    answer: Promise<DurableAnswer>,
+    options: PositionWaitOptions,
+  ): Promise<number> {
+    const { publication = this.#last.get(recordingId)?.publication } = options;
+    const { position, wasCut } = await answer;
+    if (publication !== undefined && (wasCut || !this.#isUninterrupted(recordingId, publication))) {
+      await this.#checkIsLast(recordingId, publication, options);
+    }
+    return position;
+  }
+
+  async #checkIsLast(
+    recordingId: number,
+    publication: Pick<Publication, 'sessionId'>,
+    options: ArchiveWaitOptions,
+  ): Promise<void> {
     const sessionId = (await this.#client.listRecording(recordingId, options))?.sessionId;
     if (sessionId !== publication.sessionId) {
       const facts = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
@@ -56,7 +82,6 @@ export class OwnPublications {
         `another publication has continued the recording, so the position may hold other data: ${facts}`,
       );
     }
-    return position;
   }
 
   /** A publication loses its connection when its recording fails. */

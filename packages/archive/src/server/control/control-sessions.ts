@@ -48,6 +48,7 @@ const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [MESSAGES.ProtectRecordingsRequest.templateId, []],
   [MESSAGES.DurablePositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
   [MESSAGES.AwaitDurableRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
+  [MESSAGES.CutCountRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
   [MESSAGES.VerifyRecordingRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
   [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
 ]);

@@ -149,6 +149,8 @@ export const REQUESTS: RequestTable = {
   AwaitDurableRequest: answeredLater(({ recordingId, position }, { durableWaits }, request) =>
     durableWaits.add(request, recordingId, position),
   ),
+  CutCountRequest: ({ recordingId }, { services }) =>
+    services.durability.revisionOf(knownRecording(services.catalog, recordingId).recordingId),
   ProtectRecordingsRequest: (_message, { services }, { session }) => {
     session.protectsRecordings = true;
     services.nameWeakSettings();

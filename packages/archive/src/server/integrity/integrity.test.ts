@@ -205,6 +205,46 @@ describe('awaitDurable of a recording without protection', () => {
     );
     expect(await stage.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
+
+  it('does not confirm a position that another client has truncated and filled again during the wait', async () => {
+    await open({}, false);
+    await record();
+    await member.connect();
+    const stranger = member.client;
+    await member.connect();
+    // The client pauses between two of its requests.
+    const request = stranger.request.bind(stranger);
+    let resume = (): void => undefined;
+    const refilled = new Promise<void>((resolve) => {
+      resume = resolve;
+    });
+    jest.spyOn(stranger, 'request').mockImplementation(async (name, ...rest) => {
+      await (name === 'AwaitDurableRequest' && refilled);
+      return request(name, ...rest);
+    });
+    stage.host.disk.faults.syncMs = 20;
+    const outcome = stranger.awaitDurable(0, END).catch((error) => error.message);
+    await stage.advance(5);
+    await stage.settle(member.client.tryStopRecordingByIdentity(0));
+    await stage.advance(100);
+    await truncate(FRAME_LENGTH);
+    await record(['other', 'data'], 0);
+    resume();
+    expect(await stage.settle(outcome)).toMatch('may hold other data');
+  });
+
+  it('does not confirm a position of a closed publication that another client has truncated and filled again', async () => {
+    await open({}, false);
+    (await record()).close();
+    const first = member.client;
+    await member.connect();
+    await stage.advance(5);
+    await stage.settle(member.client.tryStopRecordingByIdentity(0));
+    await stage.advance(5);
+    await truncate(FRAME_LENGTH);
+    await record(['other', 'data'], 0);
+    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold other data');
+  });
 });
 
 describe('damage', () => {

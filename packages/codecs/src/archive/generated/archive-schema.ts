@@ -13,6 +13,7 @@ import { ChallengeFlyweight } from './challenge.ts';
 import { CloseSessionRequestFlyweight } from './close-session-request.ts';
 import { ConnectRequestFlyweight } from './connect-request.ts';
 import { ControlResponseFlyweight } from './control-response.ts';
+import { CutCountRequestFlyweight } from './cut-count-request.ts';
 import { DeleteDetachedSegmentsRequestFlyweight } from './delete-detached-segments-request.ts';
 import { DetachSegmentsRequestFlyweight } from './detach-segments-request.ts';
 import { DurablePositionRequestFlyweight } from './durable-position-request.ts';
@@ -153,6 +154,7 @@ export const ARCHIVE_SCHEMA = {
     RetentionRequest: { templateId: 1004, sinceVersion: 0, Flyweight: RetentionRequestFlyweight },
     RetentionResult: { templateId: 1005, sinceVersion: 0, Flyweight: RetentionResultFlyweight },
     AwaitDurableRequest: { templateId: 1006, sinceVersion: 0, Flyweight: AwaitDurableRequestFlyweight },
+    CutCountRequest: { templateId: 1007, sinceVersion: 0, Flyweight: CutCountRequestFlyweight },
     ProtectRecordingsRequest: { templateId: 1110, sinceVersion: 0, Flyweight: ProtectRecordingsRequestFlyweight },
     VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
     ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },

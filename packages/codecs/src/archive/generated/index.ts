@@ -14,6 +14,7 @@ export * from './close-session-request.ts';
 export * from './connect-request.ts';
 export * from './control-response.ts';
 export * from './control-response-code.ts';
+export * from './cut-count-request.ts';
 export * from './delete-detached-segments-request.ts';
 export * from './detach-segments-request.ts';
 export * from './durable-position-request.ts';
