@@ -29,7 +29,7 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.retention.snapshots',
       default: 0,
       min: 0,
-      doc: 'Number of snapshot sets to keep. Older sets, and the log that no member needs, are deleted. 0: nothing is deleted.',
+      doc: 'Number of snapshot sets to keep. Older sets, and the log that no member needs, are deleted once that many exist. 0: nothing is deleted.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.cluster.retention.interval',

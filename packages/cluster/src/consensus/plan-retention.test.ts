@@ -49,6 +49,18 @@ it.each([
   },
 );
 
+it.each([
+  { positions: [10], keepCount: 2, logStartPosition: 0 },
+  { positions: [10, 20], keepCount: 3, logStartPosition: 0 },
+  { positions: [10, 20], keepCount: 2, logStartPosition: 10 },
+  { positions: [10], keepCount: 1, logStartPosition: 10 },
+])(
+  'keeps the log from $logStartPosition if $keepCount sets are wanted and $positions exist',
+  ({ positions, keepCount, logStartPosition }) => {
+    expect(planRetention(positions, keepCount, 40, 0)).toEqual({ keptPositions: positions, logStartPosition });
+  },
+);
+
 it('lets every member follow every other one, through a month of lagging members and new disks', () => {
   const random = new SeededRandom(1);
   const disks = [new Disk(), new Disk(), new Disk()];

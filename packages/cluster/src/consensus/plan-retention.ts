@@ -24,7 +24,7 @@ export function coveredPosition(disks: readonly Pick<DiskReport, 'snapshots'>[])
  * from that one.
  *
  * @param positions of the member's usable snapshot sets, oldest first.
- * @param keepCount 1 or more.
+ * @param keepCount 1 or more. With fewer sets than that, no log is deleted.
  * @param covered see `coveredPosition`; 0 if a member has not answered.
  * @param logStartPosition where the log begins now.
  */
@@ -35,7 +35,8 @@ export function planRetention(
   logStartPosition: number,
 ): RetentionPlan {
   const newest = positions.slice(-keepCount);
-  const limit = Math.min(covered, newest[0] ?? 0);
+  // Until all wanted sets exist, the log is what a member falls back to if its oldest set is unusable.
+  const limit = newest.length < keepCount ? 0 : Math.min(covered, newest[0] ?? 0);
   const base = positions.findLast((position) => position <= limit);
   const keptBase = base ?? (logStartPosition > 0 ? positions[0] : undefined);
   return {

@@ -12,7 +12,10 @@ import type { DiskSurvey } from './disk-survey.ts';
 
 /** The options of `ConsensusModule.purge`. */
 export interface PurgeOptions {
-  /** Number of snapshot sets to keep, 1 or more. Default: the setting `retentionSnapshotCount`. */
+  /**
+   * Number of snapshot sets to keep, 1 or more. While fewer exist, no log is deleted.
+   * Default: the setting `retentionSnapshotCount`.
+   */
   readonly snapshotCount?: number | undefined;
   /** Only reports what would be deleted. */
   readonly isDryRun?: boolean | undefined;
