@@ -13,6 +13,7 @@ import type { ClusterMember } from '../config/cluster-members.ts';
 import { snapshotSets } from '../files/snapshot-sets.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
 import { copySnapshots } from '../recordings/copy-snapshots.ts';
+import { PendingCopies } from '../recordings/pending-copies.ts';
 import type { BackupContext } from './backup-context.ts';
 import { withEndpoint } from './backup-options.ts';
 import { findSource } from './find-source.ts';
@@ -27,6 +28,7 @@ export class BackupRound {
   readonly #context: BackupContext;
   readonly #archive: ArchiveSession;
   readonly #log: LiveLog;
+  readonly #pendingCopies: PendingCopies;
   readonly #task: Task<void>;
   #sourceArchive: ArchiveSession | undefined;
 
@@ -35,6 +37,7 @@ export class BackupRound {
     this.#context = context;
     this.#archive = archive;
     this.#log = new LiveLog(context, archive);
+    this.#pendingCopies = new PendingCopies(context, archive);
     this.#task = this.#run(endpoints);
   }
 
@@ -61,6 +64,7 @@ export class BackupRound {
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
       const entryCount = context.recordingLog.entries.length;
       yield* this.#retrieveSnapshots(source.archive, response);
+      yield* this.#pendingCopies.sweep();
       const problem = `timed out waiting for the log: catchupChannel=${context.config.catchupChannel}`;
       recordingId ??= yield* within(
         context.platform.clock,
@@ -127,7 +131,7 @@ export class BackupRound {
       replicationChannel: config.catchupChannel,
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
-    const copies = yield* copySnapshots(this.#archive, from, snapshots);
+    const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#pendingCopies);
     // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes
     // the set.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {

@@ -8,20 +8,28 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
 import { makeDurable, purgeRecording, stoppedPosition } from './archive-calls.ts';
+import type { PendingCopies } from './pending-copies.ts';
 import { type Copy, type CopySource, replicate } from './replicate.ts';
 
 const NONE = -1;
 
-/** Copies all snapshots or none. @returns the same snapshots with their local recording ids. */
+/**
+ * Copies all snapshots or none. The caller stores them in recording.log, and then calls `pending.sweep`.
+ *
+ * @returns the same snapshots with their local recording ids.
+ */
 export function* copySnapshots<Snapshot extends { readonly recordingId: number }>(
   archive: ArchiveSession,
   source: CopySource,
   snapshots: readonly Snapshot[],
+  pending: PendingCopies,
 ): Task<Snapshot[]> {
+  yield* pending.sweep();
   const copies: Snapshot[] = [];
   try {
     for (const snapshot of snapshots) {
-      copies.push({ ...snapshot, recordingId: yield* copyRecording(archive, source, snapshot.recordingId) });
+      const sessionId = yield* pending.announce();
+      copies.push({ ...snapshot, recordingId: yield* copyRecording(archive, source, snapshot.recordingId, sessionId) });
     }
     return copies;
   } catch (error) {
@@ -33,10 +41,15 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
 }
 
 /** @returns the id of the new recording. @throws AeronError if the copy is incomplete. It is deleted then. */
-function* copyRecording(archive: ArchiveSession, source: CopySource, srcRecordingId: number): Task<number> {
+function* copyRecording(
+  archive: ArchiveSession,
+  source: CopySource,
+  srcRecordingId: number,
+  sessionId: number,
+): Task<number> {
   const copy: Copy = { srcRecordingId, dstRecordingId: NONE, position: NONE, hasSynced: false };
   try {
-    yield* replicate(archive, source, copy);
+    yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
       const facts = `recordingId=${srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
       throw new AeronError('AERON', `the copy is incomplete: ${facts}`);
@@ -59,7 +72,7 @@ function awaitStop(archive: ArchiveSession, source: CopySource, recordingId: num
   return within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stoppedPosition(archive, recordingId));
 }
 
-/** Repeated attempts must not fill the disk. If this fails too, the caller's error is the one to report. */
+/** Repeated attempts must not fill the disk. If this fails too, the caller reports its error, and a sweep follows. */
 function* discard(archive: ArchiveSession, source: CopySource, recordingId: number): Task<void> {
   yield* ignoring('TIMEOUT', awaitStop(archive, source, recordingId));
   yield* ignoring('ARCHIVE', purgeRecording(archive, recordingId));

@@ -32,6 +32,13 @@ export interface Copy {
   hasSynced: boolean;
 }
 
+interface ReplicateOptions {
+  readonly stopPosition?: number;
+  /** Of the replay, and so of the copy. It must be new. */
+  readonly sessionId?: number;
+  readonly onProgress?: (position: number) => void;
+}
+
 /** The archive of another member. */
 export function memberSource(config: ConsensusModuleConfig, archive: ArchiveSession, memberId: number): CopySource {
   const member = config.members.find(({ id }) => id === memberId);
@@ -69,10 +76,7 @@ export function* replicate(
   archive: ArchiveSession,
   source: CopySource,
   copy: Copy,
-  {
-    stopPosition,
-    onProgress,
-  }: { readonly stopPosition?: number; readonly onProgress?: (position: number) => void } = {},
+  { stopPosition, sessionId, onProgress }: ReplicateOptions = {},
 ): Task<void> {
   const { aeron } = archive;
   const facts = `recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
@@ -85,7 +89,7 @@ export function* replicate(
       stopPosition,
       replicationChannel: source.replicationChannel,
       // A new session id keeps the data of an earlier attempt out.
-      replicationSessionId: aeron.nextCorrelationId() | 0,
+      replicationSessionId: sessionId ?? aeron.nextCorrelationId() | 0,
       encodedCredentials: source.encodedCredentials,
       srcResponseChannel: source.responseChannel,
     }),

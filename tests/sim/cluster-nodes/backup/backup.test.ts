@@ -34,6 +34,28 @@ describe('a backup', () => {
   );
 
   it(
+    'deletes the copies of snapshots that it was killed in',
+    () =>
+      onStage({ nodes: 1 }, async (stage) => {
+        const { cluster } = stage;
+        await stage.startArchive();
+        await stage.send(1);
+        await cluster.snapshot();
+        await stage.disconnect();
+        const { files } = cluster.world.platform(VAULT);
+        const segments = (): string[] => files.list(`${BACKUP}/archive`).filter((name) => name.endsWith('.rec'));
+        const { platform } = await stage.startBackup();
+        await cluster.until(() => segments().length === 2);
+        platform.crash();
+        expect(stage.entries(VAULT, BACKUP)).toEqual([]);
+        await stage.untilLevel((await stage.startBackup()).backup);
+        expect(segments()).toHaveLength(3);
+        expect(files.list(BACKUP).filter((name) => name.startsWith('copying-'))).toEqual([]);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
     'changes its source in each state, between members whose recording ids differ',
     () =>
       onStage({}, async (stage) => {

@@ -5,6 +5,7 @@ import { AeronError, type Task, toError } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { standbyCandidates } from '../../files/snapshot-sets.ts';
 import { copySnapshots } from '../../recordings/copy-snapshots.ts';
+import { PendingCopies } from '../../recordings/pending-copies.ts';
 import { type CopySource, sourceAt } from '../../recordings/replicate.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -21,7 +22,8 @@ export function* fetchStandbySnapshots(services: ModuleServices, archive: Archiv
     const [{ archiveEndpoint }] = set;
     let copies: RecordingLogEntry[];
     try {
-      copies = yield* copySnapshots(archive, standbySource(services, archive, archiveEndpoint), set);
+      const source = standbySource(services, archive, archiveEndpoint);
+      copies = yield* copySnapshots(archive, source, set, new PendingCopies(services, archive));
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('AERON', text, { category: 'WARN', cause }));

@@ -14,6 +14,7 @@ import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/in
 import { type DiskReport, type MemberMessage, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import { hasIntactCopy, planRejoin, type RejoinPlan } from '../../consensus/plan-rejoin.ts';
 import { copySnapshots } from '../../recordings/copy-snapshots.ts';
+import { PendingCopies } from '../../recordings/pending-copies.ts';
 import { memberSource } from '../../recordings/replicate.ts';
 import { consensusSettings } from '../consensus-settings.ts';
 import { MemberInbox } from '../members/member-inbox.ts';
@@ -184,7 +185,8 @@ export class Rejoin {
   *#copy({ memberId, snapshots }: DiskReport, logPosition: number): Task<readonly ReportedSnapshot[]> {
     try {
       const set = snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
-      return yield* copySnapshots(this.#archive, memberSource(this.#services.config, this.#archive, memberId), set);
+      const source = memberSource(this.#services.config, this.#archive, memberId);
+      return yield* copySnapshots(this.#archive, source, set, new PendingCopies(this.#services, this.#archive));
     } catch (cause) {
       const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
       this.#services.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));

@@ -7,6 +7,7 @@ import type { Counter, Subscription } from '@aeron/client';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
+import { PendingCopies } from '../../recordings/pending-copies.ts';
 import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
@@ -59,6 +60,7 @@ export function* startMember(
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
   invalidateLostSnapshots(services, recording.position);
   yield* polling(archive, fetchStandbySnapshots(services, archive));
+  yield* polling(archive, new PendingCopies(services, archive).sweep());
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
   removeLostTerms(services, plan.recovered);
