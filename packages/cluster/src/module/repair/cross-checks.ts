@@ -4,14 +4,15 @@
 import { openReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { FragmentHandler } from '@aeron/client';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { DATA_HEADER_BEGIN_FLAG } from '@aeron/codecs/internal';
+import { CLUSTER_SCHEMA, NewLeadershipTermEventFlyweight } from '@aeron/codecs/cluster';
+import { alignFrame, DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { LogTerm } from '../../consensus/log-terms.ts';
 import type { ModuleServices } from '../module-services.ts';
 
 const FRAGMENT_LIMIT = 16_384;
+const TERM_EVENT_LENGTH = alignFrame(DATA_HEADER_BLOCK_LENGTH + NewLeadershipTermEventFlyweight.computeLength());
 
 interface Range {
   readonly recordingId: number;
@@ -31,7 +32,7 @@ export function* firstMarker(
   range: Range,
 ): Task<Marker | undefined> {
   let marker: Marker | undefined;
-  yield* read(services, archive, range, range.startPosition + 1, {
+  yield* read(services, archive, range, (position) => position > range.startPosition, {
     SnapshotMarker: ({ typeId, logPosition }) => {
       marker ??= { typeId, logPosition };
     },
@@ -46,7 +47,7 @@ export function* lastLoggedTerm(
   range: Range,
 ): Task<LogTerm | undefined> {
   let term: LogTerm | undefined;
-  yield* read(services, archive, range, range.stopPosition, {
+  yield* read(services, archive, range, () => false, {
     NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) => {
       term = { leadershipTermId, termBaseLogPosition };
     },
@@ -54,16 +55,31 @@ export function* lastLoggedTerm(
   return term;
 }
 
-/** Replays a range, at least up to `endPosition`. */
+/** @returns the first term that begins in this range; 'padding' if it has only the padding before a term's event. */
+export function* firstLoggedTerm(
+  services: ModuleServices,
+  archive: ArchiveSession,
+  range: Range,
+): Task<LogTerm | 'padding' | undefined> {
+  let term: LogTerm | undefined;
+  const fragmentCount = yield* read(services, archive, range, () => term !== undefined, {
+    NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) => {
+      term ??= { leadershipTermId, termBaseLogPosition };
+    },
+  });
+  return fragmentCount === 0 && range.stopPosition - range.startPosition < TERM_EVENT_LENGTH ? 'padding' : term;
+}
+
+/** Replays a range until `isEnough`, or to its end. @returns the number of fragments. */
 function* read(
   { config: { replayChannel, replayStreamId } }: ModuleServices,
   archive: ArchiveSession,
   { recordingId, startPosition, stopPosition }: Range,
-  endPosition: number,
+  isEnough: (position: number) => boolean,
   handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
-): Task<void> {
+): Task<number> {
   if (startPosition >= stopPosition) {
-    return;
+    return 0;
   }
   const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
   const { header: sbe, id } = CLUSTER_SCHEMA;
@@ -75,15 +91,19 @@ function* read(
   const params = { position: startPosition, length: stopPosition - startPosition };
   const replay = yield* openReplay(archive, { recordingId, replayChannel, replayStreamId, params });
   const { image } = replay;
+  const isDone = (): boolean => image.position >= stopPosition || isEnough(image.position);
+  let fragmentCount = 0;
   try {
     yield* until('CROSS_CHECK', () => {
-      image.poll(onFragment, Math.min(FRAGMENT_LIMIT, endPosition - startPosition));
-      return image.position >= endPosition || image.isClosed || image.isEndOfStream || undefined;
+      // The first fragment is often enough.
+      fragmentCount += image.poll(onFragment, fragmentCount === 0 ? 1 : FRAGMENT_LIMIT);
+      return isDone() || image.isClosed || image.isEndOfStream || undefined;
     });
-    if (image.position < endPosition) {
+    if (!isDone()) {
       const facts = `recordingId=${recordingId} position=${image.position} stopPosition=${stopPosition}`;
       throw new AeronError('CLUSTER', `a replay has ended too early: ${facts}`);
     }
+    return fragmentCount;
   } finally {
     replay.close();
   }

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Before a member votes, it verifies all that it will load: one set of snapshots, and the log after it. */
 
+import { ArchiveError } from '@aeron/archive';
 import { listDamage, verifyRecording } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
+import type { LogTerm } from '../../consensus/log-terms.ts';
 import type { LogExtent } from '../../consensus/plan-recovery.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
 import type { Damage } from '../../files/state-copy.ts';
 import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
 import type { ModuleServices } from '../module-services.ts';
 import { SNAPSHOT_TYPE_ID } from '../snapshots/module-snapshot.ts';
-import { firstMarker, lastLoggedTerm } from './cross-checks.ts';
+import { firstLoggedTerm, firstMarker, lastLoggedTerm } from './cross-checks.ts';
 import { damageText, invalidateBase, type RecoveryBase, recoveryBases } from './recovery-base.ts';
 import { canRepair } from './request-repair.ts';
 
@@ -61,10 +63,7 @@ function* checkContent(services: ModuleServices, archive: ArchiveSession, log: S
       continue;
     }
     const tail = { ...log, startPosition: base.logPosition };
-    const damage =
-      log === NO_LOG
-        ? undefined
-        : ((yield* checkLog(services, archive, tail)) ?? (yield* checkTerms(services, archive, tail)));
+    const damage = log === NO_LOG ? undefined : yield* checkTail(services, archive, tail);
     for (const [newer, reason] of damage === undefined ? unusable : []) {
       invalidateBase(services, newer, reason);
     }
@@ -102,6 +101,25 @@ function* checkSnapshots(
   return undefined;
 }
 
+/** The log behind the snapshots to load. */
+function* checkTail(services: ModuleServices, archive: ArchiveSession, tail: StoredLog): Task<Damage | undefined> {
+  try {
+    return (
+      (yield* checkLog(services, archive, tail)) ??
+      (yield* checkTermStart(services, archive, tail)) ??
+      (yield* checkLastTerm(services, archive, tail))
+    );
+  } catch (error) {
+    if (error instanceof ArchiveError && error.errorCode === 'INVALID_POSITION') {
+      return {
+        reason: `the log does not fit the positions that the member has stored: ${error.message}`,
+        isLogEndKnown: false,
+      };
+    }
+    throw error;
+  }
+}
+
 function* checkLog(
   { config, memberFiles }: ModuleServices,
   archive: ArchiveSession,
@@ -119,18 +137,37 @@ function* checkLog(
   return damage;
 }
 
-/** Finds a cluster directory that is older than the archive directory, and a wrong term in a file of the reference. */
-function* checkTerms(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
-  const { config, memberFiles, recordingLog } = services;
-  const { durablePosition } = memberFiles.state;
-  const startPosition = Math.max(log.startPosition, durablePosition);
-  const logged = yield* lastLoggedTerm(services, archive, { ...log, startPosition });
-  const stored =
-    logged && recordingLog.terms.findLast((term) => term.termBaseLogPosition <= logged.termBaseLogPosition);
-  if (logged === undefined || stored === undefined || stored.leadershipTermId === logged.leadershipTermId) {
+/** Finds entries that the member had cut off, and that older files of the archive have brought back. See ADR 160. */
+function* checkTermStart(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
+  const stored = services.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
+  if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
     return undefined;
   }
-  if (durablePosition === 0 && stored.leadershipTermId < logged.leadershipTermId) {
+  const logged = yield* firstLoggedTerm(services, archive, { ...log, startPosition: stored.termBaseLogPosition });
+  if (logged === undefined) {
+    const facts = `leadershipTermId=${stored.leadershipTermId} position=${stored.termBaseLogPosition}`;
+    return {
+      reason: `the log does not begin the leadership term that recording.log names: ${facts}`,
+      isLogEndKnown: false,
+    };
+  }
+  return logged === 'padding' ? undefined : compareTerm(services, logged, stored);
+}
+
+/** Finds a cluster directory that is older than the archive directory, and a wrong term in a file of the reference. */
+function* checkLastTerm(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
+  const startPosition = Math.max(log.startPosition, services.memberFiles.state.durablePosition);
+  const logged = yield* lastLoggedTerm(services, archive, { ...log, startPosition });
+  const stored =
+    logged && services.recordingLog.terms.findLast((term) => term.termBaseLogPosition <= logged.termBaseLogPosition);
+  return logged && stored && compareTerm(services, logged, stored);
+}
+
+function compareTerm({ config, memberFiles }: ModuleServices, logged: LogTerm, stored: LogTerm): Damage | undefined {
+  if (stored.leadershipTermId === logged.leadershipTermId) {
+    return undefined;
+  }
+  if (memberFiles.state.durablePosition === 0 && stored.leadershipTermId < logged.leadershipTermId) {
     // Backups and members of the reference copy the log before they store its terms.
     memberFiles.change({ isRejoining: canRepair(config) });
     return undefined;

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Older archive files bring back an entry that a deposed leader has cut off. It is not one of the next term. */
+import { readRecordingLog } from '@aeron/cluster/files/whole-recording-log';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, createCounter, hasReported } from './counter-service.ts';
+
+type Counter = ReturnType<typeof createCounter>;
+type Cluster = SimulatedCluster<Counter>;
+type Node = SimulatedNode<Counter>;
+
+const SEGMENT = '/data/archive/0-0.rec';
+const SEAL = '/data/archive/0.seal';
+const CATALOG = '/data/archive/archive.catalog';
+/** Its frame is as long as the first one of the next term, so each position after it still fits. */
+const DEAD = 'never committed';
+
+function hasDeadEntry({ disk }: Node): boolean {
+  return disk.files().some((path) => path.endsWith('.rec') && Buffer.from(disk.copy(path).data).includes(DEAD));
+}
+
+/** @returns the files from before the cut. The node is down, has cut the entry off, and knows the next term. */
+async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
+  const client = await cluster.connect();
+  await count(client);
+  await cluster.settle();
+  cluster.partition(node);
+  await client.offerAsync(DEAD);
+  await cluster.advance(200);
+  expect(hasDeadEntry(node)).toBe(true);
+  const copies = paths.map((path) => node.disk.copy(path));
+  await cluster.until(() => cluster.leader !== undefined && cluster.leader !== node);
+  const { leadershipTermId } = cluster.leader as Node;
+  await client.close();
+  cluster.heal();
+  const { files } = cluster.world.platform(node.host.name);
+  await cluster.until(() =>
+    readRecordingLog(files, '/data/cluster').some((entry) => entry.leadershipTermId === leadershipTermId),
+  );
+  node.kill();
+  expect(hasDeadEntry(node)).toBe(false);
+  return copies;
+}
+
+it.each([
+  ['seal file and catalog', [SEAL, CATALOG]],
+  ['seal file, catalog and log', [SEAL, CATALOG, SEGMENT]],
+])('a member notices an entry of a dead term after its %s went back', (_, paths) =>
+  simulate({ service: createCounter, stepMs: 2 }, async (cluster) => {
+    const node = cluster.leader as Node;
+    for (const copy of await depose(cluster, node, paths)) {
+      node.disk.restore(copy);
+    }
+    await cluster.recover();
+    await count(await cluster.connect());
+    await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === 2));
+    expect(hasReported(node, 'the log does not begin the leadership term')).toBe(true);
+    await cluster.until(() => !hasDeadEntry(node));
+  }),
+);
