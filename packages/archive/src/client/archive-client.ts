@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of one archive for applications that run in the event loop. It stays connected for as long as it is open: if the archive or
- * the media driver goes away, it connects again, and says so by events.
+ * A client of one archive for applications that run in the event loop. It stays connected for as long as it is open: if
+ * the archive or the media driver goes away, it connects again, and emits events.
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
@@ -58,7 +58,7 @@ const QUERIES: readonly ArchiveRequestName[] = [
   'StopPositionRequest',
 ];
 
-/** What an {@link ArchiveClient} emits, with the arguments of its listeners. */
+/** The events of an {@link ArchiveClient}, with the arguments of their listeners. */
 export interface ArchiveClientEvents {
   /** A control session is open, at first and each time after `disconnected`. */
   connected: [session: ArchiveSession];
@@ -69,7 +69,10 @@ export interface ArchiveClientEvents {
   recordingSignal: [signal: RecordingSignalEvent];
   /** The disk of the archive is almost full, has ended a recording, or has space again. */
   storageSpace: [space: StorageSpace];
-  /** A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error handler is told. */
+  /**
+   * A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error
+   * handler is told.
+   */
   requestError: [error: ArchiveError];
 }
 
@@ -105,8 +108,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with wrong credentials;
-   * ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with
+   * wrong credentials; ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
    */
   static async connect(
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
@@ -124,12 +127,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** The client of the media driver. It is another one after the media driver was restarted, unless the application supplies it. */
+  /**
+   * The client of the media driver. It is another one after the media driver was restarted, unless the application
+   * supplies it.
+   */
   get aeron(): Aeron {
     return this.#aeron;
   }
 
-  /** Identifies the archive among all archives; -1 if it is too old to tell. */
+  /** Identifies the archive among all archives; -1 if it is too old to report it. */
   get archiveId(): bigint {
     return this.#archiveId;
   }
@@ -154,7 +160,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return this.#isClosed;
   }
 
-  /** Makes a request as soon as there is a connection. If that is lost meanwhile, queries are made again, and other requests fail. */
+  /**
+   * Makes a request as soon as there is a connection. If that is lost meanwhile, queries are made again, and other
+   * requests fail.
+   */
   override async request<Name extends ArchiveRequestName>(
     name: Name,
     fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
@@ -182,7 +191,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @param options `sourceLocation` REMOTE for a publisher that does not use the media driver of the archive.
    * @returns the recording, as soon as there is a publisher. It contains everything that is published after that.
-   * @throws AeronError TIMEOUT if nobody publishes in time. Add the publication before, or use `addRecordedPublication`.
+   * @throws AeronError TIMEOUT if nobody publishes in time. Add the publication before, or use
+   * `addRecordedPublication`.
    */
   startRecording(
     channel: string,
@@ -203,7 +213,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Adds a publication that goes on with a recording, behind its last message. This is how a publisher continues after a restart.
+   * Adds a publication that extends a recording after its last message. This is how a publisher continues after a
+   * restart.
    *
    * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING.
    */
@@ -215,7 +226,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * Waits until the archive has written a recording up to a position, such as the one that `offer` has returned.
    *
    * @param options without `timeoutMs` it waits until the recording stops.
-   * @returns how far the recording has got.
+   * @returns the recorded position.
    * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued it;
    * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
@@ -225,7 +236,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * As `awaitRecorded`, until the data would survive a power failure of the archive's machine.
+   * Like `awaitRecorded`, until the data would survive a power failure of the archive's machine.
    * It starts a sync at once, which covers all that was recorded.
    *
    * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't tell: the
@@ -236,7 +247,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * The recordings of the archive, from old to new.
+   * The recordings of the archive, oldest first.
    *
    *     for await (const { recordingId, streamId } of archive.recordings({ channel: 'orders' })) …
    */
@@ -256,8 +267,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Everything that is recorded of a stream, over any number of publishers and restarts. The consumer remembers by its name how far it
-   * has got.
+   * Everything that is recorded of a stream, over any number of publishers and restarts. The consumer's position is
+   * stored under its name.
    *
    *     for await (const message of archive.consume({ name: 'billing', streamId: 1001 })) …
    */
@@ -277,7 +288,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

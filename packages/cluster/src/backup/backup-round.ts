@@ -79,7 +79,7 @@ export class BackupRound {
       yield* this.#follow(source);
       ({ response } = yield* findSource(context, [endpoint]));
     }
-    throw new AeronError('CLUSTER', `another member or log is at the endpoint now: endpoint=${endpoint}`, {
+    throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`, {
       category: 'WARN',
     });
   }

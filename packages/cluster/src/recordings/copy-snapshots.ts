@@ -6,12 +6,11 @@
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
 import { makeDurable, purgeRecording, stoppedPosition } from './archive-calls.ts';
 import type { PendingCopies } from './pending-copies.ts';
 import { type Copy, type CopySource, replicate } from './replicate.ts';
-
-const NONE = -1;
 
 /**
  * Copies all snapshots or none. The caller stores them in recording.log, and then calls `pending.sweep`.
@@ -47,18 +46,18 @@ function* copyRecording(
   srcRecordingId: number,
   sessionId: number,
 ): Task<number> {
-  const copy: Copy = { srcRecordingId, dstRecordingId: NONE, position: NONE, hasSynced: false };
+  const copy: Copy = { srcRecordingId, dstRecordingId: NULL_VALUE, position: NULL_VALUE, hasSynced: false };
   try {
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
       const facts = `recordingId=${srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
-      throw new AeronError('AERON', `the copy is incomplete: ${facts}`);
+      throw new AeronError('CLUSTER', `the copy is incomplete: ${facts}`);
     }
     copy.position = yield* awaitStop(archive, source, copy.dstRecordingId);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);
     return copy.dstRecordingId;
   } catch (error) {
-    if (copy.dstRecordingId !== NONE) {
+    if (copy.dstRecordingId !== NULL_VALUE) {
       yield* discard(archive, source, copy.dstRecordingId);
     }
     throw error;
@@ -68,7 +67,7 @@ function* copyRecording(
 }
 
 function awaitStop(archive: ArchiveSession, source: CopySource, recordingId: number): Task<number> {
-  const problem = `the copy did not stop: recordingId=${recordingId}`;
+  const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
   return within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stoppedPosition(archive, recordingId));
 }
 

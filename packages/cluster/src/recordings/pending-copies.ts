@@ -69,7 +69,7 @@ export class PendingCopies {
 
   *#delete(recordingId: number): Task<true> {
     const { aeron, config } = this.#archive;
-    const problem = `the copy did not stop: recordingId=${recordingId}`;
+    const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
     const stopping = stopRecording(this.#archive, recordingId);
     yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopping);
     yield* purgeRecording(this.#archive, recordingId);

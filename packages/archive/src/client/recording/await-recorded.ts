@@ -10,7 +10,10 @@ import { queryUntil } from './query-until.ts';
 /** An archive answers `AwaitDurableRequest` within about a second, whatever has happened. */
 const LONGEST_HOLD_MS = 1200;
 
-/** @param session in which the wait began. @returns how far the recording has got, at least `position`. */
+/**
+ * @param session in which the wait began.
+ * @returns the recorded position, at least `position`.
+ */
 export async function queryRecorded(
   client: ArchiveAccess,
   recordingId: number,
@@ -95,7 +98,10 @@ export async function awaitDurable(
   return await queryUntil(client, withinOneSession(client, facts, query), options, timeoutError);
 }
 
-/** An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer proves nothing. */
+/**
+ * An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer
+ * proves nothing.
+ */
 function withinOneSession<T>(
   client: ArchiveAccess,
   facts: string,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A position names a message only together with its publication. After a crash a recording may be resumed before that
- * position, which then gets other data. So a position is confirmed only while its publication was the last one recorded.
+ * position, which then gets other data. So a position is confirmed only while its publication was the last one
+ * recorded.
  */
 import type { Publication } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
@@ -11,7 +12,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import type { DurableAnswer } from './await-recorded.ts';
 import type { RecordedPublication } from './recorded-publication.ts';
 
-/** The publications of so many recordings are remembered. */
+/** The number of recordings whose publications are remembered. */
 const MAX_COUNT = 1000;
 
 /** Options of a wait for a position. */
@@ -25,7 +26,7 @@ export interface PositionWaitOptions extends ArchiveWaitOptions {
 
 export class OwnPublications {
   readonly #client: ArchiveAccess;
-  /** By recording id. */
+  /** Keyed by recording id. */
   readonly #last = new Map<
     number,
     { readonly publication: Publication; readonly session: ArchiveSession | undefined }

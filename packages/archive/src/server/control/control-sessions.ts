@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the requests of all clients, finds the control session of each, and calls the request table. An invalid request affects only the client
- * that sent it.
+ * Reads the requests of all clients, finds the control session of each, and calls the request table. An invalid request
+ * affects only the client that sent it.
  *
  * @source aeron-archive/ControlSessionAdapter
  */
@@ -39,7 +39,10 @@ const NO_RESULT = 0;
 const MAX_SESSIONS_PER_IMAGE = 10;
 
 const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest, ...MESSAGES } = ARCHIVE_SCHEMA.messages;
-/** A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop a cluster. */
+/**
+ * A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop
+ * a cluster.
+ */
 const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [
     RetentionRequest.templateId,
@@ -53,7 +56,9 @@ const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
 ]);
 
-/** A client sends these just before it closes. They are served even if the end of its response channel is seen first. */
+/**
+ * A client sends these just before it closes. They are served even if the end of its response channel is seen first.
+ */
 const STOP_REQUESTS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
     .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
@@ -112,7 +117,10 @@ export class ControlSessions {
     return fragmentCount;
   }
 
-  /** Tells all clients about a change of the disk space. Repeats it for those that were not connected yet, or had no room. */
+  /**
+   * Tells all clients about a change of the disk space. Repeats it for those that were not connected yet, or had no
+   * room.
+   */
   announceStorageSpace(nowNs: number): void {
     const { recordings, services } = this.#archive;
     const space = recordings.storageSpace;
@@ -186,7 +194,7 @@ export class ControlSessions {
     return ControlledAction.CONTINUE;
   }
 
-  /** A request counts only if it comes from where the session was opened. */
+  /** A request counts only if it arrives on the image that opened the session. */
   #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
     const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
     const isOwn = session?.sessionId === controlSessionId && session.facts.image === image;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Every request that an archive serves within a control session: one row each. Before its row is called, the request was checked,
- * its session found and the client authorised. What the row returns is the result in the response. Errors are sent to the client.
+ * Every request that an archive serves within a control session: one row each. Before its row is called, the request
+ * was checked, its session found and the client authorised. The row's return value is the result in the response.
+ * Errors are sent to the client.
  */
 
 import {
@@ -173,7 +174,7 @@ function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestH
   };
 }
 
-/** As `answeredLater`, but the next request of the client waits for the answer. */
+/** Like `answeredLater`, but the next request of the client waits for the answer. */
 function answeredInOrder<Message>(
   handle: RequestHandler<Message, void>,
 ): RequestHandler<Message, typeof ANSWERED_LATER> {

@@ -26,7 +26,7 @@ export function* fetchStandbySnapshots(services: ModuleServices, archive: Archiv
       copies = yield* copySnapshots(archive, source, set, new PendingCopies(services, archive));
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
-      onError(new AeronError('AERON', text, { category: 'WARN', cause }));
+      onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
       continue;
     }
     for (const copy of copies.reverse()) {

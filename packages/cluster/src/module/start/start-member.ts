@@ -4,6 +4,7 @@
 import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
@@ -23,8 +24,6 @@ import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { findLog } from './find-log.ts';
 import { prepareDisk } from './prepare-disk.ts';
-
-const NONE = -1;
 
 export interface StartedMember {
   readonly archive: ArchiveSession;
@@ -100,7 +99,7 @@ export function* startMember(
     const { logPosition, relevantIds } = yield* polling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
       const facts = `logPosition=${logPosition} expected=${recovered.commitPosition}`;
-      throw new AeronError('AERON', `the services have loaded a state of another position: ${facts}`);
+      throw new AeronError('CLUSTER', `the services loaded a snapshot of an unexpected position: ${facts}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
     if (state.timers.expiries.knowsPositions) {
@@ -145,7 +144,7 @@ function* addRecoveryCounter(services: ModuleServices, plan: RecoveryPlan): Task
   const { aeron, config } = services;
   const { snapshots, recovered } = plan;
   const details = recoveryCounter(config.clusterId, {
-    leadershipTermId: snapshots?.leadershipTermId ?? NONE,
+    leadershipTermId: snapshots?.leadershipTermId ?? NULL_VALUE,
     logPosition: recovered.commitPosition,
     timestamp: snapshotTime(services, plan),
     snapshotRecordingIds: snapshots?.serviceRecordingIds ?? [],
