@@ -38,14 +38,16 @@ function adaptLinks(tokens, page, { docs, sources }) {
     if (!existsSync(target)) {
       throw new Error(`dead link: page=${page} link=${link}`);
     }
+    const path = relative(resolve(docs, '..'), target).replaceAll(sep, '/');
     if (target.startsWith(docs) && target.endsWith('.md')) {
       token.attrSet('href', link.replace('README.md', 'index.md'));
     } else if (sources !== undefined) {
-      token.attrSet('href', `${sources}/${relative(resolve(docs, '..'), target).replaceAll(sep, '/')}${anchor}`);
+      token.attrSet('href', `${sources}/${path}${anchor}`);
     } else {
-      for (const end of [token, tokens.slice(index).find(({ type }) => type === 'link_close')]) {
-        Object.assign(end, { type: 'text', content: '' });
-      }
+      // There is nothing to link to, so a tooltip names the file.
+      const end = tokens.slice(index).find(({ type }) => type === 'link_close');
+      Object.assign(token, { type: 'html_inline', content: `<abbr title="${encodeURI(path)}">` });
+      Object.assign(end, { type: 'html_inline', content: '</abbr>' });
     }
   }
 }
