@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** When whole nodes change their leader and when they do not, with the timeouts that ship. */
 import type { ClusterClient } from '@aeron/cluster';
+import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
@@ -97,6 +98,24 @@ it.each<[string, (scene: Scene) => void]>([
     await cluster.recover();
   }),
 );
+
+it('a leader whose disk stalls during a snapshot is not ready, and gives way', () =>
+  play(async (scene) => {
+    const { cluster, leader } = scene;
+    await cluster.advance(2000);
+    cluster.requestSnapshot();
+    await cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
+    // Otherwise the entry of the snapshot is not committed, and that shows the stall.
+    const position = leader.counter('COMMIT_POSITION')?.get();
+    await cluster.until(() => leader.counter('COMMIT_POSITION')?.get() !== position);
+    leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
+    const answer = answerMs(scene);
+    await cluster.until(() => !leader.isReady);
+    expect(leader.role).toBe('LEADER');
+    expect(await answer).toBeLessThan(13_000);
+    expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
+    await cluster.recover();
+  }));
 
 it('a follower catches up under steady load, also after an interrupted attempt', () =>
   play(async ({ client, cluster, follower, leader }) => {

@@ -59,6 +59,8 @@ export class Progress {
   /** Whether it reads the log of this term. */
   hasJoined = false;
   isUnfit = false;
+  /** Whether it replays the log or takes a snapshot. */
+  isBusy = false;
   /** The replay that lets it catch up. */
   catchup: { readonly endpoint: string; readonly position: number } | undefined;
   hasTerminated = false;

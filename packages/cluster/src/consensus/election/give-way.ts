@@ -4,6 +4,7 @@
  *
  *     low disk space                                  ─▶ hand-over to a follower that has space
  *     no commit: stalled disk, log does not arrive    ─▶ election, in which this member campaigns last
+ *     the others have ended their snapshots long ago  ─▶ the same
  */
 import type { LocalStatus } from '../inputs.ts';
 import type { Member } from '../member.ts';
@@ -15,7 +16,7 @@ import { failElection } from './start-election.ts';
 
 export function watchLeadership(member: Member, { publishedPosition }: LocalStatus): void {
   const { asLeader: leader, log, nowMs, settings } = member;
-  if (publishedPosition <= log.commitPosition) {
+  if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
   if (!member.isStorageLow) {
@@ -39,10 +40,11 @@ export function stepDownIfStalled(member: Member): void {
 /** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
 export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
   const isAwaited = follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
-  if (isAwaited && (isBusy || position !== follower.reportedPosition)) {
+  if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
     member.onProgress();
   }
   follower.reportedPosition = position;
+  follower.isBusy = isBusy;
 }
 
 /**
@@ -74,8 +76,24 @@ export function problemOf(member: Member): string | undefined {
 }
 
 function stallReason(member: Member): string {
+  if (lagsInSnapshot(member)) {
+    return 'the leader does not finish its snapshot, although a quorum of the others has';
+  }
   const cause = awaitsOwnArchive(member) ? 'its archive does not record the log' : 'no quorum confirms its log';
   return `the leader can't commit: ${cause}`;
+}
+
+/**
+ * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
+ * how long the snapshot should take. Those of the reference don't report it.
+ */
+function lagsInSnapshot({ asLeader, electionState, log, module, peers, quorum }: Member): boolean {
+  if (module.state !== 'SNAPSHOT' || electionState !== 'CLOSED') {
+    return false;
+  }
+  const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
+    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
+  return log.commitPosition === log.appendPosition && asLeader.followers.filter(isDone).length >= quorum;
 }
 
 function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
