@@ -92,6 +92,39 @@ it('a member restores a short last commit from its seal file, and needs no repai
     await expectCount(cluster, answered);
   }));
 
+it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart', () =>
+  run(
+    async (cluster, [leader, ...others]) => {
+      const client = await cluster.connect();
+      await cluster.advance(2000);
+      for (const node of others) {
+        node.disk.slowSyncs(700);
+      }
+      await count(client);
+      cluster.requestSnapshot();
+      await cluster.until(() => leader.counter('SNAPSHOT_COUNT')?.get() === 1);
+      cluster.permitLoss();
+      leader.kill();
+      for (const node of others) {
+        node.losePower('lost');
+        node.disk.heal();
+      }
+      await cluster.advance(REBOOT_MS);
+      for (const node of others) {
+        node.start();
+      }
+      await cluster.awaitLeader();
+      leader.start();
+      await cluster.until(() => hasReported(leader, 'the leader lacks committed entries'));
+      leader.kill();
+      leader.start();
+      const answered = await count(await cluster.connect());
+      await cluster.until(() => leader.isReady && leader.service.count === answered);
+      expect(answered).toBe(1);
+    },
+    { 'aeron.archive.file.sync.level': '0' },
+  ));
+
 it('a member with an empty disk founds no new cluster with one that has only seen the first election', () =>
   run(
     async (cluster, [leader, witness, lagging]) => {

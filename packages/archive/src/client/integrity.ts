@@ -12,9 +12,13 @@ const MAX_LISTED_COUNT = 100;
 
 const support = new WeakMap<ArchiveSession, boolean>();
 
-/** All that the session records or replicates from now on is sealed, and synced unless level 0 is explicit. */
-export function* protectRecordings(session: ArchiveSession): Task<void> {
-  yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
+/**
+ * All that the session records or replicates from now on is sealed, and synced unless level 0 is explicit.
+ *
+ * @returns the sync level of these recordings; undefined if the archive can't protect them.
+ */
+export function* protectRecordings(session: ArchiveSession): Task<number | undefined> {
+  return yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
 }
 
 /** Lists the damage that the archive's start, replays, verifications and scrub have found, newest recordings first. */
@@ -48,13 +52,20 @@ export function* verifyRecording(
 }
 
 function* isSupported(session: ArchiveSession): Task<boolean> {
-  return support.get(session) ?? (yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 })));
+  if (!support.has(session)) {
+    yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 }));
+  }
+  return support.get(session) === true;
 }
 
-/** An archive that does not know a request ignores it, and answers the next one. @returns whether it knew it. */
-function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<boolean> {
+/**
+ * An archive that does not know a request ignores it, and answers the next one.
+ *
+ * @returns the number in the answer; undefined if the archive does not know the request.
+ */
+function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
   if (session.archiveId === -1n) {
-    return false; // too old for the second request too
+    return undefined; // too old for the second request too
   }
   const request = send();
   yield* answered(session.request('ArchiveIdRequest', {}));
@@ -63,7 +74,7 @@ function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<
     throw request.error;
   }
   support.set(session, request.isDone);
-  return request.isDone;
+  return request.isDone ? request.relevantId : undefined;
 }
 
 function* answered<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {

@@ -230,6 +230,8 @@ export interface StepDownFailed {
 /** An alarm: the leader lacks entries that this member knows to be committed. The member keeps them and stays out. */
 export interface TruncationRefused {
   readonly type: 'truncationRefused';
+  /** The leader's log has other entries from here on. */
+  readonly commonPosition: number;
   readonly reason: string;
 }
 

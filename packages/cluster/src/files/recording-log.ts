@@ -155,6 +155,16 @@ export class RecordingLog {
     this.#stored = this.#stored.filter((stored) => !isIn(stored));
   }
 
+  /** Removes the snapshots beyond a log position, and syncs. A validation would bring back those that are only invalid. */
+  removeSnapshotsAfter(position: number): void {
+    for (const { type, logPosition, recordingId } of [...this.entries]) {
+      if (type === 'SNAPSHOT' && logPosition > position) {
+        this.removeSnapshot(recordingId);
+      }
+    }
+    this.sync();
+  }
+
   /**
    * Marks the snapshots at the newest position as unusable, so that the next start uses older ones.
    *

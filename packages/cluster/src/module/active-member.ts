@@ -116,6 +116,7 @@ export class ActiveMember {
       ...services,
       archive,
       recording,
+      isLogSynced: started.syncLevel !== 0,
       serviceLink,
       serviceAcks,
       publisher,

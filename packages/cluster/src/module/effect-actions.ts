@@ -3,7 +3,14 @@
 
 import { AgentTerminationError } from '@aeron/core';
 import { AeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
-import type { AppendClusterAction, Effect, ElectionCompleted, TakeSnapshot, Terminate } from '../consensus/effects.ts';
+import type {
+  AppendClusterAction,
+  Effect,
+  ElectionCompleted,
+  TakeSnapshot,
+  Terminate,
+  TruncationRefused,
+} from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
 import { termTimestamp } from '../consensus/log-terms.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
@@ -123,7 +130,7 @@ export class EffectActions {
         this.#targets.maintenance.onStepDownFailed(effect.reason);
         break;
       case 'truncationRefused':
-        this.#context.onError(new AeronError('CLUSTER', `${effect.reason}; ${REFUSAL_ADVICE}`));
+        this.#onTruncationRefused(effect);
         break;
       case 'resetControl':
         toggle.reset();
@@ -165,6 +172,18 @@ export class EffectActions {
       repairServiceMessages(this.#context, this.#targets.state);
       toggle.reset();
     }
+  }
+
+  /**
+   * Without syncs, a majority can lose the log of a snapshot. That snapshot would make the member refuse again after
+   * each restart. The log has the same entries, and stays until then.
+   */
+  #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
+    const { isLogSynced, onError, recordingLog } = this.#context;
+    if (!isLogSynced) {
+      recordingLog.removeSnapshotsAfter(commonPosition);
+    }
+    onError(new AeronError('CLUSTER', `${reason}; ${REFUSAL_ADVICE}`));
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {

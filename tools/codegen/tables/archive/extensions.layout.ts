@@ -92,7 +92,9 @@ export const protectRecordingsRequest = message(
   'ProtectRecordingsRequest',
   SESSION,
   {},
-  { doc: 'Asks for seals and syncs for all that this session records or replicates from now on.' },
+  {
+    doc: 'Asks for seals and syncs for all that this session records or replicates from now on. The answer has their sync level.',
+  },
 );
 
 export const verifyRecordingRequest = message(

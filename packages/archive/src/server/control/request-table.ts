@@ -155,6 +155,7 @@ export const REQUESTS: RequestTable = {
   ProtectRecordingsRequest: (_message, { services }, { session }) => {
     session.protectsRecordings = true;
     services.nameWeakSettings();
+    return services.config.protectedSyncLevel;
   },
   VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
     integrity.verifyFor(request, recordingId, position),

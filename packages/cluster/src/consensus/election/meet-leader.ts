@@ -81,6 +81,6 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
       `the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId} ` +
       `leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`;
     elector.refusal = { leadershipTermId, reason };
-    effects.push({ type: 'truncationRefused', reason });
+    effects.push({ type: 'truncationRefused', commonPosition: suffix.position, reason });
   }
 }

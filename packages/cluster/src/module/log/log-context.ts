@@ -24,6 +24,8 @@ export interface LogStreams {
 export interface LogContext extends ModuleServices {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
+  /** False only if the archive is known to confirm entries before they are durable. */
+  readonly isLogSynced: boolean;
   readonly streams: LogStreams;
   readonly publisher: LogPublisher;
   readonly reader: ModuleLogReader;

@@ -190,13 +190,7 @@ export class DivergenceGuard {
     const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
     readiness.report(TOPIC, reason);
     try {
-      // Removed, not marked invalid: a validation of the recording log would bring them back.
-      for (const { type, logPosition, recordingId } of [...recordingLog.entries]) {
-        if (type === 'SNAPSHOT' && logPosition > own.startPosition) {
-          recordingLog.removeSnapshot(recordingId);
-        }
-      }
-      recordingLog.sync();
+      recordingLog.removeSnapshotsAfter(own.startPosition);
       this.#file.set(own.logPosition);
       // A majority must never discard its logs together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {

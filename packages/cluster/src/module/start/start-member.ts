@@ -25,8 +25,14 @@ import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { findLog } from './find-log.ts';
 import { prepareDisk } from './prepare-disk.ts';
 
+const UNPROTECTED_WARNING =
+  'WARNING: this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
+  'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
+
 export interface StartedMember {
   readonly archive: ArchiveSession;
+  /** The archive's sync level for log and snapshots. An archive of the reference does not report it. */
+  readonly syncLevel: number | undefined;
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
   readonly serviceWatch: ServiceWatch;
@@ -53,7 +59,10 @@ export function* startMember(
 ): Task<StartedMember> {
   const { aeron, config, counters, memberFiles, platform, recordingLog } = services;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
-  yield* polling(archive, protectRecordings(archive));
+  const syncLevel = yield* polling(archive, protectRecordings(archive));
+  if (syncLevel === undefined) {
+    services.notice(UNPROTECTED_WARNING);
+  }
   const links = new MemberLinks(services);
   const hasAwaitedMembers = yield* prepareDisk(services, archive, links, consensusSubscription);
   const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
@@ -88,6 +97,7 @@ export function* startMember(
     yield* polling(archive, services.extension.connectArchive(archive));
     return {
       archive,
+      syncLevel,
       recording,
       recovered,
       links,
@@ -108,7 +118,7 @@ export function* startMember(
     // A single member has no successor.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
-    return { archive, recording, recovered, serviceWatch, serviceProgress, links };
+    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links };
   } finally {
     counter.close();
   }
