@@ -9,7 +9,7 @@ import { nameEntries } from './entry-names.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 /** Entries with an API for users, besides the main one. */
-const FURTHER_DOORS = ['low-level', 'metrics', 'sbe', 'typed'];
+const FURTHER_DOORS = ['low-level', 'metrics', 'sbe', 'tool', 'typed'];
 /** The testing entry of core is for this repository alone. */
 const TEST_KIT = 'packages/cluster/testing';
 

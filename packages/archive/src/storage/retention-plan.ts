@@ -7,6 +7,7 @@
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
 
+/** How much data an archive keeps. A limit that is left out does not apply. */
 export interface RetentionLimits {
   /** Data that was last written more than this many ms ago is deleted. */
   readonly maxAgeMs?: number | undefined;

@@ -9,6 +9,7 @@ import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
+/** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
   readonly checksum: ChecksumName;
   /** Left out: all recordings. */
@@ -17,6 +18,7 @@ export interface AddChecksumsOptions {
   readonly isComplete?: boolean;
 }
 
+/** Computes the checksums of frames and descriptions, and stores them. The archive must be stopped. */
 export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions): Promise<void> {
   return whileStopped(call, () => {
     const checksum = createChecksum(options.checksum);

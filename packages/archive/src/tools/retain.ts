@@ -14,11 +14,17 @@ import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
+/** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {
   /** Only print what would be deleted. */
   readonly isDryRun: boolean;
 }
 
+/**
+ * Deletes the data beyond the limits, after a confirmation. The archive must be stopped, except for a dry run.
+ *
+ * @returns the planned cuts, also if nothing was deleted.
+ */
 export async function retain(call: ArchiveToolCall, options: RetainOptions): Promise<readonly RetentionCut[]> {
   const { recordings } = readCatalog(call);
   const cuts = plan(call, recordings, options);

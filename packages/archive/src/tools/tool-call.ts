@@ -3,6 +3,7 @@
 import type { Platform } from '@aeron/core/internal';
 import { SegmentStore } from '../storage/segment-store.ts';
 
+/** The directory that a tool works on, and its dialogue with the user. */
 export interface ArchiveToolCall {
   readonly ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */

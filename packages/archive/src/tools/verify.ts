@@ -21,6 +21,7 @@ import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
+/** Options of `verify`. */
 export interface VerifyOptions {
   /** Left out: all recordings. */
   readonly recordingId?: number | undefined;
