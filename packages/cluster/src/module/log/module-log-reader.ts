@@ -25,7 +25,8 @@ import { type EventOrigin, logEvent } from '../events/member-events.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
 
 /** Called for each entry, with the position at which it ends. The reader stops after a handler that returns BREAK. */
-export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | undefined>;
+// biome-ignore lint/suspicious/noConfusingVoidType: most handlers return nothing
+export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, number, ControlledAction | void>;
 
 export class ModuleLogReader {
   /** The image of the log. Its position shows how far the log is applied. */
