@@ -10,7 +10,7 @@ const RUNS_ALL = process.env['AERON_TEST_ALL_VARIANTS'] === 'true';
 export function variants<T>(all: readonly T[], few: (variant: T, index: number) => boolean): readonly T[] {
   const chosen = RUNS_ALL ? all : all.filter(few);
   if (chosen.length === 0) {
-    throw new Error(`the filter has chosen none of the variants: count=${all.length}`);
+    throw new Error(`the filter for CI matches no variant: variantCount=${all.length}`);
   }
   return chosen;
 }

@@ -99,23 +99,43 @@ it.each<[string, (scene: Scene) => void]>([
   }),
 );
 
-it('a leader whose disk stalls during a snapshot is not ready, and gives way', () =>
-  play(async (scene) => {
-    const { cluster, leader } = scene;
+describe('during a snapshot', () => {
+  /** Waits for the commit of the snapshot's entry. Before that, the uncommitted entry alone would reveal a stall. */
+  async function beginSnapshot({ cluster, leader }: Scene): Promise<void> {
     await cluster.advance(2000);
     cluster.requestSnapshot();
     await cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
-    // Otherwise the entry of the snapshot is not committed, and that shows the stall.
     const position = leader.counter('COMMIT_POSITION')?.get();
     await cluster.until(() => leader.counter('COMMIT_POSITION')?.get() !== position);
-    leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
-    const answer = answerMs(scene);
-    await cluster.until(() => !leader.isReady);
-    expect(leader.role).toBe('LEADER');
-    expect(await answer).toBeLessThan(13_000);
-    expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
-    await cluster.recover();
-  }));
+  }
+
+  it('a leader whose disk stalls is not ready, and gives way', () =>
+    play(async (scene) => {
+      const { cluster, leader } = scene;
+      await beginSnapshot(scene);
+      leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      const answer = answerMs(scene);
+      await cluster.until(() => !leader.isReady);
+      expect(leader.role).toBe('LEADER');
+      expect(await answer).toBeLessThan(13_000);
+      expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
+      await cluster.recover();
+    }));
+
+  it('a leader stays while the others need as long as it does', () =>
+    play(async (scene) => {
+      const { cluster, leader } = scene;
+      const { leadershipTermId } = leader;
+      await beginSnapshot(scene);
+      for (const node of cluster.nodes) {
+        node.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      }
+      await cluster.advance(15_000);
+      expect(leader.counter('CONSENSUS_MODULE_STATE')?.get()).toBe(MODULE_STATES.SNAPSHOT);
+      expect(leader).toMatchObject({ role: 'LEADER', leadershipTermId });
+      await cluster.recover();
+    }));
+});
 
 it('a follower catches up under steady load, also after an interrupted attempt', () =>
   play(async ({ client, cluster, follower, leader }) => {

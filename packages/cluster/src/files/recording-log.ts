@@ -155,7 +155,7 @@ export class RecordingLog {
     this.#stored = this.#stored.filter((stored) => !isIn(stored));
   }
 
-  /** Removes the snapshots beyond a log position, and syncs. A validation would bring back those that are only invalid. */
+  /** Removes the snapshots beyond a log position, and syncs. If they were only invalid, a validation would restore them. */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of [...this.entries]) {
       if (type === 'SNAPSHOT' && logPosition > position) {

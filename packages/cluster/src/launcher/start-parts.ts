@@ -21,7 +21,7 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
       parts.push(await Promise.race([starting, firstEnd(parts)]));
     } catch (error) {
       void starting.then(
-        (part) => part.close().catch(() => undefined), // it has started nevertheless
+        (part) => part.close().catch(() => undefined), // a late start; the caller gets the first error
         () => undefined,
       );
       await closeInReverse(parts);

@@ -51,7 +51,7 @@ function* copyRecording(
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
       const facts = `recordingId=${srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
-      throw new AeronError('CLUSTER', `the copy is incomplete: ${facts}`);
+      throw new AeronError('CLUSTER', `the copy of a snapshot is incomplete: ${facts}`);
     }
     copy.position = yield* awaitStop(archive, source, copy.dstRecordingId);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);
