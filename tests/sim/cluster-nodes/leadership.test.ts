@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** When whole nodes change their leader and when they do not, with the timeouts that ship. */
 import type { ClusterClient } from '@aeron/cluster';
-import { MODULE_STATES } from '@aeron/cluster/consensus/states';
+import { ELECTION_STATES, MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
@@ -136,6 +136,29 @@ describe('during a snapshot', () => {
       await cluster.recover();
     }));
 });
+
+it('a new leader whose disk stalls during a snapshot that it replays gives way', () =>
+  play(async ({ cluster }) => {
+    const isInSnapshot = (node: SimulatedNode): boolean =>
+      node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
+    const isReplaying = (node: SimulatedNode): boolean =>
+      node.counter('ELECTION_STATE')?.get() === ELECTION_STATES.LEADER_REPLAY && isInSnapshot(node);
+    await cluster.advance(2000);
+    cluster.requestSnapshot();
+    await cluster.until(() => cluster.nodes.every(isInSnapshot));
+    for (const node of cluster.nodes) {
+      node.kill();
+      node.start();
+    }
+    await cluster.until(() => cluster.nodes.some(isReplaying));
+    const stalled = cluster.nodes.find(isReplaying) as SimulatedNode;
+    stalled.disk.slowSyncs(Number.POSITIVE_INFINITY);
+    await cluster.until(() => cluster.leader !== undefined, 13_000);
+    expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
+    const answered = await count(await cluster.connect());
+    await cluster.recover();
+    expect(stalled.service.count).toBe(answered);
+  }));
 
 it('a follower catches up under steady load, also after an interrupted attempt', () =>
   play(async ({ client, cluster, follower, leader }) => {

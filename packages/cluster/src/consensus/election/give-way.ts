@@ -31,6 +31,14 @@ export function watchLeadership(member: Member, { publishedPosition }: LocalStat
   stepDownIfStalled(member);
 }
 
+/** A replay may take any time. But the log can have a snapshot, and that needs the disk. */
+export function watchReplay(member: Member): void {
+  if (!lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  stepDownIfStalled(member);
+}
+
 export function stepDownIfStalled(member: Member): void {
   if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
     failElection(member, stallReason(member));
@@ -88,12 +96,14 @@ function stallReason(member: Member): string {
  * how long the snapshot should take. Those of the reference don't report it.
  */
 function lagsInSnapshot({ asLeader, electionState, log, module, peers, quorum }: Member): boolean {
-  if (module.state !== 'SNAPSHOT' || electionState !== 'CLOSED') {
+  const isAllCommitted =
+    electionState === 'LEADER_REPLAY' || (electionState === 'CLOSED' && log.commitPosition === log.appendPosition);
+  if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
     return false;
   }
   const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
     hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
-  return log.commitPosition === log.appendPosition && asLeader.followers.filter(isDone).length >= quorum;
+  return asLeader.followers.filter(isDone).length >= quorum;
 }
 
 function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {

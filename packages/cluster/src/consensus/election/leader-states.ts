@@ -9,7 +9,7 @@
  */
 import type { Member } from '../member.ts';
 import type { StateRules } from '../state-rules.ts';
-import { stepDownIfStalled } from './give-way.ts';
+import { stepDownIfStalled, watchReplay } from './give-way.ts';
 import { announceTerm, checkQuorum, confirmedByQuorum, countLog, leading } from './leading.ts';
 import { failElection } from './start-election.ts';
 
@@ -47,6 +47,7 @@ export const LEADER_REPLAY: StateRules = {
   tick: (member) => {
     if (keepLeading(member)) {
       replay(member);
+      watchReplay(member);
     }
   },
   logProgress: (member, { polledPosition }) => {
