@@ -27,7 +27,12 @@ import {
   signalCncReady,
   writeCncMetadata,
 } from './cnc-metadata.ts';
-import { CNC_BLOCK_LENGTH, CNC_PID_NAMESPACE_OFFSET, CNC_PID_OFFSET } from './generated/cnc-metadata.ts';
+import {
+  CNC_BLOCK_LENGTH,
+  CNC_PID_NAMESPACE_OFFSET,
+  CNC_PID_OFFSET,
+  CNC_START_TIMESTAMP_MS_OFFSET,
+} from './generated/cnc-metadata.ts';
 
 /** A mapped CnC file. Its buffers are invalid after `close`. */
 export class CncFile {
@@ -164,11 +169,18 @@ export function mapCncFile(
 }
 
 /** The process that has created a CnC file, also one that is not ready. Its `pid` is 0 until the driver has written it. */
-export function readCncCreator(mapper: FileMapper, path: string): Pick<CncFile, 'pid' | 'pidNamespace'> {
+export function readCncCreator(
+  mapper: FileMapper,
+  path: string,
+): Pick<CncFile, 'pid' | 'pidNamespace' | 'startTimestampMs'> {
   const mapped = mapper.map(path, { access: 'read-only' });
   try {
     const start = startOf(mapped);
-    return { pid: start.getInt64(CNC_PID_OFFSET), pidNamespace: start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0 };
+    return {
+      pid: start.getInt64(CNC_PID_OFFSET),
+      pidNamespace: start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0,
+      startTimestampMs: start.getInt64(CNC_START_TIMESTAMP_MS_OFFSET),
+    };
   } finally {
     mapped.unmap();
   }

@@ -70,7 +70,7 @@ export async function mapExistingCncFile(
   { log, signal }: DriverLookOptions = {},
 ): Promise<CncFile | undefined> {
   const path = cncFilePath(aeronDirectory);
-  const deadlineNs = ports.clock.nanoTime() + driverTimeoutMs * NS_PER_MS;
+  let awaited: { readonly startTimestampMs: number; readonly deadlineNs: number } | undefined;
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
     if (ports.files.kind(path) !== 'file' || (existingLength(ports.files, path) ?? 0) <= CNC_BLOCK_LENGTH) {
@@ -86,8 +86,12 @@ export async function mapExistingCncFile(
         throw error;
       }
     }
-    const { pid, state } = findCreator(ports, path);
-    const isOverdue = ports.clock.nanoTime() > deadlineNs;
+    const { pid, startTimestampMs, state } = findCreator(ports, path);
+    // Another driver may have replaced the file meanwhile. It gets the whole timeout.
+    if (awaited?.startTimestampMs !== startTimestampMs) {
+      awaited = { startTimestampMs, deadlineNs: ports.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
+    }
+    const isOverdue = ports.clock.nanoTime() > awaited.deadlineNs;
     // An unknown process that gives no sign of life counts as ended, as it does when its heartbeat is too old.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
@@ -104,8 +108,8 @@ export async function mapExistingCncFile(
 function findCreator(
   { files, host, mapper }: DriverActivityPorts,
   path: string,
-): { readonly pid: number; readonly state: 'alive' | 'ended' | 'unknown' } {
-  let creator = { pid: 0, pidNamespace: 0 };
+): { readonly pid: number; readonly startTimestampMs: number; readonly state: 'alive' | 'ended' | 'unknown' } {
+  let creator = { pid: 0, pidNamespace: 0, startTimestampMs: 0 };
   try {
     creator = readCncCreator(mapper, path);
   } catch (error) {
@@ -114,15 +118,15 @@ function findCreator(
       throw error;
     }
   }
-  const { pid, pidNamespace } = creator;
+  const { pid, pidNamespace, startTimestampMs } = creator;
   if (pid <= 0 || pid === host.pid) {
-    return { pid, state: 'unknown' };
+    return { pid, startTimestampMs, state: 'unknown' };
   }
   if (hasDriverProcessEnded(creator, host)) {
-    return { pid, state: 'ended' };
+    return { pid, startTimestampMs, state: 'ended' };
   }
   const isInSight = pidNamespace === host.pidNamespace || pidNamespace === 0;
-  return { pid, state: isInSight && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
+  return { pid, startTimestampMs, state: isInSight && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
 }
 
 /** Age of a driver's heartbeat. Infinity before the first one and after the driver has shut down. */

@@ -120,6 +120,29 @@ describe('preparing the directory', () => {
     expect(ports.files.kind(CNC_PATH)).toBe('file');
   });
 
+  it('gives a driver that has taken over an abandoned directory its own time to start', async () => {
+    const { world, ports } = newWorld();
+    await prepare(ports);
+    createCncFile(ports, configOf(ports)).pidNamespace = 1;
+    ports.crash();
+    const outcome = failureOf(prepare(world.platform('host')));
+    const pass = async (durationMs: number): Promise<void> => {
+      world.step(durationMs * 1e6);
+      await setImmediate();
+    };
+    await pass(HEARTBEAT_LIMIT_MS - 10);
+    // A driver in another container has waited a little longer.
+    const winner = world.platform('host');
+    await prepare(winner, { dirDeleteOnStart: true });
+    const cnc = createCncFile(winner, configOf(winner));
+    cnc.pidNamespace = 1;
+    await pass(20);
+    signalReady(cnc, new ManyToOneRingBuffer(cnc.toDriver), winner.clock);
+    await pass(20);
+    expect(winner.files.kind(CNC_PATH)).toBe('file');
+    expect(await outcome).toMatch(/^ACTIVE_DRIVER/);
+  });
+
   it('succeeds immediately after a driver has stopped', async () => {
     const { ports } = newWorld();
     const { cnc, ring } = await startDriver(ports);
