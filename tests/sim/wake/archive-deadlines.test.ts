@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronArchive, ArchiveClient } from '@aeron/archive';
+import { ArchiveClient } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
 
 /** Data and catalog are synced one after the other. A simulated sync takes a millisecond. */
