@@ -137,12 +137,14 @@ describe('during a snapshot', () => {
     }));
 });
 
-it('a new leader whose disk stalls during a snapshot that it replays gives way', () =>
-  play(async ({ cluster }) => {
-    const isInSnapshot = (node: SimulatedNode): boolean =>
-      node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
-    const isReplaying = (node: SimulatedNode): boolean =>
-      node.counter('ELECTION_STATE')?.get() === ELECTION_STATES.LEADER_REPLAY && isInSnapshot(node);
+describe('during a snapshot that is replayed', () => {
+  const isInSnapshot = (node: SimulatedNode): boolean =>
+    node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
+  const isNewLeaderInSnapshot = (node: SimulatedNode): boolean =>
+    node.counter('ELECTION_STATE')?.get() === ELECTION_STATES.LEADER_REPLAY && isInSnapshot(node);
+
+  /** @returns the new leader. */
+  async function restartInSnapshot(cluster: SimulatedCluster): Promise<SimulatedNode> {
     await cluster.advance(2000);
     cluster.requestSnapshot();
     await cluster.until(() => cluster.nodes.every(isInSnapshot));
@@ -150,15 +152,33 @@ it('a new leader whose disk stalls during a snapshot that it replays gives way',
       node.kill();
       node.start();
     }
-    await cluster.until(() => cluster.nodes.some(isReplaying));
-    const stalled = cluster.nodes.find(isReplaying) as SimulatedNode;
-    stalled.disk.slowSyncs(Number.POSITIVE_INFINITY);
-    await cluster.until(() => cluster.leader !== undefined, 13_000);
-    expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
-    const answered = await count(await cluster.connect());
-    await cluster.recover();
-    expect(stalled.service.count).toBe(answered);
-  }));
+    await cluster.until(() => cluster.nodes.some(isNewLeaderInSnapshot));
+    return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
+  }
+
+  it('a new leader whose disk stalls gives way', () =>
+    play(async ({ cluster }) => {
+      const stalled = await restartInSnapshot(cluster);
+      stalled.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      await cluster.until(() => cluster.leader !== undefined, 13_000);
+      expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
+      const answered = await count(await cluster.connect());
+      await cluster.recover();
+      expect(stalled.service.count).toBe(answered);
+    }));
+
+  it('a new leader stays while the others need as long as it does', () =>
+    play(async ({ cluster }) => {
+      const leader = await restartInSnapshot(cluster);
+      for (const node of cluster.nodes) {
+        node.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      }
+      await cluster.advance(15_000);
+      expect(isNewLeaderInSnapshot(leader)).toBe(true);
+      expect(hasReported(leader, 'does not finish its snapshot')).toBe(false);
+      await cluster.recover();
+    }));
+});
 
 it('a follower catches up under steady load, also after an interrupted attempt', () =>
   play(async ({ client, cluster, follower, leader }) => {
