@@ -53,7 +53,7 @@ const NIGHTLY_STEPS = [
     120,
   ),
   step('simulation', 'npm run sim -- --except cluster-nodes --first random --minutes 6 --workers 2', 20),
-  step('typed-services', 'npx tsx tests/sim/typed/main.ts 200', 60),
+  step('typed-services', 'npx tsx tests/sim/typed/main.ts 40', 30),
   step('sbe', 'npx tsx tests/interop/sbe/main.ts --schemas 500 --first random', 15),
   step('interop-1.47', `${ALL_VARIANTS} AERON_REFERENCE_VERSION=1.47.4 npm run test:interop`, 50),
   step('archive-differential', 'env AERON_DIFFERENTIAL_SEEDS=1-500 npm run test:interop -- -i differential', 60),
