@@ -12,7 +12,13 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
   driver: ['fan-out', 'low-latency-shared', 'low-latency', 'reference', 'throughput'],
 };
 /** The largest package is codecs, with every message of archive and cluster in two module formats. */
-const UNPACKED_LENGTH_MAX = 4_500_000;
+const UNPACKED_LENGTH_MAX = 3_200_000;
+/** By the folder of the package: its file of licences, and one library that this must name. */
+const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
+  cluster: ['dist/third-party-licences.txt', '@msgpack/msgpack'],
+  driver: ['dist/third-party-licences.txt', 'log-update'],
+  view: ['dist/page/third-party-licences.txt', 'preact'],
+};
 
 describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('%s', (name, folder) => {
   const target = temporaryFolder();
@@ -50,6 +56,14 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     expect(manifest).toMatchObject({ license: 'Apache-2.0', engines: { node: expect.stringContaining('20.19') } });
     expect(manifest['description']).toBeTruthy();
     expect(manifest['keywords']).toContain('aeron');
+  });
+
+  it('has the licences of the libraries that it contains', () => {
+    const found = packed.files
+      .filter((file) => file.endsWith('third-party-licences.txt'))
+      .map((file) => [file, readFileSync(join(unpacked, file), 'utf8')]);
+    const [file, library] = BUNDLED[folder] ?? [];
+    expect(found).toEqual(file === undefined ? [] : [[file, expect.stringContaining(`# ${library} `)]]);
   });
 
   it('passes publint', () => {

@@ -1,12 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Installs each package from its tarball into a project of its own. */
 
-import { readdirSync, rmSync } from 'node:fs';
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { variants } from '../support/variants.ts';
 import { closureOf, entriesOf, MINUTE_MS, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
+
+/** With all dependencies (ADR 173). aeron-view and the code generator are tools, which a program does not depend on. */
+const INSTALLED_LENGTH_MAX = 16 * 2 ** 20;
+const TOOLS = ['sbe', 'view'];
+
+function lengthOf(folder: string): number {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return paths
+    .map((path) => lstatSync(join(folder, path)))
+    .reduce((sum, each) => sum + (each.isFile() ? each.size : 0), 0);
+}
 
 describe('packed packages', () => {
   const folder = temporaryFolder();
@@ -26,6 +37,9 @@ describe('packed packages', () => {
       const installed = readdirSync(join(alone.path, 'node_modules', '@aeron')).map((one) => `@aeron/${one}`);
       expect(installed.sort()).toEqual(closure.map(({ manifest }) => manifest.name).sort());
       expect([name, alone.run('entries.mjs', entriesProgram(entriesOf(each)))]).toEqual([name, 'all entries']);
+      if (!TOOLS.includes(each.folder)) {
+        expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(INSTALLED_LENGTH_MAX);
+      }
     },
     3 * MINUTE_MS,
   );

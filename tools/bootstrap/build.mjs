@@ -26,7 +26,7 @@ export function ensureBuilt(root, { types, force = false }) {
     const startedMs = Date.now();
     runTsup(root, path, types);
     if (types) {
-      commentSettings(root, path);
+      finishDeclarations(root, path);
     }
     writeStamp(root, folder, { builtMs: startedMs, types });
   }
@@ -49,8 +49,8 @@ function runTsup(root, path, types) {
   }
 }
 
-function commentSettings(root, path) {
-  const script = join(root, 'tools', 'build', 'comment-settings.ts');
+function finishDeclarations(root, path) {
+  const script = join(root, 'tools', 'build', 'finish-declarations.ts');
   execFileSync(process.execPath, ['--import', 'tsx', script, path], { cwd: root, stdio: 'inherit' });
 }
 

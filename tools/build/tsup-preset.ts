@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The build options of all packages: ESM and CommonJS with shared chunks and declarations. */
+/** The build options of all packages: ESM and CommonJS with shared chunks and declarations. A package's `devDependencies` are bundled. */
 import { spawnSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
 import type { Options } from 'tsup';
+import { writeBundledLicences } from './bundled-licences.ts';
+import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
 
 /**
@@ -19,10 +22,11 @@ export function packageBuild(entry: Record<string, string>): Options {
     // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each part.
     sourcemap: false,
     clean: true,
-    dts: process.env['AERON_BUILD_TYPES'] === 'false' ? false : { entry },
+    dts: process.env['AERON_BUILD_TYPES'] === 'false' ? false : { entry: withoutPrograms(entry) },
     tsconfig: 'tsconfig.json',
     esbuildOptions(options, { format }) {
       if (format === 'cjs') {
+        options.entryPoints = withoutPrograms(entry);
         // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in hot
         // code; esbuild lowers them to plain conditions before it.
         options.supported = { ...options.supported, 'optional-chain': false, 'nullish-coalescing': false };
@@ -31,7 +35,8 @@ export function packageBuild(entry: Record<string, string>): Options {
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
-    plugins: [constants],
+    plugins: [constants, compaction],
+    esbuildPlugins: [licences],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
 }
@@ -42,6 +47,32 @@ const constants: NonNullable<Options['plugins']>[number] = {
     return /\.c?js$/.test(path) ? { code: withConstants(code) } : undefined;
   },
 };
+
+const compaction: NonNullable<Options['plugins']>[number] = {
+  name: 'compaction',
+  async buildEnd({ writtenFiles }) {
+    await Promise.all(
+      writtenFiles.filter(({ name }) => name.endsWith('.cjs')).map(({ name }) => compactCommonJs(name)),
+    );
+  },
+};
+
+const licences: NonNullable<Options['esbuildPlugins']>[number] = {
+  name: 'licences',
+  setup(build) {
+    build.onEnd(({ metafile }) => {
+      if (metafile !== undefined) {
+        mkdirSync('dist', { recursive: true });
+        writeBundledLicences(metafile, 'dist');
+      }
+    });
+  },
+};
+
+/** Programs and the scripts of threads always run as ES modules, and nobody imports them. So they need no CommonJS and no declarations. */
+function withoutPrograms(entry: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(entry).filter(([name]) => !/^bin\/|-thread$/.test(name)));
+}
 
 /** Abbreviated commit id; `unknown` outside a repository. */
 function commit(): string {

@@ -92,7 +92,7 @@ function definesOf(args: readonly string[]): Record<string, string> {
 
 /** The built script. It lies beside this file, or one folder up when this file runs from a subfolder. */
 function readerModule(): string {
-  const file = ['./reader-thread.js', '../reader-thread.js', './reader-thread.cjs', '../reader-thread.cjs']
+  const file = ['./reader-thread.js', '../reader-thread.js']
     .map((name) => fileURLToPath(new URL(name, import.meta.url)))
     .find((path) => existsSync(path));
   if (file === undefined) {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The last step of a build with declarations: `tsx comment-settings.ts PACKAGE_FOLDER`. See setting-comments.ts. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+/**
+ * The last step of a build with declarations: `tsx finish-declarations.ts PACKAGE_FOLDER`. It documents the settings (setting-comments.ts),
+ * and leaves one copy of the declarations for both module formats (ADR 173).
+ */
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { tableNamesIn, withSettingComments } from './setting-comments.ts';
@@ -9,12 +12,22 @@ import { tableNamesIn, withSettingComments } from './setting-comments.ts';
 const [packageFolder = '.'] = process.argv.slice(2);
 const tables = new Map<string, SettingRows>();
 
-for (const path of filesIn('dist', /\.d\.c?ts$/)) {
+for (const path of filesIn('dist', /\.d\.cts$/)) {
   const declarations = readFileSync(path, 'utf8');
   for (const name of tableNamesIn(declarations)) {
     tables.set(name, tables.get(name) ?? (await rowsOf(name)));
   }
   writeFileSync(path, withSettingComments(declarations, tables));
+}
+
+// An ES module may import the types of CommonJS with every setting of the compiler. The other direction needs TypeScript 5.8.
+for (const path of filesIn('dist', /\.d\.ts$/)) {
+  const entry = path.replace(/\.d\.ts$/, '.cjs');
+  if (existsSync(entry)) {
+    writeFileSync(path, `export * from './${basename(entry)}';\n`);
+  } else {
+    rmSync(path);
+  }
 }
 
 /** Not every table is exported by its package, so it is loaded from its source file. */

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The CommonJS files repeat the ES modules, so they are made compact (ADR 173). Top-level functions, classes and methods keep their
+ * names, which stack traces show.
+ */
+import { readFile, writeFile } from 'node:fs/promises';
+import { transform } from 'esbuild';
+
+/** Node prints the whole line of an uncaught error. */
+const LINE_LENGTH = 160;
+
+export async function compactCommonJs(path: string): Promise<void> {
+  // Without a format, esbuild takes the file for a script, and renames nothing at its top level.
+  const { code } = await transform(await readFile(path, 'utf8'), {
+    minifyWhitespace: true,
+    minifyIdentifiers: true,
+    lineLimit: LINE_LENGTH,
+    charset: 'utf8',
+  });
+  await writeFile(path, code);
+}
