@@ -164,7 +164,7 @@ describe('during a snapshot that is replayed', () => {
       expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
       const answered = await count(await cluster.connect());
       await cluster.recover();
-      expect(stalled.service.count).toBe(answered);
+      expect(stalled.service).toMatchObject({ count: answered });
     }));
 
   it('a new leader stays while the others need as long as it does', () =>
