@@ -130,7 +130,7 @@ function site() {
 }
 
 function jest(extra) {
-  const workers = extra.some((argument) => argument.startsWith('-w') || argument.startsWith('--maxWorkers'))
+  const workers = extra.some((argument) => /^(-w|-i|--maxWorkers|--runInBand)/.test(argument))
     ? []
     : ['--maxWorkers', String(Math.min(4, availableParallelism()))];
   return node(bin('jest'), ['--config', join(root, 'jest.config.mjs'), ...workers, ...extra]);
