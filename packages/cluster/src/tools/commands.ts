@@ -11,7 +11,7 @@ import { backupQuery } from './backup-query.ts';
 import { describe, printErrors } from './describe.ts';
 import { describeSnapshot } from './describe-snapshot.ts';
 import { withNode } from './live-node.ts';
-import { awaitMark, NO_MARK_FILE, readMark } from './mark-files.ts';
+import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
 import { purge, stepDown } from './operator-commands.ts';
 import { reconfigure } from './reconfigure.ts';
@@ -133,7 +133,7 @@ export function commandHelp(): string {
 }
 
 function withMark(run: CommandRow['run']): CommandRow['run'] {
-  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, NO_MARK_FILE));
+  return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, noMarkText(call)));
 }
 
 function toggle(row: ToggleRow): CommandRow['run'] {

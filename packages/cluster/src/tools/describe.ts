@@ -5,7 +5,7 @@ import { CLUSTER_MARK_SCHEMA, ClusterComponentType } from '@aeron/codecs/cluster
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { formatErrorLog } from '@aeron/core/internal';
 import { enumNames } from '../enum-names.ts';
-import { awaitMark, type Mark, NO_MARK_FILE, readMark, readServiceMarks } from './mark-files.ts';
+import { awaitMark, type Mark, noMarkText, readMark, readServiceMarks } from './mark-files.ts';
 import { type ClusterToolCall, SUCCESS } from './tool-call.ts';
 
 const HEADER = {
@@ -45,7 +45,7 @@ async function printMarks(call: ClusterToolCall, printDetails: (mark: Mark) => v
   };
   const module = (await awaitMark(call)) ? readMark(call) : undefined;
   if (module === undefined) {
-    call.print(NO_MARK_FILE);
+    call.print(noMarkText(call));
   } else {
     printMark(module);
   }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reaches a running node through the media driver that its mark file names. */
 import { AeronArchive } from '@aeron/archive/low-level';
-import { Aeron } from '@aeron/client';
+import { Aeron, DriverTimeoutError } from '@aeron/client';
 import type { MarkFileHeaderFields } from '@aeron/codecs/cluster';
 import { AtomicCounter, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { findClusterCounter } from '../status/find-cluster-counter.ts';
-import { readMark } from './mark-files.ts';
+import { isStopped, readMark } from './mark-files.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
 const CLIENT_NAME = 'cluster-tool';
@@ -29,6 +29,13 @@ export async function withNode<Result>(
     signal,
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
+  }).catch((error: unknown) => {
+    // The client would advise to start a driver, which does not help here.
+    if (error instanceof DriverTimeoutError && isStopped(call)) {
+      const text = `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`;
+      throw new DriverTimeoutError(text, { cause: error });
+    }
+    throw error;
   });
   try {
     return await act({ aeron, header });

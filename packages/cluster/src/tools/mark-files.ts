@@ -8,8 +8,6 @@ import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 
-export const NO_MARK_FILE = 'cluster-mark.dat does not exist.';
-
 export interface Mark {
   readonly path: string;
   readonly header: MarkFileHeaderFields;
@@ -26,6 +24,14 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   };
   await waitFor(call, limitMs(call, 0), () => (exists() && isReady()) || undefined);
   return exists();
+}
+
+/** The text of the reference. People often name the directory of a node, in which the cluster directory is one folder. */
+export function noMarkText(call: ClusterToolCall): string {
+  const directory = `${call.directory}/cluster`;
+  const hint =
+    call.platform.files.kind(markPath({ ...call, directory })) === 'file' ? ` Did you mean ${directory}?` : '';
+  return `cluster-mark.dat does not exist.${hint}`;
 }
 
 /**

@@ -57,6 +57,22 @@ describe('cluster-tool', () => {
   );
 
   it(
+    'says what is wrong with the directory of a node, and with a stopped member',
+    () =>
+      onStage({}, async (stage) => {
+        const { id } = await stage.cluster.awaitLeader();
+        expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toBe(
+          '255 cluster-mark.dat does not exist. Did you mean /data/cluster?',
+        );
+        const follower = (id + 1) % 3;
+        await stage.cluster.nodes[follower]?.stop();
+        await expect(on(stage, follower, 'list-members')).rejects.toThrow('needs a running node: path=/data/cluster');
+        await stage.cluster.recover();
+      }),
+    LIMIT_MS,
+  );
+
+  it(
     'invalidates a snapshot whose recording is gone',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
