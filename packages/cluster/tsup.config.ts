@@ -8,7 +8,8 @@ export default defineConfig(
     'low-level': 'src/low-level.ts',
     typed: 'src/typed.ts',
     testing: 'src/testing.ts',
-    'bin/node-thread': 'src/bin/node-thread.ts',
+    // Beside the index: the entries of threads are found in the folder of who starts them.
+    'node-thread': 'src/bin/node-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
     'bin/cluster-tool': 'src/bin/cluster-tool.ts',

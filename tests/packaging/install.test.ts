@@ -40,6 +40,25 @@ describe('packed packages', () => {
     ['cjs', 'cjs', LIFE_CJS],
     ['cjs', 'cjs', LIFE_ESM_IN_FUNCTION],
   ] as const)('work in a bundle of format %s (%#)', (format, extension, contents) => {
+    const { status, stdout, stderr } = together.attempt(`bundle.${extension}`, bundle(contents, format));
+    expect([status, stdout.trim(), stderr]).toEqual([
+      0,
+      LIFE_OUTPUT,
+      expect.stringContaining('runs in this event loop'),
+    ]);
+  });
+
+  it.each([
+    ['esm', 'mjs'],
+    ['cjs', 'cjs'],
+  ] as const)('say in a bundle of format %s that a cluster member must be external', (format, extension) => {
+    const contents = `import { defineService, serve } from '@aeron/cluster/typed';
+      serve(defineService({ version: 1, state: {} }), { self: 'localhost:9900', directory: 'member' });`;
+    const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/Error: a bundle lacks .*mark @aeron\/\* as external/)]);
+  });
+
+  function bundle(contents: string, format: 'esm' | 'cjs'): string {
     const stdin = { contents, resolveDir: together.path };
     const { outputFiles } = buildSync({
       stdin,
@@ -49,11 +68,6 @@ describe('packed packages', () => {
       write: false,
       logLevel: 'error',
     });
-    const { status, stdout, stderr } = together.attempt(`bundle.${extension}`, outputFiles[0]?.text ?? '');
-    expect([status, stdout.trim(), stderr]).toEqual([
-      0,
-      LIFE_OUTPUT,
-      expect.stringContaining('runs in this event loop'),
-    ]);
-  });
+    return outputFiles[0]?.text ?? '';
+  }
 });

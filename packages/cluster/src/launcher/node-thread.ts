@@ -3,23 +3,32 @@
  * Driver, archive and consensus module in a worker thread. Whatever the application does, heartbeats and votes go on.
  */
 import type { ErrorHandler } from '@aeron/core';
-import { nodePlatform, type ServerThread, type StartedServer, startServerThread } from '@aeron/core/internal';
+import {
+  ConfigurationError,
+  isModulePresent,
+  nodePlatform,
+  type ServerThread,
+  type StartedServer,
+  startServerThread,
+  threadModule,
+} from '@aeron/core/internal';
 import { launchNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
 
-/** @param beforeModuleStart must not reject. @throws what the parts throw. */
-export function startNodeThread(
+/** @param beforeModuleStart must not reject. @throws ConfigurationError in a bundle; what the parts throw. */
+export async function startNodeThread(
   sources: NodeSources,
   onError: ErrorHandler,
   beforeModuleStart: () => Promise<void>,
 ): Promise<Part> {
-  const module = new URL(
-    import.meta.url.endsWith('.ts') ? '../bin/node-thread.ts' : './bin/node-thread.js',
-    import.meta.url,
-  ).href;
+  const module = threadModule('node-thread', '../bin', import.meta.url);
+  // In the event loop of the application, heartbeats and votes would wait for it.
+  if (!isModulePresent(module)) {
+    throw new ConfigurationError('a bundle lacks the module in which a member runs: mark @aeron/* as external');
+  }
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
-  return startServerThread(
+  return await startServerThread(
     nodePlatform(),
     { name: 'cluster-node', module, data: sources },
     { onError, onFailure, onCall: beforeModuleStart },
