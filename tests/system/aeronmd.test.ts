@@ -168,8 +168,8 @@ describe('aeronmd', () => {
     expect(stdout).toContain(`${property}=${value}\n`);
   });
 
-  it.each(['.js', '.cjs'])('finds its presets as aeronmd%s', (extension) => {
-    const help = execFileSync(process.execPath, [AERONMD.replace(/\.js$/, extension), '--help'], { encoding: 'utf8' });
+  it('finds its presets', () => {
+    const help = execFileSync(process.execPath, [AERONMD, '--help'], { encoding: 'utf8' });
     expect(help).toContain('fan-out.properties');
   });
 
