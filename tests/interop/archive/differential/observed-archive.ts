@@ -192,7 +192,10 @@ export class ObservedArchive {
   #missing(): string | false {
     const { recordings, replays, files } = this.state;
     const { positions, replayCount } = this.#readCounters();
-    const hasSegment = (each: Recording) => files.includes(`${each.recordingId}-${segmentBase(each, each.end)}.rec`);
+    const hasSegment = (each: Recording) => {
+      const name = `${each.recordingId}-${segmentBase(each, each.end)}.rec`;
+      return files.includes(name) && this.directory.isAllocated(name);
+    };
     const isBusy = (each: Recording) =>
       each.stopPosition === NONE &&
       (positions.get(each.recordingId) !== each.end || !hasSegment(each) || this.#isStopping(each));

@@ -28,6 +28,11 @@ export class ObservedDirectory {
       .sort();
   }
 
+  /** Both archives create a segment file first, and give it its length afterwards. */
+  isAllocated(name: string): boolean {
+    return (statSync(join(this.path, name), { throwIfNoEntry: false })?.size ?? 0) > 0;
+  }
+
   hashOf(name: string): string {
     const path = join(this.path, name);
     const { ctimeMs } = statSync(path);
