@@ -2,7 +2,7 @@
 /**
  * A client of one archive, with one control session. It reads what the archive sends from the event loop, so the
  * session lives as long as the process, even if the application rarely uses it. Once the archive has gone, the client
- * is unusable: connect another one, or use {@link ArchiveClient}, which does so by itself.
+ * is unusable: connect another one, or use `ArchiveClient`, which does so by itself.
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
@@ -43,7 +43,7 @@ export interface AeronArchiveEvents {
 }
 
 /**
- * A client with one control session, as in the reference. It does not reconnect; {@link ArchiveClient} does.
+ * A client with one control session, as in the reference. It does not reconnect; `ArchiveClient` does.
  *
  * @source aeron-archive/AeronArchive
  */
