@@ -175,7 +175,8 @@ function run(
     timeout: LIMIT_MS,
   });
   closeSync(output);
-  return status === 0
+  // A program that is stopped at the time limit may still end with status 0.
+  return status === 0 && error === undefined
     ? undefined
     : `${args.join(' ')} in ${cwd}: ${error ?? `status=${status}`}\n${readFileSync(path, 'utf8')}`;
 }
