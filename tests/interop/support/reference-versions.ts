@@ -34,6 +34,7 @@ const FIRST_VERSIONS = {
   /** The client of a replay is told of a wrong checksum, and of its position. */
   'checksum-error': '1.51.0',
   'image-nak-counter': '1.51.0',
+  'sender-nak-counter': '1.51.0',
   'invalid-position': '1.51.0',
   'persistent-subscription': '1.51.0',
 } as const;
