@@ -21,7 +21,8 @@ import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { PLATFORMS, type Platform, type Trial } from './platforms.ts';
 
-const LIMIT_MS = 5 * 60_000;
+/** The cluster demo takes five minutes under QEMU on a busy machine. */
+const LIMIT_MS = 15 * 60_000;
 const CONFORMANCE = 'conformance.cjs';
 const NPM_QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'];
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -61,7 +61,7 @@ const NIGHTLY_STEPS = [
   step('search', 'npx tsx tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0', 20),
   step('sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm', 60),
   step('elections', 'npm run sim -- --scenario elections --first random --minutes 1', 10),
-  step('platforms', 'npx tsx tests/platforms/main.ts', 30),
+  step('platforms', 'npx tsx tests/platforms/main.ts', 60),
   step('chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5', 15),
   step('chaos-five', 'npm run chaos -- --minutes 5 --members 5', 15),
 ];
