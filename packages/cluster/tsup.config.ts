@@ -8,7 +8,7 @@ export default defineConfig(
     'low-level': 'src/low-level.ts',
     typed: 'src/typed.ts',
     testing: 'src/testing.ts',
-    // Beside the index: the entries of threads are found in the folder of who starts them.
+    // Not in bin/, because `threadModule` looks for this script beside the code that starts the thread.
     'node-thread': 'src/bin/node-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',

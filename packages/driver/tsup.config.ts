@@ -8,7 +8,7 @@ export default defineConfig(
     internal: 'src/internal.ts',
     findings: 'src/findings.ts',
     observe: 'src/observe.ts',
-    // Beside the index: the entries of threads are found in the folder of who starts them.
+    // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'driver-thread': 'src/bin/driver-thread.ts',
     'agent-thread': 'src/bin/agent-thread.ts',
     'bin/aeronmd': 'src/bin/aeronmd.ts',

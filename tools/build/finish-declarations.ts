@@ -20,7 +20,7 @@ for (const path of filesIn('dist', /\.d\.cts$/)) {
   writeFileSync(path, withSettingComments(declarations, tables));
 }
 
-// An ES module may import the types of CommonJS with every setting of the compiler. The other direction needs TypeScript 5.8.
+// The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
 for (const path of filesIn('dist', /\.d\.ts$/)) {
   const entry = path.replace(/\.d\.ts$/, '.cjs');
   if (existsSync(entry)) {

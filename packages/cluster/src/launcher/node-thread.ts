@@ -23,9 +23,11 @@ export async function startNodeThread(
   beforeModuleStart: () => Promise<void>,
 ): Promise<Part> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
-  // In the event loop of the application, heartbeats and votes would wait for it.
+  // The driver can fall back to the event loop. A member can't: application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
-    throw new ConfigurationError('a bundle lacks the module in which a member runs: mark @aeron/* as external');
+    throw new ConfigurationError(
+      `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external in your bundler`,
+    );
   }
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
   return await startServerThread(

@@ -20,8 +20,9 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
     try {
       parts.push(await Promise.race([starting, firstEnd(parts)]));
     } catch (error) {
+      // The part may still finish its start, and is closed then. Its errors are dropped: the caller gets the first one.
       void starting.then(
-        (part) => part.close().catch(() => undefined), // a late start; the caller gets the first error
+        (part) => part.close().catch(() => undefined),
         () => undefined,
       );
       await closeInReverse(parts);

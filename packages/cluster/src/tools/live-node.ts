@@ -30,7 +30,7 @@ export async function withNode<Result>(
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
   }).catch((error: unknown) => {
-    // The client would advise to start a driver, which does not help here.
+    // The client's error says to start aeronmd. But a node has its own driver, so the node must be started.
     if (error instanceof DriverTimeoutError && isStopped(call)) {
       const text = `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`;
       throw new DriverTimeoutError(text, { cause: error });

@@ -26,7 +26,7 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   return exists();
 }
 
-/** The text of the reference. People often name the directory of a node, in which the cluster directory is one folder. */
+/** The reference's message, with a hint for those who pass a node's directory instead of its `cluster` folder. */
 export function noMarkText(call: ClusterToolCall): string {
   const directory = `${call.directory}/cluster`;
   const hint =

@@ -98,7 +98,7 @@ export async function mapExistingCncFile(
     }
     if (isOverdue) {
       const text = `CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs} pid=${pid}`;
-      throw new AeronError('DRIVER_TIMEOUT', `${text}: if that process is not a driver, delete the directory`);
+      throw new AeronError('DRIVER_TIMEOUT', `${text}: if process ${pid} is not a driver, delete ${aeronDirectory}`);
     }
     await new Promise<void>((resolve) => ports.scheduler.after(POLL_INTERVAL_MS, resolve, true));
   }

@@ -131,7 +131,7 @@ describe('preparing the directory', () => {
       await setImmediate();
     };
     await pass(HEARTBEAT_LIMIT_MS - 10);
-    // A driver in another container has waited a little longer.
+    // A driver in another container began to wait earlier, so it takes the directory over first.
     const winner = world.platform('host');
     await prepare(winner, { dirDeleteOnStart: true });
     const cnc = createCncFile(winner, configOf(winner));

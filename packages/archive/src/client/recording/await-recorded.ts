@@ -129,6 +129,9 @@ function withinOneSession<T>(
 function checkNotStoppedBefore(position: number, stopPosition: number, facts: string): void {
   if (stopPosition !== NULL_VALUE && stopPosition < position) {
     const problem = 'the recording has stopped before this position';
-    throw new AeronError('ARCHIVE', `${problem}: stopPosition=${stopPosition} ${facts}; resumeRecording continues it`);
+    throw new AeronError(
+      'ARCHIVE',
+      `${problem}: stopPosition=${stopPosition} ${facts}; call resumeRecording to continue the recording`,
+    );
   }
 }
