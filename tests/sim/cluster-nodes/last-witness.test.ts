@@ -182,3 +182,16 @@ it('a member gets over an unreadable sector in each of its files', () =>
       await expectCount(cluster, answered);
     }
   }));
+
+it('a member gets over an unreadable catalog before it has any recording', () =>
+  run(async (cluster, [, node]) => {
+    const answered = await count(await cluster.connect());
+    node.wipeDisk();
+    cluster.partition(node);
+    node.start();
+    await cluster.until(() => node.electionState !== undefined);
+    await node.stop();
+    node.disk.spoil('/data/archive/archive.catalog', 0);
+    cluster.heal();
+    await expectCount(cluster, answered);
+  }));

@@ -43,19 +43,17 @@ export function openStorage(
   if (config.deleteArchiveOnStart) {
     deleteRecordings(files, archiveDirectoryName);
   }
-  replaceUnreadableFiles(files, archiveDirectoryName, notice);
+  const isOwnVersion = hasOwnVersion(files, config);
+  // Without seal files, only the catalog describes the segments. An unreadable one is then left to the operator.
+  if (isOwnVersion) {
+    replaceUnreadableFiles(files, archiveDirectoryName, notice);
+  }
   const onResize = (oldCatalogLength: number, newCatalogLength: number): void => {
     if (events.isOn.CATALOG_RESIZE) {
       events.log('CATALOG_RESIZE', { oldCatalogLength, newCatalogLength });
     }
   };
-  const catalog = new Catalog(config, {
-    files,
-    checksum,
-    bootId,
-    onResize,
-    isOwnVersion: hasOwnVersion(files, config),
-  });
+  const catalog = new Catalog(config, { files, checksum, bootId, onResize, isOwnVersion });
   try {
     const store = new SegmentStore(files, archiveDirectoryName);
     const sealFiles = restoreCatalog(catalog, store, notice);
@@ -96,10 +94,10 @@ export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecor
   return hasNoData || listSealFiles(files, archiveDirectoryName).length > 0;
 }
 
-/** Catalog and seal files restore each other. Without seal files, an unreadable catalog is left to the operator. */
+/** Catalog and seal files restore each other. */
 function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
   const sealPaths = listSealFiles(files, directory).map((recordingId) => sealFilePath(directory, recordingId));
-  for (const path of sealPaths.length === 0 ? [] : [`${directory}/${CATALOG_FILE_NAME}`, ...sealPaths]) {
+  for (const path of [`${directory}/${CATALOG_FILE_NAME}`, ...sealPaths]) {
     const text = replaceIfUnreadable(files, path);
     if (text !== undefined) {
       notice(text);
