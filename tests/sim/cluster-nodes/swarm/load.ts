@@ -7,6 +7,8 @@ import type { Plan } from './plan.ts';
 
 const CALM_PAUSE_MS = 300;
 const MAX_BURST_STEPS = 60;
+/** A sender sends a few datagrams per duty cycle. With calm steps, a longer backlog takes more time than the checks allow. */
+const MAX_CALM_BACKLOG_LENGTH = 1024 * 1024;
 
 /** The full load is on where it matters: around faults, and while a member catches up. Otherwise messages trickle. */
 export class Load {
@@ -23,6 +25,8 @@ export class Load {
   readonly #plan: Plan;
   readonly #random: SeededRandom;
   readonly #clients: ClusterClient[] = [];
+  /** By the index of a message: `sentLength` after it. */
+  readonly #sentLengths: number[] = [];
   #burstEndMs = 0;
   #isOver = false;
 
@@ -60,9 +64,11 @@ export class Load {
     const cluster = this.#cluster;
     const isBurst = (): boolean => cluster.nowMs < this.#burstEndMs;
     const isCatchingUp = (): boolean => cluster.nodes.some(({ electionState }) => electionState === 'FOLLOWER_CATCHUP');
+    const hasBacklog = (): boolean =>
+      this.sentLength - (this.#sentLengths[this.answeredIndex] ?? 0) > MAX_CALM_BACKLOG_LENGTH;
     while (!this.#isOver) {
       const { nowMs } = cluster;
-      cluster.setCalmStep(isBurst() || isCatchingUp() ? 1 : this.#plan.calmStepMs);
+      cluster.setCalmStep(isBurst() || isCatchingUp() || hasBacklog() ? 1 : this.#plan.calmStepMs);
       // A follower can't gain on a load that fills the window, so the load that lasts has short messages.
       const lengths = isCatchingUp() && !isBurst() ? [16] : this.#plan.messageLengths;
       for (const client of this.#clients) {
@@ -81,6 +87,7 @@ export class Load {
       }
       this.sentCount++;
       this.sentLength += message.length;
+      this.#sentLengths.push(this.sentLength);
     }
   }
 
