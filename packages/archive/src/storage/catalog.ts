@@ -245,10 +245,18 @@ export class Catalog {
    */
   setDurablePosition(recordingId: number, position: number, boot: number = this.#boot): void {
     const entry = this.#entryOf(recordingId);
-    if (entry !== undefined) {
-      const { stopPosition } = this.#read(entry);
-      const durablePosition = stopPosition === NULL_POSITION ? position : Math.min(position, stopPosition);
-      const mark = { durablePosition, boot, generation: this.seals.get(recordingId)?.generation ?? 0 };
+    if (entry === undefined) {
+      return;
+    }
+    const descriptor = this.#read(entry);
+    const isActive = descriptor.stopPosition === NULL_POSITION;
+    const durablePosition = isActive ? position : Math.min(position, descriptor.stopPosition);
+    const seal = this.seals.get(recordingId);
+    const mark = { durablePosition, boot, generation: seal?.generation ?? 0 };
+    if (!isActive && seal !== undefined && durablePosition > seal.durablePosition) {
+      // The recorder confirms only active recordings. Without this record, later damage would look like a torn tail.
+      this.#write(entry, descriptor, 'later', seal, mark);
+    } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
       this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, 'never');
     }
