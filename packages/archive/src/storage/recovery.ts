@@ -32,6 +32,7 @@ import {
   segmentBasePosition,
 } from './segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
+import { verifyFrames } from './verify-frames.ts';
 
 /** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
@@ -184,7 +185,11 @@ class Recovery {
       sealGeneration: found?.record?.generation ?? 0,
     });
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
-    const intactEnd = damage !== undefined && damage.position >= durablePosition ? damage.position : stopPosition;
+    // `damage` names only the first flaw. The unsynced tail may have another one, such as a missing file.
+    const intactEnd =
+      damage === undefined
+        ? stopPosition
+        : verifyFrames(this.#store, descriptor, seal.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
       this.#stopSealed(seal, { stopPosition, damage });

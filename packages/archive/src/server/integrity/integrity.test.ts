@@ -305,6 +305,28 @@ describe('damage', () => {
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END, confirmedPosition: -1 }]);
   });
 
+  it.each([0, 1])('of a stopped recording is not taken for a torn tail at sync level %i', async (fileSyncLevel) => {
+    await open({ fileSyncLevel });
+    const publication = await record();
+    const end = publication.offer('last');
+    await stage.settle(member.client.awaitRecorded(0, end));
+    await stage.settle(member.client.tryStopRecordingByIdentity(0));
+    await stage.advance(20);
+    await stage.settle(member.client.awaitDurable(0, end));
+    const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
+    await member.restart('lost', () => member.plant('0-0.rec', cut));
+    expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: END });
+  });
+
+  it('is reported if a missing segment has durable frames and others', async () => {
+    await open({ fileSyncLevel: 0 });
+    const publication = await record();
+    await stage.settle(member.client.awaitDurable(0, END));
+    await stage.settle(member.client.awaitRecorded(0, publication.offer('not synced')));
+    await member.restart('stop', () => member.plant('0-0.rec', undefined));
+    expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
+  });
+
   it('of the versions in catalog and mark file does not prevent a start', async () => {
     await open();
     await record();
