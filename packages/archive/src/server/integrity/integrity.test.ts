@@ -327,6 +327,23 @@ describe('damage', () => {
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
   });
 
+  it('is reported where it can be cut off, if a file has lost only the padding of that frame', async () => {
+    await open();
+    await record();
+    const cut = (name: string): void =>
+      member.plant(
+        name,
+        member
+          .copyFiles()
+          .get(name)
+          ?.slice(0, 2 * FRAME_LENGTH - 1),
+      );
+    await member.restart('stop', () => cut('0-0.rec'));
+    const damage = await member.run((session) => verifyRecording(session, 0));
+    await truncate(damage?.intactPosition ?? END);
+    expect(await member.run(listDamage)).toEqual([]);
+  });
+
   it('of the versions in catalog and mark file does not prevent a start', async () => {
     await open();
     await record();

@@ -63,12 +63,16 @@ export class Integrity {
       );
     }
     const known = catalog.seals.get(recordingId)?.damage;
-    const atEnd = outcome === NULL_POSITION && known?.end !== 'intact' ? known : undefined;
-    const damage = typeof outcome === 'number' ? atEnd : { ...outcome, end: known?.end ?? outcome.end };
-    if (damage !== undefined) {
-      this.#send(request, recording, damage);
+    if (typeof outcome !== 'number') {
+      // Known damage comes first even if its frame reads well by now, because a client can truncate only there.
+      const first = known !== undefined && known.position >= position ? known : outcome;
+      this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
+      return NULL_POSITION;
     }
-    return typeof outcome === 'number' ? outcome : NULL_POSITION;
+    if (outcome === NULL_POSITION && known !== undefined && known.end !== 'intact') {
+      this.#send(request, recording, known);
+    }
+    return outcome;
   }
 
   /**
