@@ -35,6 +35,8 @@ export class ChangesSimulation implements SimulatedRun {
   readonly #stage: ArchiveStage;
   readonly #member: ProtectedStage;
   readonly #isProtected: boolean;
+  /** As in a cluster node. Otherwise only the session asks for protection. */
+  readonly #protectsAll: boolean;
   readonly #models = new Set<Model>();
   readonly #copies: ReadonlyMap<string, Uint8Array>[] = [];
   #messageCount = 0;
@@ -45,6 +47,7 @@ export class ChangesSimulation implements SimulatedRun {
     this.#log = new RunLog(this.world);
     this.#stage = new ArchiveStage(this.world);
     this.#isProtected = this.world.random.chance(0.8);
+    this.#protectsAll = this.#isProtected && seed % 2 === 0;
     this.#member = new ProtectedStage(this.#stage, this.#isProtected);
   }
 
@@ -58,6 +61,7 @@ export class ChangesSimulation implements SimulatedRun {
     await this.#stage.startArchive({
       segmentFileLength: SEGMENT_LENGTH,
       catalogCapacity: '4k',
+      protectRecordings: this.#protectsAll,
       ...random.pick([{}, {}, { fileSyncLevel: 0 }, { fileSyncLevel: 1 }]),
       errorHandler: (error) => this.#log.note('archive error', error.message),
       notice: (text) => this.#log.note('archive notice', text),
@@ -185,7 +189,8 @@ export class ChangesSimulation implements SimulatedRun {
   async #crash(): Promise<void> {
     const { random } = this.world;
     const end = random.pick(['stop', 'kill', 'lost', 'random'] as const);
-    const isDamaging = this.#isProtected && random.chance(0.6);
+    // Without the setting and without a recording, nothing shows that the directory is a protected one: see ADR 103.
+    const isDamaging = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
     await this.#stage.advance(isDamaging && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
     this.#log.note('crash', end);
     let damagedFile = '';
