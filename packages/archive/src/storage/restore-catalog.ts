@@ -7,6 +7,7 @@ import { RecordingState } from '@aeron/codecs/archive';
 import { spanOf } from '../checksum/epoch-spans.ts';
 import type { Catalog } from './catalog.ts';
 import { withForeignChanges } from './foreign-changes.ts';
+import { learnEpochs } from './learn-epochs.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 import { listSealFiles, readSealFile, type SealContent, type SealRecord } from './seal-file.ts';
@@ -79,7 +80,7 @@ function restoreEntry(
     return undefined;
   }
   if (isIntact && mark.generation > (record?.generation ?? 0)) {
-    catalog.putSealed(recordFromCatalog(entry, mark, record), 'always');
+    catalog.putSealed(learnEpochs(store, recordFromCatalog(entry, mark, record), record?.generation ?? 0), 'always');
     return 'restored a seal file from the catalog';
   }
   if (record === undefined) {

@@ -297,6 +297,19 @@ describe('damage', () => {
     await expect(member.record(0)).rejects.toThrow('cannot extend before it is truncated');
   });
 
+  it.each(['lost', 'old'])('is such a copy after an earlier start has found the seal file %s', async (fate) => {
+    await open();
+    await record();
+    await member.restart('stop');
+    const old = member.copyFiles();
+    await truncate(FRAME_LENGTH);
+    await record(['other', 'data'], 0);
+    await member.restart('stop', () => member.plant('0.seal', fate === 'old' ? old.get('0.seal') : undefined));
+    expect(await member.read(0)).toEqual(['first', 'other', 'data']);
+    await member.restart('stop', () => member.plant('0-0.rec', old.get('0-0.rec')));
+    expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: FRAME_LENGTH });
+  });
+
   it('of the last commit before a power failure is not taken for a torn tail', async () => {
     await open();
     const publication = await record();
