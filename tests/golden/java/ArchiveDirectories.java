@@ -75,14 +75,18 @@ public class ArchiveDirectories
         {
             context.recordChecksum(Checksums.crc32c()).replayChecksum(Checksums.crc32c());
         }
+        // All share the fixed clock. Otherwise the driver takes the archive's first heartbeat for years old.
         final MediaDriver.Context driver = new MediaDriver.Context()
+            .epochClock(() -> NOW_MS)
             .aeronDirectoryName(CommonContext.generateRandomDirName())
             .dirDeleteOnShutdown(true)
             .threadingMode(ThreadingMode.SHARED)
             .spiesSimulateConnection(true);
         context.aeronDirectoryName(driver.aeronDirectoryName());
         try (ArchivingMediaDriver archiving = ArchivingMediaDriver.launch(driver, context);
-            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
+            Aeron aeron = Aeron.connect(new Aeron.Context()
+                .epochClock(() -> NOW_MS)
+                .aeronDirectoryName(driver.aeronDirectoryName()));
             AeronArchive client = AeronArchive.connect(new AeronArchive.Context()
                 .aeron(aeron)
                 .controlRequestChannel("aeron:ipc?term-length=64k")
