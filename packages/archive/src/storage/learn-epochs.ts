@@ -9,36 +9,49 @@ import type { SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, verifyFrames } from './verify-frames.ts';
 
+/** No later start learns the epochs, so one transient error must not end it. */
+const READ_ATTEMPTS = 3;
+
 /**
  * Narrows the spans of a restored record to the epochs that its frames have now. It reads the whole recording, unless
  * the seal file has known the epoch of the last frame. That is so after each ordinary crash.
  *
  * @param knownGeneration of the seal file as it was found; 0 if it was lost.
- * @throws Error of the file system, except for an unreadable sector.
+ * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
  */
 export function learnEpochs(store: SegmentStore, record: SealRecord, knownGeneration: number): SealRecord {
-  const { descriptor, durablePosition } = record;
-  const { startPosition, stopPosition } = descriptor;
-  const end = stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
-  let { spans } = record;
-  try {
-    const lastTermStart = termStartOf(descriptor, durablePosition - 1);
-    if (verifyFrames(store, descriptor, spans, lastTermStart, end).lastEpoch <= knownGeneration) {
-      return record;
-    }
-    for (const [index, span] of record.spans.entries()) {
-      const to = Math.min(record.spans[index + 1]?.position ?? end, end);
-      for (const run of runsOf(store, record, Math.max(span.position, startPosition), to)) {
-        spans = joinSpans(joinSpans(spans, run.span.position, [run.span]), run.end, record.spans);
-      }
-    }
-  } catch (error) {
-    // The start goes on. A replay or the scrub reports that sector.
-    if ((error as { readonly code?: unknown }).code !== 'EIO') {
-      throw error;
+  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+    try {
+      return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
+    } catch {
+      // One recording must not prevent the start.
     }
   }
-  return { ...record, spans };
+  return record;
+}
+
+function hasLaterEpoch(store: SegmentStore, record: SealRecord, epoch: number): boolean {
+  const { descriptor, spans, durablePosition } = record;
+  const lastTermStart = termStartOf(descriptor, durablePosition - 1);
+  return verifyFrames(store, descriptor, spans, lastTermStart, endOf(record)).lastEpoch > epoch;
+}
+
+function readSpans(store: SegmentStore, record: SealRecord): readonly EpochSpan[] {
+  let { spans } = record;
+  // After a truncation, a span of an old seal file may begin within a frame.
+  let position = record.descriptor.startPosition;
+  for (const [index, span] of record.spans.entries()) {
+    const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endOf(record));
+    for (const run of runsOf(store, record, Math.max(span.position, position), to)) {
+      spans = joinSpans(joinSpans(spans, run.span.position, [run.span]), run.end, record.spans);
+      position = run.end;
+    }
+  }
+  return spans;
+}
+
+function endOf({ descriptor: { stopPosition } }: SealRecord): number {
+  return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
 /** The ranges of frames with one epoch, up to the first frame that is damaged or has no seal. */

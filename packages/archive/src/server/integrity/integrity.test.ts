@@ -41,6 +41,17 @@ function flip(name: string, offset: number, mask = 1): void {
   );
 }
 
+/** `startArchive` clears what `failNext` has planned. */
+function failNextSegmentCall(wanted: string, code: string): void {
+  const { faults } = stage.host.disk;
+  faults.onCall = (operation, path) => {
+    if (operation === wanted && path.endsWith('0-0.rec')) {
+      faults.onCall = undefined;
+      throw Object.assign(new Error(`${code}: ${path}`), { code });
+    }
+  };
+}
+
 describe('group commit', () => {
   it('confirms nothing during a stalled sync, serves on, and then covers all with one more sync', async () => {
     await open();
@@ -297,17 +308,49 @@ describe('damage', () => {
     await expect(member.record(0)).rejects.toThrow('cannot extend before it is truncated');
   });
 
-  it.each(['lost', 'old'])('is such a copy after an earlier start has found the seal file %s', async (fate) => {
+  it.each([
+    ['lost', 'no error'],
+    ['old', 'no error'],
+    ['lost', 'EIO'],
+    ['old', 'EMFILE'],
+  ])('is such a copy after an earlier start has found the seal file %s, and met %s', async (fate, error) => {
     await open();
     await record();
     await member.restart('stop');
     const old = member.copyFiles();
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
-    await member.restart('stop', () => member.plant('0.seal', fate === 'old' ? old.get('0.seal') : undefined));
+    await member.restart('stop', () => {
+      member.plant('0.seal', fate === 'old' ? old.get('0.seal') : undefined);
+      if (error !== 'no error') {
+        failNextSegmentCall(error === 'EIO' ? 'read' : 'open', error);
+      }
+    });
     expect(await member.read(0)).toEqual(['first', 'other', 'data']);
     await member.restart('stop', () => member.plant('0-0.rec', old.get('0-0.rec')));
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: FRAME_LENGTH });
+  });
+
+  it('is such a copy after an old seal file has named an extension within a present frame', async () => {
+    const longer = (text: string): string => text.padEnd(FRAME_LENGTH, '.');
+    const replacedPosition = FRAME_LENGTH + 3 * 96;
+    await open();
+    await record();
+    await member.restart('stop');
+    await record(['more'], 0);
+    await member.restart('stop');
+    const oldSeal = member.copyFiles().get('0.seal');
+    await truncate(FRAME_LENGTH);
+    await record(['a', 'b', 'c', 'cut off'].map(longer), 0);
+    await member.restart('stop');
+    const oldSegment = member.copyFiles().get('0-0.rec');
+    await truncate(replacedPosition);
+    await record([longer('confirmed')], 0);
+    await member.restart('stop', () => member.plant('0.seal', oldSeal));
+    await member.restart('stop', () => member.plant('0-0.rec', oldSegment));
+    expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({
+      intactPosition: replacedPosition,
+    });
   });
 
   it('of the last commit before a power failure is not taken for a torn tail', async () => {
