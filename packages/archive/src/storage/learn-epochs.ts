@@ -7,10 +7,7 @@ import { type EpochSpan, joinSpans, spanOf, UNSEALED } from '../checksum/epoch-s
 import { NULL_POSITION } from './recording-descriptor.ts';
 import type { SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
-import { termStartOf, verifyFrames } from './verify-frames.ts';
-
-/** No later start learns the epochs, so one transient error must not end it. */
-const READ_ATTEMPTS = 3;
+import { READ_ATTEMPTS, termStartOf, verifyFrames } from './verify-frames.ts';
 
 /**
  * Narrows the spans of a restored record to the epochs that its frames have now. It reads the whole recording, unless
@@ -20,6 +17,7 @@ const READ_ATTEMPTS = 3;
  * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
  */
 export function learnEpochs(store: SegmentStore, record: SealRecord, knownGeneration: number): SealRecord {
+  // No later start learns the epochs, so one transient error must not end it.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;

@@ -9,6 +9,9 @@ import { SegmentReader } from './segment-reader.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SECTOR_LENGTH } from './tail-copy.ts';
 
+/** A read that fails so many times in a row is given up. */
+export const READ_ATTEMPTS = 3;
+
 /** The longest frame, with the rest of its last sector. */
 const FRAME_ROOM = 64 * 1024 + SECTOR_LENGTH;
 const buffer = AtomicBuffer.allocate(4 * FRAME_ROOM);

@@ -8,7 +8,7 @@ import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { noteDamage } from '../../storage/seal-changes.ts';
 import { type Damage, damageText } from '../../storage/seal-file.ts';
-import { termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
+import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Recordings } from '../recording/recordings.ts';
@@ -16,8 +16,6 @@ import { knownRecording } from '../rules/known-recording.ts';
 
 /** Bytes that one request verifies. That takes a few milliseconds. */
 const REQUEST_LENGTH = 2 * 1024 * 1024;
-/** Data that can't be read this many times in a row counts as damaged. */
-const READ_ATTEMPTS = 3;
 const MAX_REASON_LENGTH = 256;
 
 const message = new RecordingDamageFlyweight();
