@@ -44,7 +44,7 @@ export function openStorage(
     deleteRecordings(files, archiveDirectoryName);
   }
   const isOwnVersion = hasOwnVersion(files, config);
-  // Without seal files, only the catalog describes the segments. An unreadable one is then left to the operator.
+  // If there are segments but no seal files, nothing can restore the catalog. The start then fails with the read error.
   if (isOwnVersion) {
     replaceUnreadableFiles(files, archiveDirectoryName, notice);
   }

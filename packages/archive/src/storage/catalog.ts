@@ -254,7 +254,8 @@ export class Catalog {
     const seal = this.seals.get(recordingId);
     const mark = { durablePosition, boot, generation: seal?.generation ?? 0 };
     if (!isActive && seal !== undefined && durablePosition > seal.durablePosition) {
-      // The recorder confirms only active recordings. Without this record, later damage would look like a torn tail.
+      // After the stop, the recorder no longer writes this position to the seal file, so it is written here.
+      // Otherwise a power failure could forget it, and recovery would cut off damaged frames as never synced.
       this.#write(entry, descriptor, 'later', seal, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);

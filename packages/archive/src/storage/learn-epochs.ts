@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Only the seal file says where each epoch begins. If it was lost or is old, the frames tell it again. Otherwise a later
- * fault could bring back frames that were truncated, and nobody would notice. See ADR 103.
+ * Each extension of a recording seals its frames with a new epoch, and only the seal file lists these ranges. If that
+ * file is lost or old, the list is rebuilt from the frames. Without the list, truncated frames in an old copy of a
+ * segment would pass as valid. See ADR 103.
  */
 import { type EpochSpan, joinSpans, spanOf, UNSEALED } from '../checksum/epoch-spans.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
@@ -10,19 +11,20 @@ import type { SegmentStore } from './segment-store.ts';
 import { READ_ATTEMPTS, termStartOf, verifyFrames } from './verify-frames.ts';
 
 /**
- * Narrows the spans of a restored record to the epochs that its frames have now. It reads the whole recording, unless
- * the seal file has known the epoch of the last frame. That is so after each ordinary crash.
+ * A record that was restored from the catalog accepts many epochs at each position. The result accepts only the epoch
+ * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the
+ * last term is read.
  *
  * @param knownGeneration of the seal file as it was found; 0 if it was lost.
  * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
  */
 export function learnEpochs(store: SegmentStore, record: SealRecord, knownGeneration: number): SealRecord {
-  // No later start learns the epochs, so one transient error must not end it.
+  // The next start finds a current seal file and skips this step. So a read error is worth another attempt now.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
     } catch {
-      // One recording must not prevent the start.
+      // The archive must still start and serve its other recordings.
     }
   }
   return record;
@@ -36,7 +38,8 @@ function hasLaterEpoch(store: SegmentStore, record: SealRecord, epoch: number): 
 
 function readSpans(store: SegmentStore, record: SealRecord): readonly EpochSpan[] {
   let { spans } = record;
-  // After a truncation, a span of an old seal file may begin within a frame.
+  // An old seal file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
+  // so each scan goes on where the last one has ended.
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
     const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endOf(record));

@@ -98,7 +98,10 @@ export async function mapExistingCncFile(
     }
     if (isOverdue) {
       const text = `CnC file is created but not initialised: path=${path} driverTimeoutMs=${driverTimeoutMs} pid=${pid}`;
-      throw new AeronError('DRIVER_TIMEOUT', `${text}: if process ${pid} is not a driver, delete ${aeronDirectory}`);
+      throw new AeronError(
+        'DRIVER_TIMEOUT',
+        `${text}: if process ${pid} is not a media driver, delete the directory ${aeronDirectory}`,
+      );
     }
     await new Promise<void>((resolve) => ports.scheduler.after(POLL_INTERVAL_MS, resolve, true));
   }

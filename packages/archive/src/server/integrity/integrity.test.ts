@@ -9,6 +9,10 @@ import type { ArchiveOptions } from '../archive-options.ts';
 const FRAME_LENGTH = 64;
 const TEXTS = ['first', 'second', 'third'];
 const END = TEXTS.length * FRAME_LENGTH;
+const SYNC_LEVELS: [string, ArchiveOptions][] = [
+  ['by default', {}],
+  ['at sync level 0', { fileSyncLevel: 0 }],
+];
 
 let stage: ArchiveStage;
 let member: ProtectedStage;
@@ -361,8 +365,8 @@ describe('damage', () => {
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END, confirmedPosition: -1 }]);
   });
 
-  it.each([0, 1])('of a stopped recording is not taken for a torn tail at sync level %i', async (fileSyncLevel) => {
-    await open({ fileSyncLevel });
+  it.each(SYNC_LEVELS)('of a stopped recording is not taken for a torn tail %s', async (_, options) => {
+    await open(options);
     const publication = await record();
     const end = publication.offer('last');
     await stage.settle(member.client.awaitRecorded(0, end));
@@ -374,11 +378,11 @@ describe('damage', () => {
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: END });
   });
 
-  it('is reported if a missing segment has durable frames and others', async () => {
-    await open({ fileSyncLevel: 0 });
+  it.each(SYNC_LEVELS)('is reported if the last segment is missing %s', async (_, options) => {
+    await open(options);
     const publication = await record();
     await stage.settle(member.client.awaitDurable(0, END));
-    await stage.settle(member.client.awaitRecorded(0, publication.offer('not synced')));
+    await stage.settle(member.client.awaitRecorded(0, publication.offer('not synced at level 0')));
     await member.restart('stop', () => member.plant('0-0.rec', undefined));
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
   });
