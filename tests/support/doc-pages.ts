@@ -42,8 +42,20 @@ const TOPICS = {
   transport: /./,
 };
 
+const topicOf = (page: string) => Object.entries(TOPICS).find(([, pattern]) => pattern.test(page))?.[0];
+
+const NAMED_PORT = /(?<=localhost:|127\.0\.0\.1:|port[ =])\d{4,5}\b/g;
+
+/** The ports that the running blocks of all pages name. */
+export function namedPorts(): { port: number; page: string; topic: string | undefined }[] {
+  return pages.flatMap((page) =>
+    blocksOf(page)
+      .flatMap(({ text }) => text.match(NAMED_PORT) ?? [])
+      .map((port) => ({ port: Number(port), page, topic: topicOf(page) })),
+  );
+}
+
 export function describePages(topic: keyof typeof TOPICS): void {
-  const topicOf = (page: string) => Object.entries(TOPICS).find(([, pattern]) => pattern.test(page))?.[0];
   const topicPages = pages.filter((page) => topicOf(page) === topic);
   describe.each(topicPages.filter((page) => blocksOf(page).length > 0))('%s', describePage);
   it('all TypeScript blocks pass the type check', () => checkTypes(topicPages), 2 * LIMIT_MS);

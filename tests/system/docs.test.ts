@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The parser and the runner of code blocks, which the docs-*.test.ts files use. */
 import { join } from 'node:path';
-import { folder, LIMIT_MS } from '../support/doc-pages.ts';
+import { folder, LIMIT_MS, namedPorts } from '../support/doc-pages.ts';
 import { type Block, parseBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 
@@ -24,6 +24,22 @@ describe('blocks', () => {
       { line: 6, language: 'sh', notRun: 'two machines' },
       { line: 9, language: 'text', mode: 'output' },
     ]);
+  });
+});
+
+describe('pages of different topics, which run side by side,', () => {
+  // A cluster node also binds the ports just above the one that the page names.
+  const PORTS_PER_NODE = 10;
+
+  it('keep their ports apart', () => {
+    const ports = namedPorts();
+    const clashes = ports.flatMap((one) =>
+      ports
+        .filter(({ topic, port }) => topic !== one.topic && port >= one.port && port < one.port + PORTS_PER_NODE)
+        .map((other) => `${one.page} has ${one.port}, ${other.page} has ${other.port}`),
+    );
+    expect(ports).not.toHaveLength(0);
+    expect(clashes).toEqual([]);
   });
 });
 
