@@ -10,6 +10,8 @@ type Damage = (node: Node, cluster: Cluster) => unknown;
 
 const SEGMENT = '/data/archive/0-0.rec';
 const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
+const NODE_STATE = '/data/cluster/node-state.dat';
+const STATE_COPIES = ['/data/cluster/member-state-0.dat', '/data/cluster/member-state-1.dat'];
 const SEAL = '/data/archive/0.seal';
 /** The seal file keeps a copy of a short commit, in one of two slots. */
 const SHORT = 'one more';
@@ -153,6 +155,35 @@ it('a member with an empty disk founds no new cluster with one that has only see
     },
     { 'aeron.cluster.startup.canvass.timeout': '4s', 'aeron.cluster.leader.heartbeat.timeout': '2s' },
   ));
+
+it.each<[string, readonly string[]]>([
+  ['beside new state copies', []],
+  ['alone', STATE_COPIES],
+])('a member that has lost its disk elects nobody if its first vote comes back %s', (_, deletedPaths) =>
+  run(async (cluster, [leader, witness, lagging]) => {
+    const client = await cluster.connect();
+    await count(client);
+    await cluster.advance(500);
+    lagging.kill();
+    const answered = await count(client);
+    const firstVote = witness.disk.copy(NODE_STATE);
+    leader.kill();
+    witness.wipeDisk();
+    witness.start();
+    await cluster.until(() => witness.electionState !== undefined);
+    await witness.stop();
+    for (const path of deletedPaths) {
+      witness.disk.delete(path);
+    }
+    witness.disk.restore(firstVote);
+    await cluster.advance(REBOOT_MS);
+    witness.start();
+    lagging.start();
+    await cluster.advance(ELECTION_MS);
+    expect(cluster.leader).toBeUndefined();
+    await expectCount(cluster, answered);
+  }),
+);
 
 it('a member that has copied snapshots copies the rest of their term, and not the log before them', () =>
   run(async (cluster, [leader, node]) => {

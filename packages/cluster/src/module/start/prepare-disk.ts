@@ -3,7 +3,6 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Subscription } from '@aeron/client';
 import { AeronError, polling, type Task } from '@aeron/core/internal';
-import { NULL_VALUE } from '../../consensus/messages.ts';
 import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleServices } from '../module-services.ts';
@@ -40,8 +39,7 @@ export function* prepareDisk(
   }
 }
 
+/** A vote proves nothing here. It may be all that is left of a member that has confirmed entries. */
 function isEmpty({ memberFiles, recordingLog }: ModuleServices): boolean {
-  return memberFiles.state.isRejoining
-    ? recordingLog.terms.length === 0
-    : recordingLog.entries.length === 0 && memberFiles.candidateTermId === NULL_VALUE;
+  return (memberFiles.state.isRejoining ? recordingLog.terms : recordingLog.entries).length === 0;
 }
