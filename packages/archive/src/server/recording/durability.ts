@@ -61,8 +61,9 @@ export class Durability {
    *
    * @throws ArchiveError if the wanted position can't become durable.
    */
-  poll({ recordingId, startPosition }: RecordingDescriptor, wantedPosition: number): number {
+  poll(recording: RecordingDescriptor, wantedPosition: number): number {
     const { catalog } = this.#services;
+    const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
     if (position < wantedPosition && this.#failed.has(recordingId)) {
       const facts = `recordingId=${recordingId} durablePosition=${position}`;
@@ -71,6 +72,11 @@ export class Durability {
     if (catalog.pollDurable(recordingId)) {
       this.#confirmed.set(recordingId, position);
     }
+    return this.lastAnswer(recording);
+  }
+
+  /** The position that `poll` has last returned. */
+  lastAnswer({ recordingId, startPosition }: RecordingDescriptor): number {
     return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
   }
 

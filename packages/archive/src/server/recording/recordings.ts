@@ -166,7 +166,8 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    return durability.poll(recording, position);
+    // Once the recorder has stopped, only the stop in the catalog stores a new durable position. That comes next.
+    return active?.isDone ? durability.lastAnswer(recording) : durability.poll(recording, position);
   }
 
   onReply(reply: RecorderReply): void {
