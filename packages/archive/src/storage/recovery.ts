@@ -22,7 +22,8 @@ import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd, type IntactEnd } from './intact-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
-import type { SealContent, SealRecord } from './seal-file.ts';
+import type { FoundSeal } from './restore-catalog.ts';
+import type { SealRecord } from './seal-file.ts';
 import { findSealedEnd, LATER_EPOCHS, type SealedEnd } from './sealed-end.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
@@ -57,7 +58,7 @@ export interface RecoveryServices {
   /** Fail instead of cutting a damaged recording or hiding it. */
   readonly isStrict?: boolean;
   /** The result of `restoreCatalog`. */
-  readonly sealFiles?: ReadonlyMap<number, SealContent>;
+  readonly sealFiles?: ReadonlyMap<number, FoundSeal>;
 }
 
 /**
@@ -183,6 +184,7 @@ class Recovery {
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
       isConfirmationLost: found?.isConfirmationLost ?? false,
       sealGeneration: found?.record?.generation ?? 0,
+      overruled: found?.overruled,
     });
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
     // `damage` names only the first flaw. The unsynced tail may have another one, such as a missing file.

@@ -13,22 +13,31 @@ import type { RecoveryMark } from './recovery-mark.ts';
 import { listSealFiles, readSealFile, type SealContent, type SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
 
-/** Loads `catalog.seals`. Call it before any change. @returns the seal files as they were found, by recording id. */
+const ORIGIN_FACTS = ['startTimestamp', 'controlSessionId', 'sessionId', 'correlationId'] as const;
+
+/** A seal file as it was found, before it was restored. */
+export interface FoundSeal extends SealContent {
+  /** The copy of the entry that did not count, if it is intact and describes another extension. */
+  readonly overruled?: RecordingDescriptor | undefined;
+}
+
+/** Loads `catalog.seals`. Call it before any change. @returns the seal files by recording id. */
 export function restoreCatalog(
   catalog: Catalog,
   store: SegmentStore,
   notice: (text: string) => void,
-): ReadonlyMap<number, SealContent> {
+): ReadonlyMap<number, FoundSeal> {
   const { files, directory } = store;
   const marked = catalog.entries
     .map(({ recordingId }) => recordingId)
     .filter(
       (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
     );
-  const found = new Map<number, SealContent>();
+  const found = new Map<number, FoundSeal>();
   for (const recordingId of new Set([...listSealFiles(files, directory), ...marked])) {
     const content = readSealFile(files, directory, recordingId);
-    found.set(recordingId, withoutStaleFrames(catalog, recordingId, content));
+    const overruled = overruledCopy(catalog, recordingId, content.record);
+    found.set(recordingId, { ...withoutStaleFrames(catalog, recordingId, content), overruled });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
       notice(`${outcome}: recordingId=${recordingId}`);
@@ -46,15 +55,34 @@ function withoutStaleFrames(catalog: Catalog, recordingId: number, content: Seal
   return isCurrent || tail === undefined ? content : { ...content, tail: { ...tail, frames: undefined } };
 }
 
-/** Correlation ids begin anew with each media driver, and one request can extend a recording with several images. */
 function isSameExtension(entry: RecordingDescriptor, record: SealRecord | undefined): boolean {
   return (
     entry.stopPosition === NULL_POSITION &&
     record?.descriptor.stopPosition === NULL_POSITION &&
-    record.descriptor.controlSessionId === entry.controlSessionId &&
-    record.descriptor.sessionId === entry.sessionId &&
-    record.descriptor.correlationId === entry.correlationId
+    hasSameOrigin(entry, record.descriptor)
   );
+}
+
+/** Correlation ids begin anew with each media driver, and one request can extend a recording with several images. */
+function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
+  return ORIGIN_FACTS.every((name) => entry[name] === other[name]);
+}
+
+/**
+ * Ids and generations begin anew in an empty directory. So a file from before the loss of a disk can have the higher
+ * generation, although it is the older one.
+ */
+function overruledCopy(
+  catalog: Catalog,
+  recordingId: number,
+  record: SealRecord | undefined,
+): RecordingDescriptor | undefined {
+  const entry = catalog.describe(recordingId);
+  const mark = catalog.recoveryMark(recordingId);
+  if (entry === undefined || !mark?.boot || record === undefined || hasSameOrigin(entry, record.descriptor)) {
+    return undefined;
+  }
+  return mark.generation > record.generation ? record.descriptor : entry;
 }
 
 /** The record, with the durable position that the recorder has noted since. */
@@ -75,7 +103,7 @@ function restoreEntry(
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
   const isIntact = entry !== undefined && mark !== undefined && mark.boot !== 0 && mark.generation > 0;
-  if (isIntact && mark.generation === record?.generation) {
+  if (isIntact && mark.generation === record?.generation && hasSameOrigin(entry, record.descriptor)) {
     catalog.seals.load(record);
     return undefined;
   }

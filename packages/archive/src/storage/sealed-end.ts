@@ -7,7 +7,7 @@
  */
 import { UNSEALED } from '../checksum/epoch-spans.ts';
 import { joinDamage } from './catalog-rules.ts';
-import { NULL_POSITION } from './recording-descriptor.ts';
+import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { Damage, SealRecord } from './seal-file.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
@@ -28,6 +28,8 @@ export interface RestartFacts {
   readonly isConfirmationLost: boolean;
   /** The generation in the seal file before it was restored. */
   readonly sealGeneration: number;
+  /** See `FoundSeal`. */
+  readonly overruled: RecordingDescriptor | undefined;
 }
 
 export interface SealedEnd {
@@ -38,8 +40,11 @@ export interface SealedEnd {
 export function findSealedEnd(store: SegmentStore, seal: SealRecord, facts: RestartFacts): SealedEnd {
   const find = seal.descriptor.stopPosition === NULL_POSITION ? endOfActive : endOfStopped;
   const { stopPosition, damage } = find(store, seal, facts);
-  const hasLaterFrame = hasEpoch(store, seal, stopPosition, seal.generation + 1, seal.generation + LATER_EPOCHS);
-  const reason = 'the catalog and the seal file are older than the segment files';
+  // A frame of a known epoch is left from a truncation, unless another extension claims it.
+  const otherStop = facts.overruled?.stopPosition ?? stopPosition;
+  const minEpoch = otherStop === NULL_POSITION || otherStop > stopPosition ? 1 : seal.generation + 1;
+  const hasLaterFrame = hasEpoch(store, seal, stopPosition, minEpoch, seal.generation + LATER_EPOCHS);
+  const reason = 'the catalog or the seal file is older than the segment files';
   const outdated: Damage | undefined = hasLaterFrame ? { position: stopPosition, end: 'unknown', reason } : undefined;
   return { stopPosition, damage: joinAll([outdated, damage, findShortSegment(store, seal)]) };
 }
