@@ -96,7 +96,7 @@ describe('recording.log', () => {
 });
 
 describe('node-state.dat', () => {
-  const options = { canRepair: false, onError: () => undefined };
+  const options = { canRepair: false, nowMs: NOW_MS, onError: () => undefined };
 
   it('of the reference is understood', () => {
     const { files } = newPlatform();

@@ -19,7 +19,11 @@ function start(seed = 1) {
   const { files } = world.platform('member');
   const errors: Error[] = [];
   const open = (canRepair = true): MemberFiles =>
-    new MemberFiles(world.platform('member').files, DIRECTORY, { canRepair, onError: (error) => errors.push(error) });
+    new MemberFiles(world.platform('member').files, DIRECTORY, {
+      canRepair,
+      nowMs: 0,
+      onError: (error) => errors.push(error),
+    });
   const read = (name: string): Uint8Array => files.read(`${DIRECTORY}/${name}`).slice();
   const write = (name: string, content: Uint8Array): void => files.write(`${DIRECTORY}/${name}`, content);
   files.createDirectories(DIRECTORY);
@@ -114,7 +118,12 @@ it('accepts what tools and members of the reference change', () => {
 it('begins with the term of an old mark file, and never lowers it', () => {
   const { files } = start();
   files.createDirectories('/old');
-  const member = new MemberFiles(files, '/old', { canRepair: false, initialTermId: 7, onError: () => undefined });
+  const member = new MemberFiles(files, '/old', {
+    canRepair: false,
+    nowMs: 0,
+    initialTermId: 7,
+    onError: () => undefined,
+  });
   member.propose(3, 0, 0);
   expect(member.candidateTermId).toBe(7);
 });

@@ -20,6 +20,8 @@ const [FIRST_COPY, SECOND_COPY] = STATE_COPY_NAMES;
 export interface MemberFilesOptions {
   /** Whether other members can replace a state that is lost. */
   readonly canRepair: boolean;
+  /** Milliseconds since 1970. A new directory is marked with it. */
+  readonly nowMs: number;
   /** Number of members in the list. It must not be lower than at the last start. */
   readonly memberCount?: number;
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
@@ -146,11 +148,11 @@ export class MemberFiles {
     }
   }
 
-  #recover({ canRepair, initialTermId = -1, memberCount }: MemberFilesOptions): MemberState {
+  #recover({ canRepair, initialTermId = -1, memberCount, nowMs }: MemberFilesOptions): MemberState {
     const directory = this.#directory;
     const copies = STATE_COPY_NAMES.filter((name) => directory.has(name)).map((name) => directory.readCopy(name));
     const [recordingLog, nodeState] = [directory.read(RECORDING_LOG_NAME), directory.read(NODE_STATE_FILE_NAME)];
-    const { state: found, damagedNames, isLost } = recoverState({ copies, recordingLog, nodeState });
+    const { state: found, damagedNames, isLost } = recoverState({ copies, recordingLog, nodeState }, nowMs);
     const reason = `damaged files have no intact copy on this member: ${damagedNames.map((name) => directory.pathOf(name))}`;
     if (isLost && !canRepair) {
       const advice = `restore the member from a backup, or delete ${STATE_COPY_NAMES.join(' and ')} to trust the other files`;

@@ -21,11 +21,11 @@ export interface RecoveredFiles {
   readonly isLost: boolean;
 }
 
-export function recoverState(found: FoundFiles): RecoveredFiles {
+export function recoverState(found: FoundFiles, nowMs: number): RecoveredFiles {
   const intact = found.copies.filter((copy) => copy !== undefined).sort((a, b) => b.sequence - a.sequence);
   const [known] = intact;
   if (known === undefined) {
-    return withoutCopy(found);
+    return withoutCopy(found, nowMs);
   }
   const verdict = judgeRecordingLog(found.recordingLog, known);
   const vote = decodeNodeState(found.nodeState);
@@ -40,12 +40,16 @@ export function recoverState(found: FoundFiles): RecoveredFiles {
     ...(verdict === 'edited' && { recordingLog: found.recordingLog }),
     ...(verdict === 'continued' && adoptLog(found.recordingLog)),
   };
+  // The sequence begins anew in an empty directory, so it can't tell which of such copies is the older one.
+  if (intact.some(({ createdMs }) => createdMs !== known.createdMs)) {
+    return { state, damagedNames: STATE_COPY_NAMES, isLost: true };
+  }
   // A crash tears only one file. So a single copy that nothing confirms may be an old one.
   return { state, damagedNames, isLost: verdict === 'lost' || (intact.length === 1 && damagedNames.length > 0) };
 }
 
 /** The directory is new, or comes from the reference, a backup or an earlier release. */
-function withoutCopy({ copies, nodeState, recordingLog }: FoundFiles): RecoveredFiles {
+function withoutCopy({ copies, nodeState, recordingLog }: FoundFiles, nowMs: number): RecoveredFiles {
   const vote = decodeNodeState(nodeState);
   const isPlausible = plausibleEntries(recordingLog) !== undefined;
   const isMissing = recordingLog.length === 0 && (vote?.logPosition ?? 0) > 0;
@@ -57,6 +61,7 @@ function withoutCopy({ copies, nodeState, recordingLog }: FoundFiles): Recovered
   const isLost = damagedNames.length > 0;
   const state = {
     ...EMPTY_STATE,
+    createdMs: nowMs,
     ...(isPlausible && adoptLog(recordingLog)),
     vote: isLost ? NO_VOTE : (vote ?? NO_VOTE),
     isRejoining: isMissing,

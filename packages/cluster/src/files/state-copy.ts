@@ -19,6 +19,8 @@ export interface Damage {
 }
 
 export interface MemberState {
+  /** When the directory got its first copy. It tells copies apart that are from before the loss of a directory. */
+  readonly createdMs?: number;
   /** Rises with each change. */
   readonly sequence: number;
   readonly recordingLog: Uint8Array;

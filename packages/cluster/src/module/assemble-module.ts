@@ -74,6 +74,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const memberFiles = new MemberFiles(files, clusterDirectoryName, {
       canRepair: canRepair(config),
+      nowMs: platform.clock.epochMs(),
       memberCount: config.members.length,
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,

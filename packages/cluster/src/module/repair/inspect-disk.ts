@@ -163,13 +163,19 @@ function* checkLastTerm(services: ModuleServices, archive: ArchiveSession, log: 
   return logged && stored && compareTerm(services, logged, stored);
 }
 
-function compareTerm({ config, memberFiles }: ModuleServices, logged: LogTerm, stored: LogTerm): Damage | undefined {
+function compareTerm(
+  { config, memberFiles, platform }: ModuleServices,
+  logged: LogTerm,
+  stored: LogTerm,
+): Damage | undefined {
   if (stored.leadershipTermId === logged.leadershipTermId) {
     return undefined;
   }
   if (memberFiles.state.durablePosition === 0 && stored.leadershipTermId < logged.leadershipTermId) {
     // Backups and members of the reference copy the log before they store its terms.
     memberFiles.change({ isRejoining: canRepair(config) });
+    // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
+    memberFiles.propose(logged.leadershipTermId, logged.termBaseLogPosition, platform.clock.epochMs());
     return undefined;
   }
   const facts = `position=${logged.termBaseLogPosition} stored=${stored.leadershipTermId} logged=${logged.leadershipTermId}`;
