@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member has lost a directory, and a file from before that loss comes back. Its counters may be the higher ones. */
+import { encodeNodeState } from '@aeron/cluster/files/node-state-file';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { variants } from '../../support/variants.ts';
-import { count, createCounter } from './counter-service.ts';
+import { count, createCounter, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
@@ -106,4 +107,22 @@ it('a member whose log has a later term than its old recording.log does not foll
     witness.start();
     await cluster.advance(ELECTION_MS);
     await expectCount(cluster, 1);
+  }));
+
+it('a term in the log that is far beyond recording.log counts as damage, because the reference seals no frames', () =>
+  run(async (cluster, [, node]) => {
+    const answered = await count(await cluster.connect());
+    const older = node.disk.copy('/data/cluster/recording.log');
+    const vote = encodeNodeState({ candidateTermId: 1100, logPosition: 0, timestamp: 1 });
+    for (const each of cluster.nodes) {
+      await each.stop();
+      each.disk.overwrite('/data/cluster/node-state.dat', 0, vote);
+    }
+    await expectCount(cluster, answered);
+    await cluster.advance(REST_MS);
+    await node.stop();
+    deleteBelow(node, '/data/cluster/');
+    node.disk.restore(older);
+    await expectCount(cluster, answered);
+    expect(hasReported(node, 'name different leadership terms')).toBe(true);
   }));

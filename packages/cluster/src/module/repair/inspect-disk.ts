@@ -27,6 +27,9 @@ interface StoredLog extends LogExtent {
   readonly recordingId: number;
 }
 
+/** Frames of the reference have no seal. A term with a flipped bit must not become the term of the whole cluster. */
+const MAX_UNSTORED_TERMS = 1024;
+
 const NO_LOG: StoredLog = { recordingId: -1, startPosition: 0, stopPosition: 0 };
 
 /** Falls back to older snapshots where that is enough. It deletes nothing. */
@@ -171,7 +174,10 @@ function compareTerm(
   if (stored.leadershipTermId === logged.leadershipTermId) {
     return undefined;
   }
-  if (memberFiles.state.durablePosition === 0 && stored.leadershipTermId < logged.leadershipTermId) {
+  const mayBeUnstored =
+    logged.leadershipTermId > stored.leadershipTermId &&
+    logged.leadershipTermId <= stored.leadershipTermId + MAX_UNSTORED_TERMS;
+  if (memberFiles.state.durablePosition === 0 && mayBeUnstored) {
     // Backups and members of the reference copy the log before they store its terms.
     memberFiles.change({ isRejoining: canRepair(config) });
     // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
