@@ -13,8 +13,6 @@ import type { RecoveryMark } from './recovery-mark.ts';
 import { listSealFiles, readSealFile, type SealContent, type SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
 
-const ORIGIN_FACTS = ['startTimestamp', 'controlSessionId', 'sessionId', 'correlationId'] as const;
-
 /** A seal file as it was found, before it was restored. */
 export interface FoundSeal extends SealContent {
   /** The copy of the entry that did not count, if it is intact and describes another extension. */
@@ -65,7 +63,11 @@ function isSameExtension(entry: RecordingDescriptor, record: SealRecord | undefi
 
 /** Correlation ids begin anew with each media driver, and one request can extend a recording with several images. */
 function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
-  return ORIGIN_FACTS.every((name) => entry[name] === other[name]);
+  return (
+    entry.controlSessionId === other.controlSessionId &&
+    entry.sessionId === other.sessionId &&
+    entry.correlationId === other.correlationId
+  );
 }
 
 /**
