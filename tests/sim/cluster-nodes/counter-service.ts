@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A service that counts messages, and what tests of single features do with it. */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
-import type { SimulatedNode } from '@aeron/cluster/testing';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 
 /** Values of the control toggle. */
 export const TOGGLE = { NEUTRAL: 1, SUSPEND: 2, RESUME: 3, SHUTDOWN: 5, ABORT: 6 } as const;
@@ -33,6 +33,12 @@ export function createCounter(): CounterService {
 /** @returns the count after one more message. */
 export async function count(client: ClusterClient): Promise<number> {
   return Number((await client.request('one more', () => true, { isRepeatable: true, timeoutMs: 30_000 })).text());
+}
+
+/** Ends all faults, and waits until each member is ready with this count. */
+export async function expectCount(cluster: SimulatedCluster<CounterService>, expected: number): Promise<void> {
+  await cluster.recover();
+  await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === expected));
 }
 
 export function hasReported({ errors }: SimulatedNode, text: string): boolean {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader. */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, createCounter, hasReported } from './counter-service.ts';
+import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
@@ -30,11 +30,6 @@ function run(
     const leader = cluster.leader as Node;
     return script(cluster, [leader, ...(cluster.nodes.filter((node) => node !== leader) as [Node, Node])]);
   });
-}
-
-async function expectCount(cluster: Cluster, expected: number): Promise<void> {
-  await cluster.recover();
-  await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === expected));
 }
 
 async function loseSealTwice(node: Node, cluster: Cluster): Promise<void> {

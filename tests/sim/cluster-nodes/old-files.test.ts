@@ -3,7 +3,7 @@
 import { encodeNodeState } from '@aeron/cluster/files/node-state-file';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { variants } from '../../support/variants.ts';
-import { count, createCounter, hasReported } from './counter-service.ts';
+import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
@@ -19,11 +19,6 @@ function run(script: (cluster: Cluster, roles: [Node, Node, Node]) => Promise<vo
     const leader = cluster.leader as Node;
     return script(cluster, [leader, ...(cluster.nodes.filter((node) => node !== leader) as [Node, Node])]);
   });
-}
-
-async function expectCount(cluster: Cluster, expected: number): Promise<void> {
-  await cluster.recover();
-  await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === expected));
 }
 
 function deleteBelow({ disk }: Node, directory: string): void {

@@ -40,7 +40,8 @@ export interface SealedEnd {
 export function findSealedEnd(store: SegmentStore, seal: SealRecord, facts: RestartFacts): SealedEnd {
   const find = seal.descriptor.stopPosition === NULL_POSITION ? endOfActive : endOfStopped;
   const { stopPosition, damage } = find(store, seal, facts);
-  // A frame of a known epoch is left from a truncation, unless another extension claims it.
+  // A frame after the end with a known epoch is normally left from a truncation. But if the overruled copy of the entry
+  // goes on past this end, that copy may be the newer one. Then a frame of any epoch may have been confirmed.
   const otherStop = facts.overruled?.stopPosition ?? stopPosition;
   const minEpoch = otherStop === NULL_POSITION || otherStop > stopPosition ? 1 : seal.generation + 1;
   const hasLaterFrame = hasEpoch(store, seal, stopPosition, minEpoch, seal.generation + LATER_EPOCHS);

@@ -40,7 +40,7 @@ export function recoverState(found: FoundFiles, nowMs: number): RecoveredFiles {
     ...(verdict === 'edited' && { recordingLog: found.recordingLog }),
     ...(verdict === 'continued' && adoptLog(found.recordingLog)),
   };
-  // The sequence begins anew in an empty directory, so it can't tell which of such copies is the older one.
+  // One copy is from before the loss of the directory. Each has counted its sequence from 0, so either may be the old one.
   if (intact.some(({ createdMs }) => createdMs !== known.createdMs)) {
     return { state, damagedNames: STATE_COPY_NAMES, isLost: true };
   }

@@ -378,19 +378,19 @@ describe('damage', () => {
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: END });
   });
 
-  it('is not taken for a torn tail at sync level 0, whenever the recording stops during the sync', async () => {
+  it.each(SYNC_LEVELS)('is not taken for a torn tail, whenever the recording stops %s', async (_, options) => {
     const syncMs = 5;
     for (let delayMs = 0; delayMs <= 3 * syncMs; delayMs++) {
-      await open({ fileSyncLevel: 0 });
-      const end = (await record()).offer('last');
-      await stage.settle(member.client.awaitRecorded(0, end));
+      await open(options);
+      const publication = await record();
       stage.host.disk.faults.syncMs = syncMs;
+      const end = publication.offer('x'.repeat(4000)); // a short one would be restored from the seal file
+      await stage.tick();
       const confirming = member.client.awaitDurable(0, end);
       for (let elapsedMs = 0; elapsedMs < delayMs; elapsedMs++) {
         await stage.tick();
       }
-      member.client.tryStopRecordingByIdentity(0).catch(() => undefined);
-      await stage.settle(confirming);
+      await stage.settle(Promise.all([confirming, member.client.tryStopRecordingByIdentity(0)]));
       const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
       await member.restart('lost', () => member.plant('0-0.rec', cut));
       const damage = await member.run((session) => verifyRecording(session, 0));

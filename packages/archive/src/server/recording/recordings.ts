@@ -166,7 +166,8 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // Once the recorder has stopped, only the stop in the catalog stores a new durable position. That comes next.
+    // The recorder has stopped, but the catalog learns that only at the end of this duty cycle. Until then no file
+    // holds a newer durable position, so a power failure would forget it.
     return active?.isDone ? durability.lastAnswer(recording) : durability.poll(recording, position);
   }
 
