@@ -67,3 +67,18 @@ it('drops the log, or long datagrams', () =>
       await cluster.until(() => leader.service.count > before);
     }
   }));
+
+it("still sees a node that has outlived the kit's own client of its driver", () =>
+  simulate({ service, nodes: 3 }, async (cluster) => {
+    const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
+    // The kit's client stalls with the driver, for more than its 10 s. The other clients stall for less, and survive.
+    node.pause('driver');
+    await cluster.advance(7000);
+    node.pause();
+    await cluster.advance(3020);
+    node.resume();
+    await cluster.advance(15_000);
+    expect(node.errors.map(String).join()).toContain('service interval exceeded');
+    const { failure, isRunning, role, isReady } = node;
+    expect({ failure, isRunning, role, isReady }).toEqual({ isRunning: true, role: 'FOLLOWER', isReady: true });
+  }));

@@ -6,7 +6,7 @@
 import { Archive } from '@aeron/archive';
 import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
-import { type AgentInvoker, AtomicCounter, invokeServer, toError } from '@aeron/core/internal';
+import { type AgentInvoker, AtomicCounter, CountersReader, invokeServer, toError } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
@@ -50,8 +50,10 @@ export interface NodeProcessPlan {
 
 export class NodeProcess {
   readonly paused = new Set<PartName>();
-  /** Reads the counters. Undefined until the driver runs. */
+  /** A client for scripts. Undefined until the driver runs. */
   aeron: Aeron | undefined;
+  /** Read from the CnC file, as a readiness probe does, because `aeron` can time out while the node lives on. */
+  countersReader: CountersReader | undefined;
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
@@ -79,7 +81,7 @@ export class NodeProcess {
   /** Scripts read counters in each step, so the result of the search is kept. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
     const known = this.#counters.get(name);
-    const counters = this.aeron?.countersReader;
+    const counters = this.countersReader;
     if (counters === undefined || known?.isCurrent()) {
       return known?.counter;
     }
@@ -121,7 +123,9 @@ export class NodeProcess {
     this.#add(this.#invoked('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' })));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
-    this.#traffic = new DriverTraffic(mapCncFile(platform, cncFilePath(aeronDirectoryName)));
+    const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));
+    this.countersReader = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+    this.#traffic = new DriverTraffic(cnc);
     this.#schedule('driver', aeron.conductorAgentInvoker, () => this.#notificationCount);
     const controlChannel = `aeron:udp?endpoint=${member.archiveEndpoint}`;
     this.#add(this.#invoked('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })));

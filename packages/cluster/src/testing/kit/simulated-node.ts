@@ -74,7 +74,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** The node's answer to a readiness probe. */
   get isReady(): boolean {
-    const counters = this.role && this.aeron?.countersReader;
+    const counters = this.role && this.#process?.countersReader;
     return counters !== undefined && healthOf(counters, Number(this.properties['aeron.cluster.id'] ?? 0)).isReady;
   }
 
@@ -103,7 +103,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#failure;
   }
 
-  /** A client of the node's media driver; undefined while that does not run. */
+  /** A client of the node's media driver; undefined while that does not run, and after a long pause has timed it out. */
   get aeron(): Aeron | undefined {
     const aeron = this.#process?.aeron;
     return this.isRunning && aeron?.isClosed === false ? aeron : undefined;
@@ -111,7 +111,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   /** @internal A counter of the consensus module; undefined while that does not run. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
-    return this.aeron && this.#process?.counter(name);
+    return this.isRunning ? this.#process?.counter(name) : undefined;
   }
 
   /** Starts the node with new services and with what its disk has. No-op if it runs. */
