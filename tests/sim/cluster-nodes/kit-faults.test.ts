@@ -71,7 +71,8 @@ it('drops the log, or long datagrams', () =>
 it("still sees a node that has outlived the kit's own client of its driver", () =>
   simulate({ service, nodes: 3 }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
-    // The kit's client stalls with the driver, for more than its 10 s. The other clients stall for less, and survive.
+    // A client closes if it does not run for 10 s. `node.aeron` pauses with the driver, so it misses 10.02 s and closes.
+    // The clients of archive, module and service pause only for the last 3.02 s, so the node stays alive.
     node.pause('driver');
     await cluster.advance(7000);
     node.pause();
