@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** When whole nodes change their leader and when they do not, with the timeouts that ship. */
-import type { ClusterClient } from '@aeron/cluster';
+import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { ELECTION_STATES, MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
@@ -98,6 +98,49 @@ it.each<[string, (scene: Scene) => void]>([
     await cluster.recover();
   }),
 );
+
+// The limit that ADR 100 names. The log passes the black hole, so the leader commits and has no reason to give way.
+describe('an MTU black hole that only an answer meets', () => {
+  const LONG_ANSWER = 'x'.repeat(2000);
+  const createTalker = (): ClusteredService => ({
+    onSessionMessage(session, _timestamp, _buffer, _offset, length) {
+      session?.send(length === 'long'.length ? LONG_ANSWER : 'short');
+    },
+  });
+
+  function playBlackHole(script: (cluster: SimulatedCluster) => Promise<void>): Promise<unknown> {
+    return simulate({ service: createTalker }, async (cluster) => {
+      cluster.limitMtu(await cluster.awaitLeader(), 1200);
+      await script(cluster);
+    });
+  }
+
+  it('holds up the answers to that client until the path is repaired', () =>
+    playBlackHole(async (cluster) => {
+      const { leader } = cluster;
+      const client = await cluster.connect();
+      const answers: string[] = [];
+      client.on('message', (message) => answers.push(message.text()));
+      client.offer('long');
+      // Longer than a leader without progress stays in office.
+      const request = client.request('short', () => true, { timeoutMs: 15_000 });
+      await expect(request).rejects.toMatchObject({ code: 'TIMEOUT' });
+      expect([cluster.leader === leader, leader?.isReady, client.isConnected]).toEqual([true, true, true]);
+
+      const other = await cluster.connect();
+      expect((await other.request('short', () => true)).text()).toBe('short');
+
+      cluster.heal();
+      await cluster.until(() => answers.length === 2);
+      expect(answers).toEqual([LONG_ANSWER, 'short']);
+    }));
+
+  it('is avoided by a smaller MTU in the egress channel of the client', () =>
+    playBlackHole(async (cluster) => {
+      const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|mtu=1152' });
+      expect((await client.request('long', () => true)).text()).toBe(LONG_ANSWER);
+    }));
+});
 
 describe('during a snapshot', () => {
   /** Waits for the commit of the snapshot's entry. Before that, the uncommitted entry alone would reveal a stall. */
