@@ -77,6 +77,32 @@ it('keeps its leader through growing stalls, and when a follower returns', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
+it.each([
+  ['while the others serve', false],
+  ['when the majority needs it', true],
+])('a follower copies a missed term %s, also if that takes longer to begin than the heartbeat timeout', (_, isNeeded) =>
+  play(
+    async ({ client, cluster, follower, leader }) => {
+      follower.kill();
+      await count(client);
+      leader.kill();
+      leader.start();
+      await cluster.until(() => leader.isReady);
+      await count(client);
+      // The copy begins after several round trips, which take more than a second now.
+      cluster.delay(80);
+      if (isNeeded) {
+        cluster.nodes.find((node) => node !== follower && node !== cluster.leader)?.kill();
+      }
+      follower.start();
+      await cluster.advance(15_000);
+      expect(hasReported(follower, 'makes no progress')).toBe(false);
+      expect(follower.isReady).toBe(true);
+    },
+    { 'aeron.cluster.leader.heartbeat.timeout': '1s' },
+  ),
+);
+
 it.each<[string, (scene: Scene) => void]>([
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
   ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],

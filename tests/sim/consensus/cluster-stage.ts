@@ -25,6 +25,7 @@ export const SETTINGS = {
   leaderHeartbeatTimeoutMs: 600,
   leaderHeartbeatIntervalMs: 60,
   terminationTimeoutMs: 1000,
+  logCopyTimeoutMs: 600,
   serviceJoinTimeoutMs: 2000,
   liveLogWindow: 160,
 };

@@ -9,7 +9,12 @@ import { ScriptedCluster } from './scripted-cluster.ts';
 
 const ROUNDS = 40;
 const ROUND_STEPS_MAX = 80;
-const SETTINGS = { startupCanvassTimeoutMs: 20, electionTimeoutMs: 100, leaderHeartbeatTimeoutMs: 200 };
+const SETTINGS = {
+  startupCanvassTimeoutMs: 20,
+  electionTimeoutMs: 100,
+  leaderHeartbeatTimeoutMs: 200,
+  logCopyTimeoutMs: 200,
+};
 
 export class ElectionStorm implements SimulatedRun {
   readonly #cluster: ScriptedCluster;

@@ -8,6 +8,7 @@ const DEFAULTS = {
   electionStatusIntervalMs: 100,
   leaderHeartbeatTimeoutMs: 10_000,
   leaderHeartbeatIntervalMs: 200,
+  logCopyTimeoutMs: 10_000,
 };
 
 function started(...args: ConstructorParameters<typeof ScriptedCluster>): ScriptedCluster {

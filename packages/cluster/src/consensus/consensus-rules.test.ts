@@ -20,6 +20,7 @@ const SETTINGS: ConsensusSettings = {
   leaderHeartbeatTimeoutMs: 10_000,
   leaderHeartbeatIntervalMs: 200,
   terminationTimeoutMs: 10_000,
+  logCopyTimeoutMs: 10_000,
   serviceJoinTimeoutMs: 30_000,
   liveLogWindow: 1024,
   random: () => 0,

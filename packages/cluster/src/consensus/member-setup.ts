@@ -19,6 +19,8 @@ export interface ConsensusSettings {
   readonly shortestLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
+  /** The time that the copy of a missed term may take to begin, or stand still. */
+  readonly logCopyTimeoutMs: number;
   /** The time that the services may take to join a log. */
   readonly serviceJoinTimeoutMs: number;
   /** Distance to the live log at which a follower that catches up joins it, in bytes. */

@@ -5,6 +5,11 @@ import type { ConsensusSettings } from '../consensus/member-setup.ts';
 import type { LogFormat } from './log/log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
+/**
+ * A copy begins only after several round trips to the leader's archive. A short heartbeat timeout would end each
+ * attempt before that.
+ */
+const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 
 /** Selects the settings that the consensus rules need. */
 export function consensusSettings(
@@ -24,6 +29,7 @@ export function consensusSettings(
     shortestLeaderTimeoutMs: config.shortestLeaderTimeoutNs / NS_PER_MS,
     leaderHeartbeatIntervalMs: config.leaderHeartbeatIntervalNs / NS_PER_MS,
     terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
+    logCopyTimeoutMs: Math.max(config.leaderHeartbeatTimeoutNs / NS_PER_MS, MIN_LOG_COPY_TIMEOUT_MS),
     serviceJoinTimeoutMs: config.serviceJoinTimeoutNs / NS_PER_MS,
     liveLogWindow: Math.min(termBufferLength / 4, MAX_LIVE_LOG_WINDOW),
     random,

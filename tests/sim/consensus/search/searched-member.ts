@@ -34,6 +34,7 @@ const SETTINGS: ConsensusSettings = {
   leaderHeartbeatTimeoutMs: TIMEOUT_MS,
   leaderHeartbeatIntervalMs: 0,
   terminationTimeoutMs: 1,
+  logCopyTimeoutMs: TIMEOUT_MS,
   serviceJoinTimeoutMs: 1,
   liveLogWindow: Number.POSITIVE_INFINITY,
   random: () => 0,

@@ -36,7 +36,7 @@ export const FOLLOWER_LOG_REPLICATION: StateRules = {
   tick: (member) => {
     if (checkLeader(member)) {
       reportPosition(member, APPEND_POSITION_NOT_JOINED);
-      checkProgress(member, 'the copy of the log makes no progress');
+      checkProgress(member, member.settings.logCopyTimeoutMs, 'the copy of the log makes no progress');
     }
   },
 };
@@ -110,7 +110,7 @@ export const FOLLOWER_CATCHUP: StateRules = {
     if (checkLeader(member)) {
       addLiveLog(member);
       reportPosition(member, APPEND_POSITION_CATCHUP);
-      checkProgress(member, 'catching up makes no progress');
+      checkProgress(member, member.settings.leaderHeartbeatTimeoutMs, 'catching up makes no progress');
     }
   },
 };
@@ -213,9 +213,8 @@ function checkJoining(member: Member): void {
   }
 }
 
-function checkProgress(member: Member, reason: string): void {
-  const { leaderHeartbeatTimeoutMs } = member.settings;
-  if (member.module.isReading && member.stalledMs >= leaderHeartbeatTimeoutMs) {
+function checkProgress(member: Member, timeoutMs: number, reason: string): void {
+  if (member.module.isReading && member.stalledMs >= timeoutMs) {
     failElection(member, reason);
   }
 }
