@@ -77,19 +77,22 @@ it('keeps its leader through growing stalls, and when a follower returns', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
-it.each([
-  ['while the others serve', false],
-  ['when the majority needs it', true],
-])('a follower copies a missed term %s, also if that takes longer to begin than the heartbeat timeout', (_, isNeeded) =>
-  play(
-    async ({ client, cluster, follower, leader }) => {
+describe.each([
+  ['default settings', {}],
+  ['a heartbeat timeout of 1 s', { 'aeron.cluster.leader.heartbeat.timeout': '1s' }],
+])('with %s, a follower copies a missed term over a slow network', (_settings, properties) => {
+  it.each([
+    ['while the others serve', false],
+    ['when the majority needs it', true],
+  ])('%s', (_, isNeeded) =>
+    play(async ({ client, cluster, follower, leader }) => {
       follower.kill();
       await count(client);
       leader.kill();
       leader.start();
       await cluster.until(() => leader.isReady);
       await count(client);
-      // The copy begins after several round trips, which take more than a second now.
+      // With this delay, connecting to the leader's archive takes longer than the short heartbeat timeout.
       cluster.delay(80);
       if (isNeeded) {
         cluster.nodes.find((node) => node !== follower && node !== cluster.leader)?.kill();
@@ -98,10 +101,9 @@ it.each([
       await cluster.advance(15_000);
       expect(hasReported(follower, 'makes no progress')).toBe(false);
       expect(follower.isReady).toBe(true);
-    },
-    { 'aeron.cluster.leader.heartbeat.timeout': '1s' },
-  ),
-);
+    }, properties),
+  );
+});
 
 it.each<[string, (scene: Scene) => void]>([
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
@@ -125,7 +127,8 @@ it.each<[string, (scene: Scene) => void]>([
   }),
 );
 
-// The limit that ADR 100 names. The log passes the black hole, so the leader commits and has no reason to give way.
+// The network drops the leader's long datagrams. The requests are short, so the log still reaches the followers.
+// The leader goes on committing, and does not notice that a long answer is stuck. ADR 100 accepts this limit.
 describe('an MTU black hole that only an answer meets', () => {
   const LONG_ANSWER = 'x'.repeat(2000);
   const createTalker = (): ClusteredService => ({
@@ -148,7 +151,7 @@ describe('an MTU black hole that only an answer meets', () => {
       const answers: string[] = [];
       client.on('message', (message) => answers.push(message.text()));
       client.offer('long');
-      // Longer than a leader without progress stays in office.
+      // A leader that commits nothing gives way after 10 s. Waiting longer shows that this one stays.
       const request = client.request('short', () => true, { timeoutMs: 15_000 });
       await expect(request).rejects.toMatchObject({ code: 'TIMEOUT' });
       expect([cluster.leader === leader, leader?.isReady, client.isConnected]).toEqual([true, true, true]);

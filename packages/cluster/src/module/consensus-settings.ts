@@ -6,8 +6,8 @@ import type { LogFormat } from './log/log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
 /**
- * A copy begins only after several round trips to the leader's archive. A short heartbeat timeout would end each
- * attempt before that.
+ * A follower copies a missed term from the leader's archive, and connecting to that takes several round trips.
+ * If a short heartbeat timeout limited this time, a follower on a slow network would never rejoin.
  */
 const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 
