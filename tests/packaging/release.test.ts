@@ -35,7 +35,9 @@ class RecordingRegistry {
       if (request.method === 'PUT') {
         this.published.push(JSON.parse(Buffer.concat(chunks).toString('utf8')) as PublishDocument);
       }
-      response.writeHead(request.method === 'PUT' ? 201 : 404, { 'content-type': 'application/json' });
+      // Otherwise the server ends an idle connection after 5 s, which can be just when lerna uses it again.
+      const headers = { 'content-type': 'application/json', connection: 'close' };
+      response.writeHead(request.method === 'PUT' ? 201 : 404, headers);
       response.end('{}');
     });
   });
