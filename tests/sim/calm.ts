@@ -191,7 +191,8 @@ function checkDriver(simulation: Simulation, driver: DriverNode): void {
   checkFiles(simulation, driver, clients);
 }
 
-function checkSystemCounters({ counters, wasHeldUp, isCountUncertain, expectedClientTimeouts }: DriverNode): void {
+function checkSystemCounters(driver: DriverNode): void {
+  const { counters, wasHeldUp, isCountUncertain, expectedClientTimeouts, lateCloseCount } = driver;
   for (const { id, label } of SYSTEM_COUNTERS) {
     const isThere = counters.getCounterState(id) === CounterState.ALLOCATED;
     expectThat(isThere, () => `system counter is gone: id=${id} label=${label}`);
@@ -199,8 +200,11 @@ function checkSystemCounters({ counters, wasHeldUp, isCountUncertain, expectedCl
     expectThat(value >= 0, () => `system counter: label=${label} value=${value}`);
   }
   const timeouts = counters.getCounterValue(SystemCounterId.CLIENT_TIMEOUTS);
-  const isRight = timeouts === expectedClientTimeouts || wasHeldUp || isCountUncertain;
-  expectThat(isRight, () => `client timeouts: counted=${timeouts} expected=${expectedClientTimeouts}`);
+  const isRight = timeouts >= expectedClientTimeouts && timeouts <= expectedClientTimeouts + lateCloseCount;
+  expectThat(
+    isRight || wasHeldUp || isCountUncertain,
+    () => `client timeouts: counted=${timeouts} expected=${expectedClientTimeouts} lateCloses=${lateCloseCount}`,
+  );
 }
 
 function checkFiles({ world }: Simulation, { options, counters }: DriverNode, clients: readonly ClientNode[]): void {

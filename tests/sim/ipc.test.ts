@@ -38,6 +38,11 @@ describe('a driver and its clients over IPC', () => {
     expect(rare.filter((name) => !actions.has(name))).toEqual([]);
   });
 
+  it('count clients as timed out if the driver reads their close only after the liveness timeout', async () => {
+    // Two clients close during the first of two pauses of the driver. Together the pauses exceed the timeout.
+    await expect(runSeed('ipc', 1798333861788)).resolves.toBeDefined();
+  });
+
   it('repeat a run exactly for the same seed, and differ for another seed', async () => {
     const [once, again] = [await runSeed('ipc', 42), await runSeed('ipc', 42)];
     expect(again).toEqual(once);

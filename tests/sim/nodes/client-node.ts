@@ -188,6 +188,9 @@ export class ClientNode {
       subscriber.isClosing = true;
     }
     void this.aeron.close();
+    if (this.isServed) {
+      this.driver.onClientClosed(this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
+    }
     this.#forget();
   }
 

@@ -2,6 +2,7 @@
 /** A simulated driver process, which can be started, stepped, stopped, killed, and started again in the same directory. */
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';
+import { ManyToOneRingBuffer } from '@aeron/core/internal';
 import type { SeededRandom, SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { launchInterleaved, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
@@ -24,6 +25,14 @@ export interface DriverNodeOptions {
   readonly interleaving?: SeededRandom | undefined;
 }
 
+/** The command with which a client has closed. */
+interface CloseCommand {
+  /** Position of its end in the ring of commands. */
+  readonly position: number;
+  /** Earliest time at which the client's last heartbeat may be too old. */
+  readonly deadlineNs: number;
+}
+
 export class DriverNode {
   readonly options: DriverNodeOptions;
   state: DriverState = 'absent';
@@ -35,12 +44,17 @@ export class DriverNode {
   isCountUncertain = false;
   /** Clients whose timeout this driver must detect. */
   expectedClientTimeouts = 0;
+  /** Clients that closed, but whose command was read too late. The driver may count each as a timeout, as in the reference. */
+  lateCloseCount = 0;
   lastInvokedNs = 0;
   pausedUntilNs = 0;
   readonly #world: SimulatedWorld;
   #driver: SteppedDriver | undefined;
   #platform: SimulatedPlatform | undefined;
   #counters: CountersReader | undefined;
+  #commands: ManyToOneRingBuffer | undefined;
+  #clientLivenessTimeoutNs = 0;
+  #unreadCloses: CloseCommand[] = [];
   /** Reads the driver's CnC file from outside. */
   #observer: SimulatedPlatform | undefined;
   #endedNs = Number.NEGATIVE_INFINITY;
@@ -59,6 +73,12 @@ export class DriverNode {
   /** A client cancels a request that the driver has refused meanwhile, so there is nothing to remove. */
   onWithdrawn(kind: 'publication' | 'subscription', registrationId: number): void {
     this.#withdrawals.add(`unknown ${kind}: ${registrationId}`);
+  }
+
+  /** A client has written its close command. Its last heartbeat is not older than `aliveAtNs`. */
+  onClientClosed(aliveAtNs: number): void {
+    const position = this.#commands?.producerPosition ?? 0;
+    this.#unreadCloses.push({ position, deadlineNs: aliveAtNs + this.#clientLivenessTimeoutNs });
   }
 
   /** Virtual time since the last driver ended. */
@@ -91,11 +111,15 @@ export class DriverNode {
     this.#observer = this.#world.platform(hostName);
     const cnc = mapCncFile(this.#observer, cncFilePath(this.directory), { access: 'read-only' });
     this.#counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+    this.#commands = new ManyToOneRingBuffer(cnc.toDriver);
+    this.#clientLivenessTimeoutNs = cnc.clientLivenessTimeoutNs;
+    this.#unreadCloses = [];
     this.state = 'live';
     this.incarnation++;
     this.wasHeldUp = false;
     this.isCountUncertain = false;
     this.expectedClientTimeouts = 0;
+    this.lateCloseCount = 0;
     this.lastInvokedNs = this.#world.nowNs;
     return true;
   }
@@ -105,6 +129,7 @@ export class DriverNode {
       return 0;
     }
     this.lastInvokedNs = this.#world.nowNs;
+    this.#countLateCloses();
     return this.#driver?.invoke() ?? 0;
   }
 
@@ -129,12 +154,21 @@ export class DriverNode {
     this.#forget();
   }
 
+  /** A duty cycle checks the heartbeats before it reads a command. */
+  #countLateCloses(): void {
+    const readPosition = this.#commands?.consumerPosition ?? 0;
+    const unread = this.#unreadCloses.filter(({ position }) => position > readPosition);
+    this.#unreadCloses = unread.filter(({ deadlineNs }) => deadlineNs >= this.#world.nowNs);
+    this.lateCloseCount += unread.length - this.#unreadCloses.length;
+  }
+
   #forget(): void {
     this.state = 'absent';
     this.#endedNs = this.#world.nowNs;
     this.#driver = undefined;
     this.#platform = undefined;
     this.#counters = undefined;
+    this.#commands = undefined;
     this.#observer?.crash();
   }
 
