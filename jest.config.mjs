@@ -72,6 +72,8 @@ export default {
   testTimeout: 60_000,
   // A test may start several calls and await them in turn. A rejection that comes before its turn is not a failure.
   waitForUnhandledRejections: true,
+  // Replaces a worker whose heap has grown. After hundreds of test files, a worker runs a simulation many times slower.
+  workerIdleMemoryLimit: '256MB',
   projects: Object.entries(projects)
     .filter(([name]) => chosen || !onlyWhenChosen.includes(name))
     .map(([displayName, project]) => ({ displayName, rootDir, transform, sandboxInjectedGlobals, ...project })),
