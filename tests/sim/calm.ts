@@ -188,23 +188,27 @@ function checkDriver(simulation: Simulation, driver: DriverNode): void {
     () => `counters: found\n${found.join('\n')}\nexpected\n${expected.join('\n')}`,
   );
   checkSystemCounters(driver);
+  checkClientTimeouts(simulation, driver);
   checkFiles(simulation, driver, clients);
 }
 
-function checkSystemCounters(driver: DriverNode): void {
-  const { counters, wasHeldUp, isCountUncertain, expectedClientTimeouts, lateCloseCount } = driver;
+function checkSystemCounters({ counters }: DriverNode): void {
   for (const { id, label } of SYSTEM_COUNTERS) {
     const isThere = counters.getCounterState(id) === CounterState.ALLOCATED;
     expectThat(isThere, () => `system counter is gone: id=${id} label=${label}`);
     const value = counters.getCounterValue(id);
     expectThat(value >= 0, () => `system counter: label=${label} value=${value}`);
   }
-  const timeouts = counters.getCounterValue(SystemCounterId.CLIENT_TIMEOUTS);
-  const isRight = timeouts >= expectedClientTimeouts && timeouts <= expectedClientTimeouts + lateCloseCount;
-  expectThat(
-    isRight || wasHeldUp || isCountUncertain,
-    () => `client timeouts: counted=${timeouts} expected=${expectedClientTimeouts} lateCloses=${lateCloseCount}`,
-  );
+}
+
+function checkClientTimeouts(simulation: Simulation, driver: DriverNode): void {
+  const { counters, wasHeldUp, isCountUncertain, expectedClientTimeouts, firstRequestTimesNs, lateCloseCount } = driver;
+  const maybeRefused = firstRequestTimesNs.filter((sentNs) => simulation.wasDiskFullSince(sentNs));
+  const min = expectedClientTimeouts - maybeRefused.length;
+  const max = expectedClientTimeouts + lateCloseCount;
+  const counted = counters.getCounterValue(SystemCounterId.CLIENT_TIMEOUTS);
+  const isRight = (counted >= min && counted <= max) || wasHeldUp || isCountUncertain;
+  expectThat(isRight, () => `client timeouts: counted=${counted} min=${min} max=${max}`);
 }
 
 function checkFiles({ world }: Simulation, { options, counters }: DriverNode, clients: readonly ClientNode[]): void {

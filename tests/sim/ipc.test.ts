@@ -43,6 +43,11 @@ describe('a driver and its clients over IPC', () => {
     await expect(runSeed('ipc', 1798333861788)).resolves.toBeDefined();
   });
 
+  it('count no timeout for a client whose only request is refused after it has stopped', async () => {
+    // The disk fills up before the driver has created the client's publication.
+    await expect(runSeed('ipc', 1798349811054)).resolves.toBeDefined();
+  });
+
   it('repeat a run exactly for the same seed, and differ for another seed', async () => {
     const [once, again] = [await runSeed('ipc', 42), await runSeed('ipc', 42)];
     expect(again).toEqual(once);

@@ -211,8 +211,8 @@ export class ClientNode {
     if (!this.isServed || (!this.isKnown && asked.length === 0)) {
       return;
     }
-    if (!this.isKnown && asked.some(({ sentNs }) => this.#surroundings.wasDiskFullSince(sentNs))) {
-      this.driver.isCountUncertain = true; // the driver may register this client, or have no space
+    if (!this.isKnown) {
+      this.driver.firstRequestTimesNs.push(Math.min(...asked.map(({ sentNs }) => sentNs)));
     }
     this.driver.expectedClientTimeouts++;
   }

@@ -40,10 +40,12 @@ export class DriverNode {
   incarnation = 0;
   /** Whether this driver was suspended for so long that clients may have timed out waiting for it. */
   wasHeldUp = false;
-  /** Whether the expected client timeouts are unknown: its ring was blocked, or clients died while the disk was full. */
+  /** Whether the expected client timeouts are unknown, because its ring was blocked. */
   isCountUncertain = false;
   /** Clients whose timeout this driver must detect. */
   expectedClientTimeouts = 0;
+  /** For each of them that died before its first answer: when it asked. If there was no space, the driver never knew it. */
+  firstRequestTimesNs: number[] = [];
   /** Clients that closed, but whose command was read too late. The driver may count each as a timeout, as in the reference. */
   lateCloseCount = 0;
   lastInvokedNs = 0;
@@ -119,6 +121,7 @@ export class DriverNode {
     this.wasHeldUp = false;
     this.isCountUncertain = false;
     this.expectedClientTimeouts = 0;
+    this.firstRequestTimesNs = [];
     this.lateCloseCount = 0;
     this.lastInvokedNs = this.#world.nowNs;
     return true;
