@@ -38,14 +38,12 @@ describe('a driver and its clients over IPC', () => {
     expect(rare.filter((name) => !actions.has(name))).toEqual([]);
   });
 
-  it('count clients as timed out if the driver reads their close only after the liveness timeout', async () => {
-    // Two clients close during the first of two pauses of the driver. Together the pauses exceed the timeout.
-    await expect(runSeed('ipc', 1798333861788)).resolves.toBeDefined();
-  });
-
-  it('count no timeout for a client whose only request is refused after it has stopped', async () => {
-    // The disk fills up before the driver has created the client's publication.
-    await expect(runSeed('ipc', 1798349811054)).resolves.toBeDefined();
+  it.each([
+    ['the driver reads two close commands only after the liveness timeout', 1798333861788],
+    ['the disk fills up before the driver has answered the only request of a stopped client', 1798349811054],
+    ['a client awaits an answer while the ring of commands is blocked', 1798349813753],
+  ])('keep all invariants when %s', async (_situation, seed) => {
+    await expect(runSeed('ipc', seed)).resolves.toBeDefined();
   });
 
   it('repeat a run exactly for the same seed, and differ for another seed', async () => {

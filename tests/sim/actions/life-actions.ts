@@ -97,6 +97,9 @@ const pauseShortly = clientAction('client pauses', 0.6, (client, { world, plan }
 });
 
 const pauseTooLong = clientAction('client pauses too long', 0.3, (client, { world, plan }) => {
+  if (client.awaited.size > 0) {
+    return undefined;
+  }
   const durationMs = plan.clientLivenessTimeoutMs * 1.5 + world.random.nextInt(2000);
   client.pause(durationMs * NS_PER_MS, true);
   return `ms=${durationMs}`;

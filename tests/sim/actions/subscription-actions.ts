@@ -69,7 +69,9 @@ const rejectImage = subscriptionAction('reject image', 0.2, (subscriber, { world
   const coolDownMs = plan.imageLivenessTimeoutMs + plan.clientLivenessTimeoutMs + REQUEST_MARGIN_MS;
   ledger.coolDownUntilNs = world.nowNs + coolDownMs * NS_PER_MS;
   // Image and driver may have ended when the request arrives.
-  image.reject('by the simulation').catch(() => undefined);
+  const call = image.reject('by the simulation').catch(() => undefined);
+  client.awaited.add(call);
+  void call.then(() => client.awaited.delete(call));
   return `session=${image.sessionId}`;
 });
 

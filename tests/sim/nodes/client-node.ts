@@ -66,6 +66,8 @@ export class ClientNode {
   isDoomed = false;
   /** Whether the driver knows this client, because it has created a resource for it. */
   isKnown = false;
+  /** Calls that the application awaits. Timers run the client meanwhile, and a pause does not stop timers. */
+  readonly awaited = new Set<Promise<unknown>>();
   /** Bytes of payload that its subscribers have compared. */
   checkedLength = 0;
   readonly #surroundings: ClientSurroundings;
@@ -232,6 +234,7 @@ export class ClientNode {
     this.subscribers = [];
     this.counters = [];
     this.pending = [];
+    this.awaited.clear();
     this.#aeron = undefined;
     this.#platform = undefined;
   }
