@@ -35,7 +35,7 @@ class RecordingRegistry {
       if (request.method === 'PUT') {
         this.published.push(JSON.parse(Buffer.concat(chunks).toString('utf8')) as PublishDocument);
       }
-      // Otherwise the server ends an idle connection after 5 s, which can be just when lerna uses it again.
+      // Each request gets its own connection. Node closes an idle one after 5 s, and lerna fails if it reuses it just then.
       const headers = { 'content-type': 'application/json', connection: 'close' };
       response.writeHead(request.method === 'PUT' ? 201 : 404, headers);
       response.end('{}');

@@ -202,10 +202,8 @@ function checkSystemCounters({ counters }: DriverNode): void {
 }
 
 function checkClientTimeouts(simulation: Simulation, driver: DriverNode): void {
-  const { counters, wasHeldUp, isCountUncertain, expectedClientTimeouts, firstRequestTimesNs, lateCloseCount } = driver;
-  const maybeRefused = firstRequestTimesNs.filter((sentNs) => simulation.wasDiskFullSince(sentNs));
-  const min = expectedClientTimeouts - maybeRefused.length;
-  const max = expectedClientTimeouts + lateCloseCount;
+  const { counters, wasHeldUp, isCountUncertain, clientTimeouts } = driver;
+  const { min, max } = clientTimeouts.range((timeNs) => simulation.wasDiskFullSince(timeNs));
   const counted = counters.getCounterValue(SystemCounterId.CLIENT_TIMEOUTS);
   const isRight = (counted >= min && counted <= max) || wasHeldUp || isCountUncertain;
   expectThat(isRight, () => `client timeouts: counted=${counted} min=${min} max=${max}`);

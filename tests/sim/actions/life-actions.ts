@@ -97,6 +97,7 @@ const pauseShortly = clientAction('client pauses', 0.6, (client, { world, plan }
 });
 
 const pauseTooLong = clientAction('client pauses too long', 0.3, (client, { world, plan }) => {
+  // Timers keep a client running while it awaits a call, and a simulated pause can't stop timers.
   if (client.awaited.size > 0) {
     return undefined;
   }

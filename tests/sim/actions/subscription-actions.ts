@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Actions of applications on subscriptions and images. */
+import { isAeronError } from '@aeron/core';
 import { expectThat } from '../model/expect.ts';
 import type { ClientNode } from '../nodes/client-node.ts';
 import { POLL_WAYS, type Subscriber } from '../nodes/subscriber.ts';
@@ -60,7 +61,13 @@ const closeSubscription = subscriptionAction('close subscription', 1.5, (subscri
   return '';
 });
 
-const rejectImage = subscriptionAction('reject image', 0.2, (subscriber, { world, plan }, client) => {
+/** Whether a request failed because the image or the client has ended, or because the driver no longer answers. */
+function isTooLate(error: Error): boolean {
+  const codes = ['CLOSED', 'DRIVER_TIMEOUT', 'CLIENT_TIMEOUT', 'CONDUCTOR_SERVICE_TIMEOUT'] as const;
+  return error.message.includes('Unable to resolve image') || codes.some((code) => isAeronError(error, code));
+}
+
+const rejectImage = subscriptionAction('reject image', 0.2, (subscriber, { world, plan, onProblem }, client) => {
   const followers = [...subscriber.followers.values()];
   if (followers.length === 0 || !client.isServed) {
     return undefined;
@@ -68,8 +75,11 @@ const rejectImage = subscriptionAction('reject image', 0.2, (subscriber, { world
   const { image, ledger } = world.random.pick(followers);
   const coolDownMs = plan.imageLivenessTimeoutMs + plan.clientLivenessTimeoutMs + REQUEST_MARGIN_MS;
   ledger.coolDownUntilNs = world.nowNs + coolDownMs * NS_PER_MS;
-  // Image and driver may have ended when the request arrives.
-  const call = image.reject('by the simulation').catch(() => undefined);
+  const call = image.reject('by the simulation').catch((error: Error) => {
+    if (!isTooLate(error)) {
+      onProblem(error);
+    }
+  });
   client.awaited.add(call);
   void call.then(() => client.awaited.delete(call));
   return `session=${image.sessionId}`;

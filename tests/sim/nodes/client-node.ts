@@ -66,7 +66,7 @@ export class ClientNode {
   isDoomed = false;
   /** Whether the driver knows this client, because it has created a resource for it. */
   isKnown = false;
-  /** Calls that the application awaits. Timers run the client meanwhile, and a pause does not stop timers. */
+  /** Calls that the application awaits. */
   readonly awaited = new Set<Promise<unknown>>();
   /** Bytes of payload that its subscribers have compared. */
   checkedLength = 0;
@@ -191,7 +191,7 @@ export class ClientNode {
     }
     void this.aeron.close();
     if (this.isServed) {
-      this.driver.onClientClosed(this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
+      this.driver.clientTimeouts.onClosed(this.driver.commandPosition, this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
     }
     this.#forget();
   }
@@ -213,10 +213,11 @@ export class ClientNode {
     if (!this.isServed || (!this.isKnown && asked.length === 0)) {
       return;
     }
-    if (!this.isKnown) {
-      this.driver.firstRequestTimesNs.push(Math.min(...asked.map(({ sentNs }) => sentNs)));
+    if (this.isKnown) {
+      this.driver.clientTimeouts.onStopped();
+    } else {
+      this.driver.clientTimeouts.onStoppedUnanswered(Math.min(...asked.map(({ sentNs }) => sentNs)));
     }
-    this.driver.expectedClientTimeouts++;
   }
 
   #abandonPublishers(): void {

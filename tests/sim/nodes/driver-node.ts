@@ -6,6 +6,7 @@ import { ManyToOneRingBuffer } from '@aeron/core/internal';
 import type { SeededRandom, SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { launchInterleaved, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
+import { ClientTimeouts } from '../model/client-timeouts.ts';
 import { expectThat } from '../model/expect.ts';
 
 export type DriverState = 'absent' | 'live' | 'paused';
@@ -25,14 +26,6 @@ export interface DriverNodeOptions {
   readonly interleaving?: SeededRandom | undefined;
 }
 
-/** The command with which a client has closed. */
-interface CloseCommand {
-  /** Position of its end in the ring of commands. */
-  readonly position: number;
-  /** Earliest time at which the client's last heartbeat may be too old. */
-  readonly deadlineNs: number;
-}
-
 export class DriverNode {
   readonly options: DriverNodeOptions;
   state: DriverState = 'absent';
@@ -42,12 +35,8 @@ export class DriverNode {
   wasHeldUp = false;
   /** Whether the expected client timeouts are unknown, because its ring was blocked. */
   isCountUncertain = false;
-  /** Clients whose timeout this driver must detect. */
-  expectedClientTimeouts = 0;
-  /** For each of them that died before its first answer: when it asked. If there was no space, the driver never knew it. */
-  firstRequestTimesNs: number[] = [];
-  /** Clients that closed, but whose command was read too late. The driver may count each as a timeout, as in the reference. */
-  lateCloseCount = 0;
+  /** What the running driver must count. Each start replaces it. */
+  clientTimeouts = new ClientTimeouts(0);
   lastInvokedNs = 0;
   pausedUntilNs = 0;
   readonly #world: SimulatedWorld;
@@ -55,8 +44,6 @@ export class DriverNode {
   #platform: SimulatedPlatform | undefined;
   #counters: CountersReader | undefined;
   #commands: ManyToOneRingBuffer | undefined;
-  #clientLivenessTimeoutNs = 0;
-  #unreadCloses: CloseCommand[] = [];
   /** Reads the driver's CnC file from outside. */
   #observer: SimulatedPlatform | undefined;
   #endedNs = Number.NEGATIVE_INFINITY;
@@ -77,10 +64,9 @@ export class DriverNode {
     this.#withdrawals.add(`unknown ${kind}: ${registrationId}`);
   }
 
-  /** A client has written its close command. Its last heartbeat is not older than `aliveAtNs`. */
-  onClientClosed(aliveAtNs: number): void {
-    const position = this.#commands?.producerPosition ?? 0;
-    this.#unreadCloses.push({ position, deadlineNs: aliveAtNs + this.#clientLivenessTimeoutNs });
+  /** End of the last command that a client has written. */
+  get commandPosition(): number {
+    return this.#commands?.producerPosition ?? 0;
   }
 
   /** Virtual time since the last driver ended. */
@@ -114,15 +100,11 @@ export class DriverNode {
     const cnc = mapCncFile(this.#observer, cncFilePath(this.directory), { access: 'read-only' });
     this.#counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.#commands = new ManyToOneRingBuffer(cnc.toDriver);
-    this.#clientLivenessTimeoutNs = cnc.clientLivenessTimeoutNs;
-    this.#unreadCloses = [];
     this.state = 'live';
     this.incarnation++;
     this.wasHeldUp = false;
     this.isCountUncertain = false;
-    this.expectedClientTimeouts = 0;
-    this.firstRequestTimesNs = [];
-    this.lateCloseCount = 0;
+    this.clientTimeouts = new ClientTimeouts(cnc.clientLivenessTimeoutNs);
     this.lastInvokedNs = this.#world.nowNs;
     return true;
   }
@@ -132,7 +114,7 @@ export class DriverNode {
       return 0;
     }
     this.lastInvokedNs = this.#world.nowNs;
-    this.#countLateCloses();
+    this.clientTimeouts.beforeDutyCycle(this.#commands?.consumerPosition ?? 0, this.lastInvokedNs);
     return this.#driver?.invoke() ?? 0;
   }
 
@@ -155,14 +137,6 @@ export class DriverNode {
   kill(): void {
     this.#platform?.crash();
     this.#forget();
-  }
-
-  /** A duty cycle checks the heartbeats before it reads a command. */
-  #countLateCloses(): void {
-    const readPosition = this.#commands?.consumerPosition ?? 0;
-    const unread = this.#unreadCloses.filter(({ position }) => position > readPosition);
-    this.#unreadCloses = unread.filter(({ deadlineNs }) => deadlineNs >= this.#world.nowNs);
-    this.lateCloseCount += unread.length - this.#unreadCloses.length;
   }
 
   #forget(): void {

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How many client timeouts one driver must count. In two cases the driver's timing decides, so the result is a range. */
+
+/** The command with which a client has closed. */
+interface CloseCommand {
+  /** Position of its end in the ring of commands. */
+  readonly position: number;
+  /** Earliest time at which the client's last heartbeat may be too old. */
+  readonly deadlineNs: number;
+}
+
+export class ClientTimeouts {
+  readonly #livenessTimeoutNs: number;
+  #knownCount = 0;
+  readonly #firstRequestTimesNs: number[] = [];
+  #unreadCloses: CloseCommand[] = [];
+  #lateCloseCount = 0;
+
+  constructor(livenessTimeoutNs: number) {
+    this.#livenessTimeoutNs = livenessTimeoutNs;
+  }
+
+  /** A client that the driver knows has stopped. */
+  onStopped(): void {
+    this.#knownCount++;
+  }
+
+  /** A client has stopped before its first answer. If the disk is too full for its request, the driver never knows it. */
+  onStoppedUnanswered(firstRequestNs: number): void {
+    this.#firstRequestTimesNs.push(firstRequestNs);
+  }
+
+  /** A client has written its close command, which ends at `position`. Its last heartbeat is not older than `aliveAtNs`. */
+  onClosed(position: number, aliveAtNs: number): void {
+    this.#unreadCloses.push({ position, deadlineNs: aliveAtNs + this.#livenessTimeoutNs });
+  }
+
+  /** The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a timeout. */
+  beforeDutyCycle(readPosition: number, nowNs: number): void {
+    const unread = this.#unreadCloses.filter(({ position }) => position > readPosition);
+    this.#unreadCloses = unread.filter(({ deadlineNs }) => deadlineNs >= nowNs);
+    this.#lateCloseCount += unread.length - this.#unreadCloses.length;
+  }
+
+  range(wasDiskFullSince: (timeNs: number) => boolean): { min: number; max: number } {
+    const accepted = this.#firstRequestTimesNs.filter((sentNs) => !wasDiskFullSince(sentNs));
+    return {
+      min: this.#knownCount + accepted.length,
+      max: this.#knownCount + this.#firstRequestTimesNs.length + this.#lateCloseCount,
+    };
+  }
+}
