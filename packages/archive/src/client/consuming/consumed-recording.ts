@@ -78,6 +78,11 @@ export class ConsumedRecording {
       : this.#stream.read({ copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT });
   }
 
+  /** Fragments that the last `read` has taken. */
+  get fragmentsRead(): number {
+    return this.#task === undefined ? 0 : this.#stream.fragmentsRead;
+  }
+
   /** @throws FollowError if there is a gap. */
   work(): void {
     if (this.#isFinished) {

@@ -73,7 +73,8 @@ export class Consumer implements AsyncIterable<Message> {
     await (checkpoint === undefined ? this.#beginNew() : this.#resume(checkpoint));
     this.#chooseCurrent();
     const source = {
-      read: () => this.#read(),
+      fragmentsRead: 0,
+      read: (): Message | undefined => this.#read(source),
       work: () => this.#work(),
       close: () => this.#close(),
     };
@@ -161,14 +162,17 @@ export class Consumer implements AsyncIterable<Message> {
     }
   }
 
-  #read(): Message | undefined {
+  #read(source: { fragmentsRead: number }): Message | undefined {
     const recordings = this.#current;
     this.#last?.settle();
+    source.fragmentsRead = 0;
     for (let i = 0; i < recordings.length; i++) {
       this.#turn = (this.#turn + 1) % recordings.length;
-      const message = recordings[this.#turn]?.read();
+      const recording = recordings[this.#turn] as ConsumedRecording;
+      const message = recording.read();
+      source.fragmentsRead += recording.fragmentsRead;
       if (message !== undefined) {
-        this.#last = recordings[this.#turn];
+        this.#last = recording;
         return message;
       }
     }

@@ -8,6 +8,8 @@ import { MessageReader, type ReadMode } from '@aeron/client/internal';
 import { SplicedStream } from './spliced-stream.ts';
 
 export class MessageStream extends SplicedStream {
+  /** Fragments that the last `read` has taken. */
+  fragmentsRead = 0;
   #image: Image | undefined;
   #reader: MessageReader | undefined;
 
@@ -15,6 +17,7 @@ export class MessageStream extends SplicedStream {
   read(mode: ReadMode): Message | undefined {
     const image = this.nextImage();
     if (image === undefined) {
+      this.fragmentsRead = 0;
       return undefined;
     }
     if (image !== this.#image || this.#reader === undefined) {
@@ -22,6 +25,7 @@ export class MessageStream extends SplicedStream {
       this.#reader = new MessageReader({ images: [image] });
     }
     const message = this.#reader.read(mode);
+    this.fragmentsRead = this.#reader.fragmentsRead;
     if (message !== undefined) {
       this.position = message.position;
     }

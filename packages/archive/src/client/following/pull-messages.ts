@@ -15,6 +15,8 @@ const LONGEST_PAUSE_NS = 20_000_000;
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous one then counts as processed. */
   read(): Message | undefined;
+  /** Fragments that the last `read` has taken. A long message needs several reads, and each of them is progress. */
+  readonly fragmentsRead: number;
   /** Does the other work, without waiting. @returns false when there will be no further message. */
   work(): boolean;
   /** Called once, however the iteration ends. */
@@ -38,11 +40,15 @@ export async function* pullMessages(
     for (;;) {
       signal?.throwIfAborted();
       const message = source.read();
+      const { fragmentsRead } = source;
       if (message !== undefined) {
         yield message;
-        pace.worked(1);
       }
-      if (message === undefined || pace.isTurnOver) {
+      const isIdle = fragmentsRead === 0;
+      if (!isIdle) {
+        pace.worked(fragmentsRead);
+      }
+      if (isIdle || pace.isTurnOver) {
         client.poll();
         if (!source.work()) {
           return undefined;
@@ -51,7 +57,7 @@ export async function* pullMessages(
         timer.cover(platform.clock.nanoTime() + pauseNs);
         await nextTurn(
           pace,
-          message === undefined,
+          isIdle,
           !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
         );
       }

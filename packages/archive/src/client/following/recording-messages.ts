@@ -59,6 +59,9 @@ export async function* recordingMessages(
   const task = new RecordingFollower(client, target, stream, options).run();
   const source = {
     read: () => stream.read({ copy, assemble: true, fragmentLimit: FRAGMENT_LIMIT }),
+    get fragmentsRead() {
+      return stream.fragmentsRead;
+    },
     work: () => !task.next().done,
     close: () => void task.return(),
   };

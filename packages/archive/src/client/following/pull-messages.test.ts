@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Message } from '@aeron/client';
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveClient } from '../archive-client.ts';
+import { type MessageSource, pullMessages } from './pull-messages.ts';
+
+it('does not wait between the reads of a long message', async () => {
+  const stage = await ArchiveStage.open();
+  const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+  const message = {} as Message;
+  let readsLeft = 10_000;
+  const source: MessageSource = {
+    fragmentsRead: 64,
+    read: () => (--readsLeft === 0 ? message : undefined),
+    work: () => true,
+    close: () => undefined,
+  };
+  const next = pullMessages(archive, source, undefined).next();
+  expect((await stage.settle(next, 1)).value).toBe(message);
+});
