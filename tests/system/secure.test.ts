@@ -20,7 +20,7 @@ const onLinux = (datagramTransport: 'batch' | 'offload') => (process.platform ==
 const PAIRS: readonly (readonly [MediaDriverOptions, MediaDriverOptions])[] = [
   [
     { threadingMode: 'DEDICATED', ...onLinux('offload') },
-    { threadingMode: 'SHARED', ...onLinux('offload'), securitySealing: 'portable' },
+    { threadingMode: 'SHARED', ...onLinux('offload'), securityAead: 'portable' },
   ],
   [
     { threadingMode: 'SHARED_NETWORK', ...onLinux('batch') },

@@ -11,7 +11,7 @@ type Node = SimulatedNode<ReturnType<typeof createCounter>>;
 
 const PATHS = [
   'archive/archive.catalog',
-  'archive/0.seal',
+  'archive/0.commit',
   'archive/0-0.rec',
   'cluster/recording.log',
   'cluster/member-state-0.dat',
@@ -26,18 +26,18 @@ const PAIRS = PATHS.flatMap((first, index) => [
   ...PATHS.filter((second) => second !== first).map((second) => [first, 'deleted', second] as const),
   ...PATHS.slice(index + 1).map((second) => [first, 'older', second] as const),
 ]);
-/** Only the archive's files change with a message. No member can detect that log and seal file have both missed one. */
+/** Only the archive's files change with a message. No member can detect that log and commit file have both missed one. */
 const RECENT_PAIRS = PAIRS.filter(
-  (pair) => !pair.join().includes('cluster/') && pair.join() !== 'archive/0.seal,older,archive/0-0.rec',
+  (pair) => !pair.join().includes('cluster/') && pair.join() !== 'archive/0.commit,older,archive/0-0.rec',
 );
 const CASES = [
   ...PAIRS.map((pair) => ['term', ...pair] as const),
   ...RECENT_PAIRS.map((pair) => ['message', ...pair] as const),
 ];
 const IN_CI = [
-  'term,archive/0.seal,older,archive/0-0.rec',
+  'term,archive/0.commit,older,archive/0-0.rec',
   'term,cluster/member-state-0.dat,older,cluster/member-state-1.dat',
-  'message,archive/0.seal,deleted,archive/0-0.rec',
+  'message,archive/0.commit,deleted,archive/0-0.rec',
 ];
 
 it.each(variants(CASES, (each) => IN_CI.includes(each.join())))(

@@ -9,7 +9,7 @@ type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
 
 const SEGMENT = '/data/archive/0-0.rec';
-const SEAL = '/data/archive/0.seal';
+const COMMIT_FILE = '/data/archive/0.commit';
 const CATALOG = '/data/archive/archive.catalog';
 /** Its frame is as long as the first one of the next term, so each position after it still fits. */
 const DEAD = 'never committed';
@@ -42,8 +42,8 @@ async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
 }
 
 it.each([
-  ['seal file and catalog', [SEAL, CATALOG]],
-  ['seal file, catalog and log', [SEAL, CATALOG, SEGMENT]],
+  ['commit file and catalog', [COMMIT_FILE, CATALOG]],
+  ['commit file, catalog and log', [COMMIT_FILE, CATALOG, SEGMENT]],
 ])('a member notices an entry of a dead term after its %s went back', (_, paths) =>
   simulate({ service: createCounter, stepMs: 2 }, async (cluster) => {
     const node = cluster.leader as Node;

@@ -12,8 +12,8 @@ const SEGMENT = '/data/archive/0-0.rec';
 const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
 const NODE_STATE = '/data/cluster/node-state.dat';
 const STATE_COPIES = ['/data/cluster/member-state-0.dat', '/data/cluster/member-state-1.dat'];
-const SEAL = '/data/archive/0.seal';
-/** The seal file keeps a copy of a short commit, in one of two slots. */
+const COMMIT_FILE = '/data/archive/0.commit';
+/** The commit file keeps a copy of a short commit, in one of two slots. */
 const SHORT = 'one more';
 const COPY_OFFSETS = [512 + 20, 4096 + 20];
 const LONG = 'x'.repeat(4000);
@@ -32,13 +32,13 @@ function run(
   });
 }
 
-async function loseSealTwice(node: Node, cluster: Cluster): Promise<void> {
-  node.disk.delete(SEAL);
+async function loseCommitFileTwice(node: Node, cluster: Cluster): Promise<void> {
+  node.disk.delete(COMMIT_FILE);
   await cluster.advance(REBOOT_MS);
   node.start();
   await cluster.until(() => hasReported(node, 'needs a repair'));
   node.kill();
-  node.disk.delete(SEAL);
+  node.disk.delete(COMMIT_FILE);
 }
 
 /** The leader dies, and the only other member with the last commit loses it. @returns the last answer. */
@@ -68,11 +68,15 @@ async function loseLastCommit(
 
 it.each<[string, string, Damage]>([
   ['nothing else', LONG, () => undefined],
-  ['a flipped bit in its seal file', LONG, ({ disk }) => disk.flip(SEAL, 20)],
-  ['a damaged copy of it', SHORT, ({ disk }) => COPY_OFFSETS.map((offset) => disk.flip(SEAL, offset))],
-  ['a block of noise in its seal file', SHORT, ({ disk }) => disk.overwrite(SEAL, 0, new Uint8Array(512).fill(7))],
-  ['neither segment nor seal file', SHORT, ({ disk }) => [SEGMENT, SEAL].map((path) => disk.delete(path))],
-  ['a seal file that is lost again during the repair', SHORT, loseSealTwice],
+  ['a flipped bit in its commit file', LONG, ({ disk }) => disk.flip(COMMIT_FILE, 20)],
+  ['a damaged copy of it', SHORT, ({ disk }) => COPY_OFFSETS.map((offset) => disk.flip(COMMIT_FILE, offset))],
+  [
+    'a block of noise in its commit file',
+    SHORT,
+    ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7)),
+  ],
+  ['neither segment nor commit file', SHORT, ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
+  ['a commit file that is lost again during the repair', SHORT, loseCommitFileTwice],
 ])('a member notices the loss of its very last commit, with a power cut and %s', (_, message, damage) =>
   run(async (cluster, roles) => {
     const answered = await loseLastCommit(cluster, roles, message, damage);
@@ -81,7 +85,7 @@ it.each<[string, string, Damage]>([
   }),
 );
 
-it('a member restores a short last commit from its seal file, and needs no repair', () =>
+it('a member restores a short last commit from its commit file, and needs no repair', () =>
   run(async (cluster, roles) => {
     const answered = await loseLastCommit(cluster, roles, SHORT, () => undefined);
     await cluster.until(() => roles[2].service.count === answered);

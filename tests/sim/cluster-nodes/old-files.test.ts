@@ -28,7 +28,7 @@ function deleteBelow({ disk }: Node, directory: string): void {
 }
 
 const LOSSES = [
-  ...['archive/archive.catalog', 'archive/0.seal', 'archive/0-0.rec'].flatMap((path) => [
+  ...['archive/archive.catalog', 'archive/0.commit', 'archive/0-0.rec'].flatMap((path) => [
     ['/data/', path] as const,
     ['/data/archive/', path] as const,
   ]),
@@ -40,7 +40,7 @@ const LOSSES = [
 const CASES = LOSSES.flatMap((loss) => ['stopped', 'running', 'restarted'].map((state) => [...loss, state] as const));
 const IN_CI = [
   '/data/,archive/archive.catalog,stopped',
-  '/data/,archive/0.seal,stopped',
+  '/data/,archive/0.commit,stopped',
   '/data/cluster/,cluster/member-state-0.dat,restarted',
 ];
 
@@ -104,7 +104,7 @@ it('a member whose log has a later term than its old recording.log does not foll
     await expectCount(cluster, 1);
   }));
 
-it('a term in the log that is far beyond recording.log counts as damage, because the reference seals no frames', () =>
+it('a term in the log that is far beyond recording.log counts as damage, because the reference writes no frame checksums', () =>
   run(async (cluster, [, node]) => {
     const answered = await count(await cluster.connect());
     const older = node.disk.copy('/data/cluster/recording.log');

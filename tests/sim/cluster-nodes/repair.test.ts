@@ -86,7 +86,7 @@ const FILES: Record<string, (site: Site, node: Node) => [string, number]> = {
   'the mark file of the service': () => ['/data/cluster/cluster-mark-service-0.dat', 13],
   'the mark file of the archive': () => ['/data/archive/archive-mark.dat', 10],
   'the catalog': () => ['/data/archive/archive.catalog', 113],
-  'the seal of the log': (site, node) => [`/data/archive/${site.recordingId(node)}.seal`, 20],
+  'the commit file of the log': (site, node) => [`/data/archive/${site.recordingId(node)}.commit`, 20],
   'the log': (site, node) => [
     site.segment(node),
     Buffer.from(node.disk.copy(site.segment(node)).data).lastIndexOf('one more'),

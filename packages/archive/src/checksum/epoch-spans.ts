@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Maps the frames of a recording to the epochs in which they were sealed. Pure functions. */
+/** Maps the frames of a recording to the epochs in which they were recorded. Pure functions. */
 
-/** Applies from its position up to the next span. Frames before the first span are not sealed. */
+/** Applies from its position up to the next span. Frames before the first span have no frame checksum. */
 export interface EpochSpan {
   readonly position: number;
-  /** `UNSEALED` if another implementation wrote frames of this span. */
+  /** `NO_EPOCH` if another implementation wrote frames of this span. */
   readonly minEpoch: number;
   readonly maxEpoch: number;
 }
 
-export const UNSEALED = 0;
+export const NO_EPOCH = 0;
 /** The oldest spans are merged beyond this number. */
 const MAX_SPANS = 64;
 
@@ -18,7 +18,7 @@ export function spanOf(position: number, epoch: number): EpochSpan {
 }
 
 export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan {
-  return spans.findLast((span) => span.position <= position) ?? spanOf(0, UNSEALED);
+  return spans.findLast((span) => span.position <= position) ?? spanOf(0, NO_EPOCH);
 }
 
 /** The spans of `before` up to a position, and those of `after` from there on. */
@@ -29,8 +29,8 @@ export function joinSpans(before: readonly EpochSpan[], position: number, after:
     ...after.filter((span) => span.position > position),
   ];
   while (spans.length > MAX_SPANS) {
-    const sealedPair = spans.findIndex((span, i) => span.minEpoch !== UNSEALED && Boolean(spans[i + 1]?.minEpoch));
-    const index = Math.max(sealedPair, 0);
+    const pairWithEpochs = spans.findIndex((span, i) => span.minEpoch !== NO_EPOCH && Boolean(spans[i + 1]?.minEpoch));
+    const index = Math.max(pairWithEpochs, 0);
     const [first, second] = spans.slice(index) as [EpochSpan, EpochSpan];
     const minEpoch = Math.min(first.minEpoch, second.minEpoch);
     spans.splice(index, 2, { ...first, minEpoch, maxEpoch: Math.max(first.maxEpoch, second.maxEpoch) });

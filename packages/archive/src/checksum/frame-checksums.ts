@@ -1,68 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checksums of recorded frames. The checksum of a data frame covers its payload up to the aligned end of the frame, and
- * is stored in place of the session id, which a replay replaces anyway. Padding has none.
+ * In a protected recording, the frame checksum covers header, payload and epoch. It is stored in place of the session id,
+ * which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
+ * and comes back with an old copy of its file is not taken for the one that replaced it. See ADR 103.
  *
- * @source aeron-archive/RecordingWriter, aeron-archive/ReplaySession
+ * The reference's checksum is another one, which covers only the payload: see payload-checksums.ts.
  */
 import {
   alignFrame,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
   isPaddingFrame,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
-import type { Checksum } from './checksum.ts';
+import { crc32c } from './checksum.ts';
 
-/** Stores the checksum of each frame of a block of whole frames that begins at 0. */
-export function storeFrameChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
+/** The factors are odd, so that every change of one word changes the checksum. */
+const LENGTH_FACTOR = 0x85ebca6b;
+const TYPE_FACTOR = 0xc2b2ae35;
+const EPOCH_FACTOR = 0x9e3779b1;
+/** The inverse of `EPOCH_FACTOR` modulo 2^32. */
+const EPOCH_INVERSE = 0x0e8b2f51;
+
+/** Stores the checksums in a block of whole frames that begins at 0, or in the header of a padding frame. */
+export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number): void {
+  const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
-    const alignedLength = alignFrame(block.getInt32(offset));
-    block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, payloadChecksum(checksum, block, offset, alignedLength));
-    offset += alignedLength;
+    const frameLength = block.getInt32(offset);
+    block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt);
+    offset += alignFrame(frameLength);
   }
 }
 
-/**
- * Verifies data frames that were read, up to the first that is not complete.
- *
- * @param offset of the first frame, whose length is `frameLength` whatever the buffer says.
- * @param end of what was read.
- * @returns offset of the first frame whose checksum does not match, or -1.
- */
-export function findCorruptFrame(
-  checksum: Checksum,
-  buffer: AtomicBuffer,
-  offset: number,
-  frameLength: number,
-  end: number,
-): number {
-  let frameOffset = offset;
-  let alignedLength = alignFrame(frameLength);
-  while (alignedLength >= DATA_HEADER_BLOCK_LENGTH && frameOffset + alignedLength <= end) {
-    if (isPaddingFrame(buffer, frameOffset)) {
-      break;
-    }
-    if (!hasValidChecksum(checksum, buffer, frameOffset, alignedLength)) {
-      return frameOffset;
-    }
-    frameOffset += alignedLength;
-    alignedLength = frameOffset + DATA_HEADER_BLOCK_LENGTH <= end ? alignFrame(buffer.getInt32(frameOffset)) : 0;
-  }
-  return -1;
+/** The epoch in the checksum of a frame. If the frame is damaged or has no frame checksum, it is an arbitrary 32-bit number. */
+export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+  const checksum = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
+  return Math.imul(checksum ^ digestOf(buffer, offset, frameLength), EPOCH_INVERSE);
 }
 
-/** Whether the data frame at `offset` has the checksum that is stored in it. */
-export function hasValidChecksum(
-  checksum: Checksum,
-  buffer: AtomicBuffer,
-  offset: number,
-  alignedLength: number,
-): boolean {
-  const computed = payloadChecksum(checksum, buffer, offset, alignedLength);
-  return buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET) === computed;
-}
-
-function payloadChecksum(checksum: Checksum, buffer: AtomicBuffer, offset: number, alignedLength: number): number {
-  return checksum(buffer, offset + DATA_HEADER_BLOCK_LENGTH, alignedLength - DATA_HEADER_BLOCK_LENGTH);
+function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): number {
+  const storedLength = isPaddingFrame(buffer, offset) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+  return (
+    Math.imul(frameLength, LENGTH_FACTOR) ^
+    Math.imul(buffer.getInt32(offset + DATA_HEADER_VERSION_OFFSET), TYPE_FACTOR) ^
+    buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) ^
+    crc32c(buffer, offset + DATA_HEADER_STREAM_ID_OFFSET, storedLength - DATA_HEADER_STREAM_ID_OFFSET)
+  );
 }

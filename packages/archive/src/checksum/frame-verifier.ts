@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Verifies frames that were read from a recording: each header against its position, and each seal. */
+/** Verifies frames that were read from a recording: each header against its position, and each checksum. */
 import {
   alignFrame,
   computeTermIdFromPosition,
@@ -17,9 +17,9 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c, createChecksum } from './checksum.ts';
-import { type EpochSpan, spanAt, spanOf, UNSEALED } from './epoch-spans.ts';
-import { hasValidChecksum } from './frame-checksums.ts';
-import { epochOfFrame } from './frame-seals.ts';
+import { type EpochSpan, NO_EPOCH, spanAt, spanOf } from './epoch-spans.ts';
+import { epochOfFrame } from './frame-checksums.ts';
+import { hasValidChecksum } from './payload-checksums.ts';
 
 const crc32 = createChecksum('CRC-32');
 
@@ -31,11 +31,11 @@ export interface StreamFacts {
 }
 
 export class FrameVerifier {
-  /** The epoch of the last frame whose seal was valid. */
-  lastEpoch = UNSEALED;
+  /** The epoch of the last frame whose frame checksum was valid. */
+  lastEpoch = NO_EPOCH;
   readonly #facts: StreamFacts;
   readonly spans: readonly EpochSpan[];
-  #span = spanOf(0, UNSEALED);
+  #span = spanOf(0, NO_EPOCH);
   #spanEnd = 0;
 
   constructor(facts: StreamFacts, spans: readonly EpochSpan[]) {
@@ -69,7 +69,7 @@ export class FrameVerifier {
       this.#enterSpan(position);
     }
     const { minEpoch, maxEpoch } = this.#span;
-    if (minEpoch === UNSEALED) {
+    if (minEpoch === NO_EPOCH) {
       return true;
     }
     const epoch = epochOfFrame(buffer, offset, frameLength);
@@ -106,7 +106,7 @@ export class FrameVerifier {
   }
 }
 
-/** The setting `aeron.archive.record.checksum` and the tools put a checksum of the payload in place of the seal. */
+/** The setting `aeron.archive.record.checksum` and the tools put a payload checksum in place of the frame checksum. */
 function hasReferenceChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);
   return (

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the durable position of a recording to its seal file. No client learns the position before that is on the disk
+ * Writes the durable position of a recording to its commit file. No client learns the position before that is on the disk
  * too. Otherwise a start could not tell confirmed data that the disk has lost from data that was never written.
  */
 import { AtomicBuffer, type FileSync, type Files, type OpenFile } from '@aeron/core/internal';
-import { type Confirmation, putConfirmation } from '../storage/seal-file.ts';
+import { type Confirmation, putConfirmation } from '../storage/commit-file.ts';
 import {
   type CopyLabel,
   formatSlots,
@@ -18,7 +18,7 @@ export class ConfirmationWriter {
   readonly #files: Files;
   readonly #path: string;
   readonly #origin: Omit<Confirmation, 'position'>;
-  /** The first bytes of the seal file. */
+  /** The first bytes of the commit file. */
   readonly #head = AtomicBuffer.allocate(SLOTS_END);
   readonly #frames = new Uint8Array(MAX_COPY_LENGTH);
   /** Undefined until the first confirmation has formatted the slots. */

@@ -6,7 +6,7 @@
  */
 
 import type { ArchiveErrorCode } from '../errors/archive-error.ts';
-import type { Confirmation } from '../storage/seal-file.ts';
+import type { Confirmation } from '../storage/commit-file.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import type { CounterReference } from './guarded-counter.ts';
 
@@ -25,7 +25,7 @@ export interface SyncPolicy {
    */
   readonly syncLevel: number;
   /** Given for a protected recording. */
-  readonly seal?: Omit<Confirmation, 'position'> | undefined;
+  readonly protection?: Omit<Confirmation, 'position'> | undefined;
 }
 
 /** Records an image from its join position on. */

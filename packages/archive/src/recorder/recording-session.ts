@@ -68,7 +68,7 @@ export class RecordingSession {
     try {
       const termBufferLength = this.#log.termLength;
       checkSegmentLength(segmentFileLength, termBufferLength);
-      this.#writer = new SegmentWriter(services, command, joinPosition, command.seal?.epoch);
+      this.#writer = new SegmentWriter(services, command, joinPosition, command.protection?.epoch);
     } catch (error) {
       this.#log.close();
       throw error;

@@ -12,7 +12,7 @@
  */
 import type { FileSync, OpenFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { sealFilePath } from '../storage/seal-file.ts';
+import { commitFilePath } from '../storage/commit-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
 import { ConfirmationWriter } from './confirmation-writer.ts';
@@ -91,10 +91,10 @@ export class RecordingSync {
     this.writtenPosition = Math.max(this.writtenPosition, position);
   }
 
-  onStarted({ syncLevel, seal }: SyncPolicy, nowNs: number): void {
+  onStarted({ syncLevel, protection }: SyncPolicy, nowNs: number): void {
     const { files, directory } = this.#services.store;
     this.#confirmation =
-      seal && new ConfirmationWriter(files, sealFilePath(directory, this.recording.recordingId), seal);
+      protection && new ConfirmationWriter(files, commitFilePath(directory, this.recording.recordingId), protection);
     this.#syncLevel = syncLevel;
     this.#namedEnd = 0;
     this.isStopped = false;

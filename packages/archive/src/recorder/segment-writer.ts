@@ -8,8 +8,8 @@
 import { DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import { storeFrameChecksums } from '../checksum/frame-checksums.ts';
-import { sealFrames } from '../checksum/frame-seals.ts';
+import { putFrameChecksums } from '../checksum/frame-checksums.ts';
+import { storePayloadChecksums } from '../checksum/payload-checksums.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import { copyRange, type SegmentStore } from '../storage/segment-store.ts';
@@ -21,7 +21,7 @@ export interface SegmentServices {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /** The reference's checksum. It takes the place of the seal in data frames. */
+  /** The reference's payload checksum. It takes the place of the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
   /** Room for the longest write, since term memory must not be changed. */
   readonly copyBuffer: () => AtomicBuffer;
@@ -39,7 +39,7 @@ export class SegmentWriter {
   /**
    * Opens the segment that holds `position`.
    *
-   * @param epoch to seal the frames with, if any.
+   * @param epoch for the frame checksums, if the recording is protected.
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
    * is missing; or what the file system reports.
    */
@@ -130,9 +130,9 @@ export class SegmentWriter {
     const buffer = this.#services.copyBuffer();
     buffer.putBytes(0, termBuffer, offset, length);
     if (checksum !== undefined) {
-      storeFrameChecksums(checksum, buffer, length);
+      storePayloadChecksums(checksum, buffer, length);
     } else if (this.#epoch !== undefined) {
-      sealFrames(buffer, length, this.#epoch);
+      putFrameChecksums(buffer, length, this.#epoch);
     }
     this.#file.write(segmentOffset, buffer.bytes, 0, length);
   }

@@ -18,9 +18,9 @@ import {
   isPaddingFrame,
 } from '@aeron/codecs/internal';
 import { AeronError, counterTopic, type Watch } from '@aeron/core/internal';
-import { UNSEALED } from '../checksum/epoch-spans.ts';
-import { findCorruptFrame } from '../checksum/frame-checksums.ts';
+import { NO_EPOCH } from '../checksum/epoch-spans.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import { findCorruptFrame } from '../checksum/payload-checksums.ts';
 import { GuardedCounter } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import { SegmentReader } from '../storage/segment-reader.ts';
@@ -247,9 +247,11 @@ export class ReplaySession {
       bodyOffset + this.#reader.read(position + DATA_HEADER_BLOCK_LENGTH, termBuffer.bytes, bodyOffset, bodyLength);
     fileIo?.add(end - offset, clock.nanoTime() - startNs);
     const intactEnd = this.#verifier?.intactEnd(termBuffer, offset, frameLength, end, position) ?? end;
-    const isSealed = this.#verifier !== undefined && this.#verifier.lastEpoch !== UNSEALED;
+    const hasFrameChecksum = this.#verifier !== undefined && this.#verifier.lastEpoch !== NO_EPOCH;
     const corruptOffset =
-      checksum === undefined || isSealed ? -1 : findCorruptFrame(checksum, termBuffer, offset, frameLength, intactEnd);
+      checksum === undefined || hasFrameChecksum
+        ? -1
+        : findCorruptFrame(checksum, termBuffer, offset, frameLength, intactEnd);
     if (corruptOffset >= 0) {
       termBuffer.setMemory(offset, end - offset, 0);
       return this.#fail(`CRC checksum mismatch at position=${position + corruptOffset - offset}`);

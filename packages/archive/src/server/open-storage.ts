@@ -5,9 +5,9 @@ import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../events/archive-events.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { CATALOG_FILE_NAME } from '../storage/catalog-layout.ts';
+import { commitFilePath, damageText, listCommitFiles } from '../storage/commit-file.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
-import { damageText, listSealFiles, sealFilePath } from '../storage/seal-file.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
 import { finishChange } from './segments/finish-changes.ts';
@@ -44,7 +44,7 @@ export function openStorage(
     deleteRecordings(files, archiveDirectoryName);
   }
   const isOwnVersion = hasOwnVersion(files, config);
-  // If there are segments but no seal files, nothing can restore the catalog. The start then fails with the read error.
+  // If there are segments but no commit files, nothing can restore the catalog. The start then fails with the read error.
   if (isOwnVersion) {
     replaceUnreadableFiles(files, archiveDirectoryName, notice);
   }
@@ -56,7 +56,7 @@ export function openStorage(
   const catalog = new Catalog(config, { files, checksum, bootId, onResize, isOwnVersion });
   try {
     const store = new SegmentStore(files, archiveDirectoryName);
-    const sealFiles = restoreCatalog(catalog, store, notice);
+    const commitFiles = restoreCatalog(catalog, store, notice);
     const pendingChanges = new PendingChanges(files, archiveDirectoryName);
     const services = { files, archiveDirectory: archiveDirectoryName, catalog };
     for (const change of pendingChanges.takeUnfinished(notice)) {
@@ -71,7 +71,7 @@ export function openStorage(
       clock,
       config,
       bootId,
-      sealFiles,
+      commitFiles,
       isStrict: config.strictRecovery,
     });
     reportRecovery(catalog, repairs, notice);
@@ -91,13 +91,15 @@ export function openStorage(
 /** Whether the directory has the version of our files, whatever its mark file and the header of its catalog say. */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
-  return hasNoData || listSealFiles(files, archiveDirectoryName).length > 0;
+  return hasNoData || listCommitFiles(files, archiveDirectoryName).length > 0;
 }
 
-/** Catalog and seal files restore each other. */
+/** Catalog and commit files restore each other. */
 function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
-  const sealPaths = listSealFiles(files, directory).map((recordingId) => sealFilePath(directory, recordingId));
-  for (const path of [`${directory}/${CATALOG_FILE_NAME}`, ...sealPaths]) {
+  const commitFilePaths = listCommitFiles(files, directory).map((recordingId) =>
+    commitFilePath(directory, recordingId),
+  );
+  for (const path of [`${directory}/${CATALOG_FILE_NAME}`, ...commitFilePaths]) {
     const text = replaceIfUnreadable(files, path);
     if (text !== undefined) {
       notice(text);
@@ -110,11 +112,11 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], n
     const { recordingId, loss } = repair;
     if (catalog.find(recordingId) === undefined) {
       notice(`a recording can't be repaired, and is hidden until the next start: recordingId=${recordingId}: ${loss}`);
-    } else if (catalog.seals.get(recordingId)?.damage === undefined) {
+    } else if (catalog.commitRecords.get(recordingId)?.damage === undefined) {
       notice(repairText(repair));
     }
   }
-  for (const { descriptor, damage } of catalog.seals.all) {
+  for (const { descriptor, damage } of catalog.commitRecords.all) {
     if (damage !== undefined) {
       notice(damageText(descriptor.recordingId, damage));
     }
@@ -127,7 +129,7 @@ function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice'
     config.protectedSyncLevel === 0 &&
       'aeron.archive.file.sync.level=0: a power failure can lose data that was confirmed',
     config.recordChecksum !== undefined &&
-      `aeron.archive.record.checksum=${config.recordChecksum} replaces the seals, and does not cover frame headers`,
+      `aeron.archive.record.checksum=${config.recordChecksum} replaces the frame checksums, and does not cover frame headers`,
   ].filter(Boolean);
   const name = (): void => {
     for (const text of texts.splice(0)) {

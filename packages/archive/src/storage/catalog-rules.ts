@@ -2,9 +2,9 @@
 /** The consequences of a change to a catalog entry. Pure functions. */
 import { ArchiveError } from '../errors/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
+import type { Damage } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import type { Damage } from './seal-file.ts';
 
 /**
  * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring

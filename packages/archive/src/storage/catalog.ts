@@ -33,6 +33,8 @@ import {
   writeEntry,
 } from './catalog-layout.ts';
 import { checkDescriptor, nextMark, remainingDamage, syncOf } from './catalog-rules.ts';
+import type { CommitRecord } from './commit-file.ts';
+import { CommitRecords } from './commit-records.ts';
 import {
   descriptorProblem,
   type NewRecording,
@@ -41,8 +43,6 @@ import {
   type RecordingDescriptor,
 } from './recording-descriptor.ts';
 import { bootTag, type RecoveryMark, readRecoveryMark, writeRecoveryMark } from './recovery-mark.ts';
-import type { SealRecord } from './seal-file.ts';
-import { Seals } from './seals.ts';
 
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
@@ -79,7 +79,7 @@ export class Catalog {
   /** Damage that was found when the file was opened. The other recordings are not affected. */
   readonly problems: readonly CatalogProblem[];
   /** The records of protected recordings. `restoreCatalog` loads them. */
-  readonly seals: Seals;
+  readonly commitRecords: CommitRecords;
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #boot: number;
@@ -95,7 +95,7 @@ export class Catalog {
    * @throws ArchiveError if an incompatible version wrote it; or what the file system reports.
    */
   constructor(config: CatalogConfig, { files, checksum, bootId, onResize, isOwnVersion = false }: CatalogServices) {
-    this.seals = new Seals(files, config.archiveDirectoryName);
+    this.commitRecords = new CommitRecords(files, config.archiveDirectoryName);
     this.#checksum = checksum;
     this.#boot = bootTag(bootId);
     this.#file = new CatalogFile(files, config, onResize);
@@ -195,19 +195,19 @@ export class Catalog {
     if (entry.problem === undefined) {
       checkDescriptor(descriptor);
     }
-    const seal = this.seals.get(recordingId);
-    const changed = seal && { ...seal, damage: remainingDamage(seal.damage, changes) };
-    const sync = changed?.damage === seal?.damage ? syncOf(before, descriptor) : 'always';
+    const commitRecord = this.commitRecords.get(recordingId);
+    const changed = commitRecord && { ...commitRecord, damage: remainingDamage(commitRecord.damage, changes) };
+    const sync = changed?.damage === commitRecord?.damage ? syncOf(before, descriptor) : 'always';
     this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
     return descriptor;
   }
 
-  /** Protects a recording, or changes its seal. An entry that is missing or damaged is written anew. */
-  putSealed(seal: SealRecord, sync: CatalogSync): void {
-    const { descriptor, durablePosition } = seal;
+  /** Protects a recording, or changes its commit record. An entry that is missing or damaged is written anew. */
+  putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
+    const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
     const boot = this.recoveryMark(descriptor.recordingId)?.boot ?? 0;
-    this.#write(this.#roomFor(descriptor), descriptor, sync, seal, { durablePosition, boot, generation: 0 });
+    this.#write(this.#roomFor(descriptor), descriptor, sync, commitRecord, { durablePosition, boot, generation: 0 });
   }
 
   /**
@@ -251,22 +251,22 @@ export class Catalog {
     const descriptor = this.#read(entry);
     const isActive = descriptor.stopPosition === NULL_POSITION;
     const durablePosition = isActive ? position : Math.min(position, descriptor.stopPosition);
-    const seal = this.seals.get(recordingId);
-    const mark = { durablePosition, boot, generation: seal?.generation ?? 0 };
-    if (!isActive && seal !== undefined && durablePosition > seal.durablePosition) {
-      // After the stop, the recorder no longer writes this position to the seal file, so it is written here.
+    const commitRecord = this.commitRecords.get(recordingId);
+    const mark = { durablePosition, boot, generation: commitRecord?.generation ?? 0 };
+    if (!isActive && commitRecord !== undefined && durablePosition > commitRecord.durablePosition) {
+      // After the stop, the recorder no longer writes this position to the commit file, so it is written here.
       // Otherwise a power failure could forget it, and recovery would cut off damaged frames as never synced.
-      this.#write(entry, descriptor, 'later', seal, mark);
+      this.#write(entry, descriptor, 'later', commitRecord, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
       this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, 'never');
     }
   }
 
-  /** Syncs the entry and its seal in the background. @returns whether that is done. @throws Error of the disk. */
+  /** Syncs the entry and its commit record in the background. @returns whether that is done. @throws Error of the disk. */
   pollDurable(recordingId: number): boolean {
-    const isSealDurable = this.seals.pollDurable(recordingId);
-    return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isSealDurable;
+    const isCommitRecordDurable = this.commitRecords.pollDurable(recordingId);
+    return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isCommitRecordDurable;
   }
 
   /** Returns when all entries are on the disk. They are written again, since an earlier sync may have failed. */
@@ -361,10 +361,10 @@ export class Catalog {
     entry: CatalogEntry,
     descriptor: RecordingDescriptor,
     sync: CatalogSync,
-    seal?: SealRecord,
+    commitRecord?: CommitRecord,
     newMark = this.#nextMark(entry, descriptor),
   ): void {
-    const generation = seal === undefined ? 0 : seal.generation + 1;
+    const generation = commitRecord === undefined ? 0 : commitRecord.generation + 1;
     const mark = newMark && { ...newMark, generation };
     const apply = (content: AtomicBuffer): void => {
       writeEntry(content, entry, descriptor);
@@ -376,9 +376,9 @@ export class Catalog {
     this.#file.change(entry.offset, entry.length, apply, sync);
     this.#put({ ...entry, problem: descriptorProblem(descriptor), changeCount: this.#file.changeCount });
     this.#unwrittenStops.delete(entry.recordingId);
-    if (seal !== undefined) {
+    if (commitRecord !== undefined) {
       const durablePosition = this.durablePosition(entry.recordingId);
-      this.seals.put({ ...seal, generation, descriptor, durablePosition }, sync === 'always');
+      this.commitRecords.put({ ...commitRecord, generation, descriptor, durablePosition }, sync === 'always');
     }
   }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** After a crash the seal file may confirm frames that their segment lacks. It has a copy of them: see tail-copy.ts. */
+/** After a crash the commit file may confirm frames that their segment lacks. It has a copy of them: see tail-copy.ts. */
+
+import type { CommitFileContent } from './commit-file.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import type { SealContent } from './seal-file.ts';
 import { type RecordingGeometry, segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SECTOR_LENGTH } from './tail-copy.ts';
@@ -17,7 +18,7 @@ import { SECTOR_LENGTH } from './tail-copy.ts';
 export function completeTail(
   store: SegmentStore,
   descriptor: RecordingDescriptor,
-  found: SealContent | undefined,
+  found: CommitFileContent | undefined,
 ): void {
   const { tail, record, confirmation } = found ?? {};
   const isCurrent =

@@ -4,12 +4,12 @@
  * The segment files decide which it was: a change counts only if they show it too.
  */
 import { RecordingState } from '@aeron/codecs/archive';
-import { type EpochSpan, joinSpans, UNSEALED } from '../checksum/epoch-spans.ts';
+import { type EpochSpan, joinSpans, NO_EPOCH } from '../checksum/epoch-spans.ts';
 import { remainingDamage } from './catalog-rules.ts';
+import type { CommitRecord } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd } from './intact-end.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import type { SealRecord } from './seal-file.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
@@ -19,7 +19,11 @@ const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'sto
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
 /** @param entry as the catalog has it. @returns the record with the changes that are real. */
-export function withForeignChanges(store: SegmentStore, record: SealRecord, entry: RecordingDescriptor): SealRecord {
+export function withForeignChanges(
+  store: SegmentStore,
+  record: CommitRecord,
+  entry: RecordingDescriptor,
+): CommitRecord {
   if (descriptorProblem(entry) !== undefined) {
     return record;
   }
@@ -49,7 +53,7 @@ export function withForeignChanges(store: SegmentStore, record: SealRecord, entr
 
 function isTruncated(
   store: SegmentStore,
-  record: SealRecord,
+  record: CommitRecord,
   { startPosition, stopPosition }: RecordingDescriptor,
 ): boolean {
   const { descriptor, durablePosition, spans } = record;
@@ -61,7 +65,11 @@ function isTruncated(
   return position === stopPosition && isUnwritten;
 }
 
-function isExtended(store: SegmentStore, { descriptor: own, spans }: SealRecord, entry: RecordingDescriptor): boolean {
+function isExtended(
+  store: SegmentStore,
+  { descriptor: own, spans }: CommitRecord,
+  entry: RecordingDescriptor,
+): boolean {
   const { startPosition, stopPosition } = entry;
   const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== own[name]).length > 1;
   const isLonger = own.stopPosition !== NULL_POSITION && stopPosition > own.stopPosition;
@@ -73,21 +81,21 @@ function isExtended(store: SegmentStore, { descriptor: own, spans }: SealRecord,
 }
 
 /** The reference may have truncated the recording first, so its frames may begin anywhere. */
-function withExtension(store: SegmentStore, record: SealRecord, entry: RecordingDescriptor): SealRecord {
+function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   const stopPosition = entry.stopPosition === NULL_POSITION ? findEnd(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
   const first = frameAt(store, entry, position);
   const isDamage =
-    first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== UNSEALED;
+    first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== NO_EPOCH;
   const ownEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
-  const sealedEnd = isDamage ? Math.min(ownEnd, stopPosition) : position;
+  const verifiedEnd = isDamage ? Math.min(ownEnd, stopPosition) : position;
   const stopTimestamp = Math.max(entry.stopTimestamp, entry.startTimestamp);
   return {
     ...record,
     descriptor: { ...entry, stopPosition, stopTimestamp },
     durablePosition: stopPosition, // as the reference takes for granted
-    spans: joinSpans(record.spans, sealedEnd, []),
-    damage: remainingDamage(record.damage, { stopPosition: sealedEnd }),
+    spans: joinSpans(record.spans, verifiedEnd, []),
+    damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
   };
 }
 

@@ -7,7 +7,7 @@
  */
 import { alignFrame } from '@aeron/codecs/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import { hasValidChecksum } from '../checksum/frame-checksums.ts';
+import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import type { FrameCursor } from './frame-cursor.ts';
 
 /** A write can be interrupted only between pages of this many bytes. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each extension of a recording seals its frames with a new epoch, and only the seal file lists these ranges. If that
+ * Each extension of a recording has a new epoch in its frame checksums, and only the commit file lists these ranges. If that
  * file is lost or old, the list is rebuilt from the frames. Without the list, truncated frames in an old copy of a
  * segment would pass as valid. See ADR 103.
  */
-import { type EpochSpan, joinSpans, spanOf, UNSEALED } from '../checksum/epoch-spans.ts';
+import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/epoch-spans.ts';
+import type { CommitRecord } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
-import type { SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { READ_ATTEMPTS, termStartOf, verifyFrames } from './verify-frames.ts';
 
@@ -15,11 +15,11 @@ import { READ_ATTEMPTS, termStartOf, verifyFrames } from './verify-frames.ts';
  * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the
  * last term is read.
  *
- * @param knownGeneration of the seal file as it was found; 0 if it was lost.
+ * @param knownGeneration of the commit file as it was found; 0 if it was lost.
  * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
  */
-export function learnEpochs(store: SegmentStore, record: SealRecord, knownGeneration: number): SealRecord {
-  // The next start finds a current seal file and skips this step. So a read error is worth another attempt now.
+export function learnEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
+  // The next start finds a current commit file and skips this step. So a read error is worth another attempt now.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
@@ -30,15 +30,15 @@ export function learnEpochs(store: SegmentStore, record: SealRecord, knownGenera
   return record;
 }
 
-function hasLaterEpoch(store: SegmentStore, record: SealRecord, epoch: number): boolean {
+function hasLaterEpoch(store: SegmentStore, record: CommitRecord, epoch: number): boolean {
   const { descriptor, spans, durablePosition } = record;
   const lastTermStart = termStartOf(descriptor, durablePosition - 1);
   return verifyFrames(store, descriptor, spans, lastTermStart, endOf(record)).lastEpoch > epoch;
 }
 
-function readSpans(store: SegmentStore, record: SealRecord): readonly EpochSpan[] {
+function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpan[] {
   let { spans } = record;
-  // An old seal file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
+  // An old commit file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
   // so each scan goes on where the last one has ended.
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
@@ -51,20 +51,20 @@ function readSpans(store: SegmentStore, record: SealRecord): readonly EpochSpan[
   return spans;
 }
 
-function endOf({ descriptor: { stopPosition } }: SealRecord): number {
+function endOf({ descriptor: { stopPosition } }: CommitRecord): number {
   return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
-/** The ranges of frames with one epoch, up to the first frame that is damaged or has no seal. */
+/** The ranges of frames with one epoch, up to the first frame that is damaged or has no frame checksum. */
 function* runsOf(
   store: SegmentStore,
-  { descriptor, spans }: SealRecord,
+  { descriptor, spans }: CommitRecord,
   from: number,
   to: number,
 ): Generator<{ readonly span: EpochSpan; readonly end: number }> {
   for (let position = from; position < to; ) {
     const { lastEpoch } = verifyFrames(store, descriptor, spans, position, position + 1);
-    if (lastEpoch === UNSEALED) {
+    if (lastEpoch === NO_EPOCH) {
       return;
     }
     const span = spanOf(position, lastEpoch);

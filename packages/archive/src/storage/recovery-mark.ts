@@ -34,7 +34,7 @@ export interface RecoveryMark {
   readonly durablePosition: number;
   /** Identifies the boot of the machine in which the rest was written; see `bootTag`. 0 if unknown. */
   readonly boot: number;
-  /** See `SealRecord`. 0 unless the recording is protected. */
+  /** See `CommitRecord`. 0 unless the recording is protected. */
   readonly generation: number;
 }
 

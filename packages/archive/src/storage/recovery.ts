@@ -7,7 +7,7 @@
  *   incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
- * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see sealed-end.ts.
+ * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see protected-end.ts.
  *
  * @source aeron-archive/Catalog
  */
@@ -17,14 +17,14 @@ import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
+import type { CommitRecord } from './commit-file.ts';
 import { completeTail } from './complete-tail.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd, type IntactEnd } from './intact-end.ts';
+import { findProtectedEnd, LATER_EPOCHS, type ProtectedEnd } from './protected-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
-import type { FoundSeal } from './restore-catalog.ts';
-import type { SealRecord } from './seal-file.ts';
-import { findSealedEnd, LATER_EPOCHS, type SealedEnd } from './sealed-end.ts';
+import type { FoundCommitFile } from './restore-catalog.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
   listSegments,
@@ -58,7 +58,7 @@ export interface RecoveryServices {
   /** Fail instead of cutting a damaged recording or hiding it. */
   readonly isStrict?: boolean;
   /** The result of `restoreCatalog`. */
-  readonly sealFiles?: ReadonlyMap<number, FoundSeal>;
+  readonly commitFiles?: ReadonlyMap<number, FoundCommitFile>;
 }
 
 /**
@@ -115,8 +115,8 @@ class Recovery {
     attemptCount: number = ATTEMPTS,
   ): RecordingRepair | undefined {
     try {
-      const seal = this.#catalog.seals.get(descriptor.recordingId);
-      return seal === undefined ? this.#repair(descriptor, segments) : this.#repairSealed(seal, segments);
+      const record = this.#catalog.commitRecords.get(descriptor.recordingId);
+      return record === undefined ? this.#repair(descriptor, segments) : this.#repairProtected(record, segments);
     } catch (error) {
       if (this.#services.isStrict) {
         throw error;
@@ -171,19 +171,19 @@ class Recovery {
     return true;
   }
 
-  #repairSealed(record: SealRecord, segments: readonly number[]): RecordingRepair | undefined {
+  #repairProtected(record: CommitRecord, segments: readonly number[]): RecordingRepair | undefined {
     const { descriptor } = record;
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
-    const found = this.#services.sealFiles?.get(recordingId);
-    const seal = { ...record, durablePosition };
+    const found = this.#services.commitFiles?.get(recordingId);
+    const current = { ...record, durablePosition };
     completeTail(this.#store, descriptor, found);
-    const { stopPosition, damage } = findSealedEnd(this.#store, seal, {
+    const { stopPosition, damage } = findProtectedEnd(this.#store, current, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
       isConfirmationLost: found?.isConfirmationLost ?? false,
-      sealGeneration: found?.record?.generation ?? 0,
+      commitFileGeneration: found?.record?.generation ?? 0,
       overruled: found?.overruled,
     });
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
@@ -191,32 +191,32 @@ class Recovery {
     const intactEnd =
       damage === undefined
         ? stopPosition
-        : verifyFrames(this.#store, descriptor, seal.spans, durablePosition, stopPosition).position;
+        : verifyFrames(this.#store, descriptor, current.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
-      this.#stopSealed(seal, { stopPosition, damage });
+      this.#stopProtected(current, { stopPosition, damage });
     }
-    const keepsRemains = this.#catalog.seals.get(recordingId)?.damage?.end === 'unknown';
+    const keepsRemains = this.#catalog.commitRecords.get(recordingId)?.damage?.end === 'unknown';
     const hadRemains = !keepsRemains && this.#removeRemains(descriptor, stopPosition, segments);
     const loss = hadRemains ? 'data that was never confirmed as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
-  #stopSealed(seal: SealRecord, { stopPosition, damage }: SealedEnd): void {
-    const stop = stopPosition !== seal.descriptor.stopPosition && {
+  #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedEnd): void {
+    const stop = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#services.clock.epochMs(),
     };
-    const stopped = { ...seal, descriptor: { ...seal.descriptor, ...stop }, durablePosition: stopPosition };
+    const stopped = { ...record, descriptor: { ...record.descriptor, ...stop }, durablePosition: stopPosition };
     if (damage === undefined) {
-      this.#catalog.putSealed(stopped, 'always');
+      this.#catalog.putProtected(stopped, 'always');
       return;
     }
     // Epochs may have been forgotten, and must not be used twice. The damage goes to disk before the stop hides it.
-    const generation = seal.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
-    const damaged = { ...stopped, generation, damage: joinDamage(seal.damage, damage) };
-    this.#catalog.seals.store({ ...damaged, generation: generation + 1 });
-    this.#catalog.putSealed(damaged, 'always');
+    const generation = record.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
+    const damaged = { ...stopped, generation, damage: joinDamage(record.damage, damage) };
+    this.#catalog.commitRecords.store({ ...damaged, generation: generation + 1 });
+    this.#catalog.putProtected(damaged, 'always');
   }
 
   /** @throws ArchiveError in strict mode, before anything of the recording is changed. */

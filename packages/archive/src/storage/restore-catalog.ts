@@ -1,39 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks the catalog and the seal files against each other, and restores each from the other one. Both hold the entry
+ * Checks the catalog and the commit files against each other, and restores each from the other one. Both hold the entry
  * of a protected recording, with a checksum and a generation. The intact copy with the higher generation counts.
  */
 import { RecordingState } from '@aeron/codecs/archive';
 import { spanOf } from '../checksum/epoch-spans.ts';
 import type { Catalog } from './catalog.ts';
+import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
 import { withForeignChanges } from './foreign-changes.ts';
 import { learnEpochs } from './learn-epochs.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
-import { listSealFiles, readSealFile, type SealContent, type SealRecord } from './seal-file.ts';
 import type { SegmentStore } from './segment-store.ts';
 
-/** A seal file as it was found, before it was restored. */
-export interface FoundSeal extends SealContent {
+/** A commit file as it was found, before it was restored. */
+export interface FoundCommitFile extends CommitFileContent {
   /** The copy of the entry that did not count, if it is intact and describes another extension. */
   readonly overruled?: RecordingDescriptor | undefined;
 }
 
-/** Loads `catalog.seals`. Call it before any change. @returns the seal files by recording id. */
+/** Loads `catalog.commitRecords`. Call it before any change. @returns the commit files by recording id. */
 export function restoreCatalog(
   catalog: Catalog,
   store: SegmentStore,
   notice: (text: string) => void,
-): ReadonlyMap<number, FoundSeal> {
+): ReadonlyMap<number, FoundCommitFile> {
   const { files, directory } = store;
   const marked = catalog.entries
     .map(({ recordingId }) => recordingId)
     .filter(
       (id) => Boolean(catalog.recoveryMark(id)?.generation) && catalog.describe(id)?.state !== RecordingState.DELETED,
     );
-  const found = new Map<number, FoundSeal>();
-  for (const recordingId of new Set([...listSealFiles(files, directory), ...marked])) {
-    const content = readSealFile(files, directory, recordingId);
+  const found = new Map<number, FoundCommitFile>();
+  for (const recordingId of new Set([...listCommitFiles(files, directory), ...marked])) {
+    const content = readCommitFile(files, directory, recordingId);
     const overruled = overruledCopy(catalog, recordingId, content.record);
     found.set(recordingId, { ...withoutStaleFrames(catalog, recordingId, content), overruled });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
@@ -44,8 +44,8 @@ export function restoreCatalog(
   return found;
 }
 
-/** The seal file may be older than a truncation. Only an intact catalog entry of the same extension rules that out. */
-function withoutStaleFrames(catalog: Catalog, recordingId: number, content: SealContent): SealContent {
+/** The commit file may be older than a truncation. Only an intact catalog entry of the same extension rules that out. */
+function withoutStaleFrames(catalog: Catalog, recordingId: number, content: CommitFileContent): CommitFileContent {
   const { tail, record } = content;
   const entry = catalog.describe(recordingId);
   const isCurrent =
@@ -53,7 +53,7 @@ function withoutStaleFrames(catalog: Catalog, recordingId: number, content: Seal
   return isCurrent || tail === undefined ? content : { ...content, tail: { ...tail, frames: undefined } };
 }
 
-function isSameExtension(entry: RecordingDescriptor, record: SealRecord | undefined): boolean {
+function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | undefined): boolean {
   return (
     entry.stopPosition === NULL_POSITION &&
     record?.descriptor.stopPosition === NULL_POSITION &&
@@ -77,7 +77,7 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 function overruledCopy(
   catalog: Catalog,
   recordingId: number,
-  record: SealRecord | undefined,
+  record: CommitRecord | undefined,
 ): RecordingDescriptor | undefined {
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
@@ -88,7 +88,7 @@ function overruledCopy(
 }
 
 /** The record, with the durable position that the recorder has noted since. */
-function confirmedRecord({ record, confirmation }: SealContent): SealRecord | undefined {
+function confirmedRecord({ record, confirmation }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
     ? { ...record, durablePosition: Math.max(record.durablePosition, confirmation.position) }
@@ -100,18 +100,18 @@ function restoreEntry(
   catalog: Catalog,
   store: SegmentStore,
   recordingId: number,
-  record: SealRecord | undefined,
+  record: CommitRecord | undefined,
 ): string | undefined {
   const entry = catalog.describe(recordingId);
   const mark = catalog.recoveryMark(recordingId);
   const isIntact = entry !== undefined && mark !== undefined && mark.boot !== 0 && mark.generation > 0;
   if (isIntact && mark.generation === record?.generation && hasSameOrigin(entry, record.descriptor)) {
-    catalog.seals.load(record);
+    catalog.commitRecords.load(record);
     return undefined;
   }
   if (isIntact && mark.generation > (record?.generation ?? 0)) {
-    catalog.putSealed(learnEpochs(store, recordFromCatalog(entry, mark, record), record?.generation ?? 0), 'always');
-    return 'restored a seal file from the catalog';
+    catalog.putProtected(learnEpochs(store, recordFromCatalog(entry, mark, record), record?.generation ?? 0), 'always');
+    return 'restored a commit file from the catalog';
   }
   if (record === undefined) {
     return giveUp(catalog, recordingId, entry);
@@ -123,7 +123,7 @@ function restoreEntry(
   ) {
     return giveUp(catalog, recordingId, entry); // the reference has purged it, and compacted the catalog
   }
-  catalog.putSealed(isIntact || entry === undefined ? record : withForeignChanges(store, record, entry), 'always');
+  catalog.putProtected(isIntact || entry === undefined ? record : withForeignChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was old, damaged, or changed by another implementation';
 }
 
@@ -131,8 +131,8 @@ function restoreEntry(
 function recordFromCatalog(
   descriptor: RecordingDescriptor,
   { generation, durablePosition }: RecoveryMark,
-  old: SealRecord | undefined,
-): SealRecord {
+  old: CommitRecord | undefined,
+): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
   // With its epochs unchanged, the confirmation still counts if this start is interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
@@ -157,6 +157,6 @@ function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescripto
     catalog.update(recordingId, { state: RecordingState.INVALID });
   }
   catalog.makeDurable();
-  catalog.seals.remove(recordingId);
+  catalog.commitRecords.remove(recordingId);
   return wasProtected ? 'a recording is not listed any more, because no intact description of it is left' : undefined;
 }

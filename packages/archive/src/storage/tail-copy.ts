@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A copy of the last few frames in the seal file. With it, frames and confirmation can be synced at the same time: a
+ * A copy of the last few frames in the commit file. With it, frames and confirmation can be synced at the same time: a
  * start completes the segment from the copy (ADR 133). Two slots take turns, so that a torn copy never harms the one
  * before it.
  *
@@ -25,7 +25,7 @@ const PAYLOAD_LENGTH = SECTOR_LENGTH - PAYLOAD_OFFSET;
 
 /** Bytes of the stream that a slot holds. */
 export const MAX_COPY_LENGTH = SECTORS_PER_SLOT * PAYLOAD_LENGTH;
-/** The slots follow the first sector of the seal file, and end here. */
+/** The slots follow the first sector of the commit file, and end here. */
 export const SLOTS_END = (1 + 2 * SECTORS_PER_SLOT) * SECTOR_LENGTH;
 
 /** Identifies the frames that a slot holds. */
@@ -36,7 +36,7 @@ export interface CopyLabel {
   readonly to: number;
 }
 
-/** Makes all sectors valid, without a copy. @param head the first `SLOTS_END` bytes of a seal file. */
+/** Makes all sectors valid, without a copy. @param head the first `SLOTS_END` bytes of a commit file. */
 export function formatSlots(head: AtomicBuffer, epoch: number): void {
   for (let offset = SECTOR_LENGTH; offset < SLOTS_END; offset += SECTOR_LENGTH) {
     labelSector(head, offset, epoch, 0);

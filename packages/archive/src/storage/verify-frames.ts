@@ -23,7 +23,7 @@ export interface VerifiedRange {
   readonly problem: string | undefined;
   /** Whether the problem is one that an unfinished write leaves: sectors that are still zero. */
   readonly isUnwritten: boolean;
-  /** The epoch of the last sealed frame. */
+  /** The epoch of the last frame that has a frame checksum. */
   readonly lastEpoch: number;
 }
 

@@ -76,7 +76,7 @@ export function changeCatalog<T>(
   try {
     const store = segmentsOf(call);
     for (const [recordingId, found] of restoreCatalog(catalog, store, call.print)) {
-      const descriptor = catalog.seals.get(recordingId)?.descriptor;
+      const descriptor = catalog.commitRecords.get(recordingId)?.descriptor;
       if (descriptor !== undefined) {
         completeTail(store, descriptor, found);
       }

@@ -7,12 +7,12 @@ import { RecordingState } from '@aeron/codecs/archive';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { type Checksum, type ChecksumName, createChecksum } from '../checksum/checksum.ts';
-import { hasValidChecksum } from '../checksum/frame-checksums.ts';
+import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import { CATALOG_FILE_NAME, ENTRY_HEADER_LENGTH, scanCatalog } from '../storage/catalog-layout.ts';
+import { readCommitFile } from '../storage/commit-file.ts';
 import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { findIntactEnd } from '../storage/intact-end.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { readSealFile } from '../storage/seal-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import { removeRemains } from '../storage/segment-tail.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
@@ -90,7 +90,7 @@ class Verifier {
     const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     const prefix = `(recordingId=${recordingId}) ERR:`;
-    const problem = descriptorProblem(recording) ?? this.#sealProblemOf(recording);
+    const problem = descriptorProblem(recording) ?? this.#commitFileProblemOf(recording);
     if (problem !== undefined) {
       return `${prefix} ${problem}`;
     }
@@ -109,20 +109,20 @@ class Verifier {
   }
 
   /** All that a protected recording has confirmed must be intact. */
-  #sealProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
+  #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
     const store = segmentsOf(this.#call);
-    if (readSealFile(store.files, store.directory, recordingId).record === undefined) {
+    if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {
       return undefined;
     }
-    const seal = changeCatalog(this.#call, (catalog) => catalog.seals.get(recordingId));
+    const commitRecord = changeCatalog(this.#call, (catalog) => catalog.commitRecords.get(recordingId));
     const range =
-      seal &&
+      commitRecord &&
       verifyFrames(
         store,
-        seal.descriptor,
-        seal.spans,
-        seal.descriptor.startPosition,
-        Math.max(seal.durablePosition, seal.descriptor.stopPosition),
+        commitRecord.descriptor,
+        commitRecord.spans,
+        commitRecord.descriptor.startPosition,
+        Math.max(commitRecord.durablePosition, commitRecord.descriptor.stopPosition),
       );
     return range?.problem && `${range.problem} position=${range.position}`;
   }

@@ -7,7 +7,7 @@ export const SECURITY_COUNTER_TYPE_ID = 10_020;
 export const SECURITY_COUNTERS = {
   trustedKeys: {
     label: 'Security: trusted keys',
-    doc: 'Keys that the driver trusts now, with its own. The label ends with the sealing in use: `fast` or `portable`.',
+    doc: 'Keys that the driver trusts now, with its own. The label ends with the AEAD implementation in use: `fast` or `portable`.',
   },
   handshakes: { label: 'Security: handshakes', doc: 'Completed handshakes, also those that renew a session.' },
   plain: { label: 'Security: plain datagrams', doc: 'Dropped: datagrams without security on a secure channel.' },

@@ -471,15 +471,15 @@ export interface Doorbells {
   readonly wait: ((doorbell: Doorbell | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 
-/** Bytes that authenticate a sealed message. */
+/** Bytes that authenticate an encrypted message. */
 export const AEAD_TAG_LENGTH = 16;
 
 /** AES-256-GCM with one key, for many messages. The nonce is 8 zero bytes and the 32-bit `counter`, big-endian. */
 export interface Aead {
   /** Writes `length + AEAD_TAG_LENGTH` bytes to `target` at `at`. Never use a counter twice. */
-  seal(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void;
+  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void;
   /** Writes `length - AEAD_TAG_LENGTH` bytes to the start of `target`. @returns whether they are authentic. Otherwise do not read them. */
-  open(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
+  decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
   /** Erases the key. Idempotent. */
   close(): void;
 }
@@ -503,10 +503,10 @@ export interface Cryptography {
   /** Compares in constant time. */
   isEqual(a: Uint8Array, b: Uint8Array): boolean;
   keyPair(privateKey: Uint8Array): KeyPair;
-  /** As `Aead.seal`, for one message with associated data. */
+  /** As `Aead.encrypt`, for one message with associated data. */
   encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array;
   /** @returns undefined if the message is not authentic. */
-  decrypt(key: Uint8Array, counter: number, associated: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
+  decrypt(key: Uint8Array, counter: number, associated: Uint8Array, encrypted: Uint8Array): Uint8Array | undefined;
   /** Copies the key. Both ways give the same bytes. */
   aead(key: Uint8Array, isPortable: boolean): Aead;
 }

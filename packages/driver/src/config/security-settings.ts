@@ -13,8 +13,8 @@ export const securitySettings = settingsTable(
       property: 'aeron.security.peers.file',
       doc: 'File with the public keys that this driver trusts. The driver reads both files again every second.',
     }),
-    securitySealing: choice(['auto', 'portable'], {
-      property: 'aeron.security.sealing',
+    securityAead: choice(['auto', 'portable'], {
+      property: 'aeron.security.aead',
       default: 'auto',
       doc: 'How datagrams are encrypted. `auto` calls the OpenSSL in Node directly where that works. `portable` uses `node:crypto`, which is slower. The wire format is the same.',
     }),

@@ -39,9 +39,9 @@ export function createSharedSecurity(
   }
   const sharedKeys = new SharedKeys();
   sharedKeys.write(readKeys(files, paths));
-  const sealing = config.securitySealing === 'auto' && cryptography.hasFastAead ? 'fast' : 'portable';
+  const aead = config.securityAead === 'auto' && cryptography.hasFastAead ? 'fast' : 'portable';
   const counterIds = eachCounter((name) => {
-    const label = SECURITY_COUNTERS[name].label + (name === 'trustedKeys' ? `, sealing=${sealing}` : '');
+    const label = SECURITY_COUNTERS[name].label + (name === 'trustedKeys' ? `, aead=${aead}` : '');
     const { id } = counters.newCounter(label, SECURITY_COUNTER_TYPE_ID);
     counters.setCounterOwnerId(id, NO_OWNER);
     return id;
@@ -58,7 +58,7 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
   const values = resources.counters.valuesBuffer;
   const counters: SecurityCounters = eachCounter((name) => new AtomicCounter(values, security.counterIds[name]));
   const sharedKeys = new SharedKeys(security.keyMemory);
-  const isPortable = config.securitySealing === 'portable';
+  const isPortable = config.securityAead === 'portable';
   return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError });
 }
 

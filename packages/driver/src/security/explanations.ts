@@ -12,7 +12,7 @@ const SUSPICION_MS = 3000;
 
 const TOPICS = {
   plain: 'a peer sends without security. Give it keys, or add security=off to the channel',
-  sealed:
+  encrypted:
     'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   otherKey:

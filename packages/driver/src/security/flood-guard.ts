@@ -136,8 +136,8 @@ export class FloodGuard {
     const crypto = this.#crypto;
     const salt = crypto.randomBytes(COOKIE_SALT_LENGTH);
     const cookie = this.#cookieFor(address, port, nowMs);
-    const sealed = crypto.encrypt(crypto.hmac(own.cookieKey, salt), 0, mac1Of(initiation), cookie);
-    return joined(header(Kind.COOKIE, getInt32(initiation, 0)), salt, sealed);
+    const encrypted = crypto.encrypt(crypto.hmac(own.cookieKey, salt), 0, mac1Of(initiation), cookie);
+    return joined(header(Kind.COOKIE, getInt32(initiation, 0)), salt, encrypted);
   }
 
   #cookieFor(address: string, port: number, nowMs: number): Uint8Array {

@@ -84,10 +84,10 @@ export class LinkTable {
     context.counters.handshakes.increment();
     const staged = link.staged.splice(0).filter(({ atMs }) => context.nowMs - atMs < SILENCE_MS);
     for (const { bytes } of staged) {
-      this.#sendSealed(link, session, bytes);
+      this.#sendEncrypted(link, session, bytes);
     }
     if (isInitiator && staged.length === 0) {
-      this.#sendSealed(link, session, new Uint8Array(0)); // the responder waits for it
+      this.#sendEncrypted(link, session, new Uint8Array(0)); // the responder waits for it
     }
     return link;
   }
@@ -125,7 +125,7 @@ export class LinkTable {
         link.isClosed = true;
         this.links.delete(name);
       } else if (link.current !== undefined && link.owedSinceMs !== NEVER && nowMs - link.owedSinceMs >= KEEPALIVE_MS) {
-        this.#sendSealed(link, link.current, new Uint8Array(0));
+        this.#sendEncrypted(link, link.current, new Uint8Array(0));
       }
     }
     if (this.links.size < linkCount) {
@@ -138,12 +138,12 @@ export class LinkTable {
 
   /** Tells the peers, so that they need no timeout to find the next socket at this address. */
   close(): void {
-    const { sealed } = this.context;
+    const { encrypted } = this.context;
     for (const link of this.links.values()) {
       link.isClosed = true;
       if (link.current !== undefined) {
-        link.current.sealLast(sealed);
-        this.send(sealed, SECURITY_OVERHEAD, link.address);
+        link.current.encryptLast(encrypted);
+        this.send(encrypted, SECURITY_OVERHEAD, link.address);
       }
     }
     for (const session of this.sessions.values()) {
@@ -165,12 +165,12 @@ export class LinkTable {
     }
   }
 
-  #sendSealed(link: Link, session: Session, bytes: Uint8Array): void {
-    const { sealed } = this.context;
+  #sendEncrypted(link: Link, session: Session, bytes: Uint8Array): void {
+    const { encrypted } = this.context;
     link.owedSinceMs = NEVER;
-    if (session.canSeal(1)) {
-      session.seal(bytes, 0, bytes.length, sealed, 0);
-      this.send(sealed, bytes.length + SECURITY_OVERHEAD, link.address);
+    if (session.canEncrypt(1)) {
+      session.encrypt(bytes, 0, bytes.length, encrypted, 0);
+      this.send(encrypted, bytes.length + SECURITY_OVERHEAD, link.address);
     }
   }
 }

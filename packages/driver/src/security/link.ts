@@ -127,47 +127,47 @@ export interface SessionFacts {
 export class Session {
   readonly facts: SessionFacts;
   readonly window = new ReplayWindow();
-  readonly opener: Aead;
+  readonly decryptor: Aead;
   /** Undefined at a responder until the first data arrives. Only that proves that the initiation was no replay. */
   link: Link | undefined = undefined;
   /** The next nonce. It rises also if the datagram can't be sent. */
   counter = 0;
   /** Whether the peer has ended it. */
   hasEnded = false;
-  readonly #sealer: Aead;
+  readonly #encryptor: Aead;
 
   /** Erases `keys`. */
   constructor(facts: SessionFacts, keys: TransportKeys, createAead: (key: Uint8Array) => Aead) {
     this.facts = facts;
-    this.#sealer = createAead(keys.send);
-    this.opener = createAead(keys.receive);
+    this.#encryptor = createAead(keys.send);
+    this.decryptor = createAead(keys.receive);
     keys.send.fill(0);
     keys.receive.fill(0);
     facts.peer.sessionCount++;
   }
 
-  canSeal(count: number): boolean {
+  canEncrypt(count: number): boolean {
     return this.counter + count <= LAST_COUNTER;
   }
 
-  /** Writes a datagram of `length + SECURITY_OVERHEAD` bytes. Check `canSeal` first. */
-  seal(source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+  /** Writes a datagram of `length + SECURITY_OVERHEAD` bytes. Check `canEncrypt` first. */
+  encrypt(source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
     const counter = this.counter++;
     putHeader(target, at, Kind.DATA, this.facts.remoteIndex);
     putInt32(target, at + COUNTER_OFFSET, counter);
     putInt32(target, at + COUNTER_OFFSET + 4, 0);
-    this.#sealer.seal(counter, source, offset, length, target, at + DATA_OFFSET);
+    this.#encryptor.encrypt(counter, source, offset, length, target, at + DATA_OFFSET);
   }
 
   /** Writes the empty datagram that ends the session. Call it once. */
-  sealLast(target: Uint8Array): void {
+  encryptLast(target: Uint8Array): void {
     this.counter = LAST_COUNTER;
-    this.seal(target, 0, 0, target, 0);
+    this.encrypt(target, 0, 0, target, 0);
   }
 
   close(): void {
-    this.#sealer.close();
-    this.opener.close();
+    this.#encryptor.close();
+    this.decryptor.close();
     this.facts.peer.sessionCount--;
   }
 }

@@ -36,12 +36,12 @@ function flipped(message: Uint8Array, index: number): Uint8Array {
 it.each([true, false])('gives the published bytes: isPortable=%s', (isPortable) => {
   const { first, read, second } = handshake();
   const result = first.readResponse(second.message);
-  const seal = (key: Uint8Array, text: string): Uint8Array => {
-    const sealed = new Uint8Array(text.length + 16);
-    cryptography.aead(key, isPortable).seal(0, bytesOf(text), 0, text.length, sealed, 0);
-    return sealed;
+  const encrypt = (key: Uint8Array, text: string): Uint8Array => {
+    const encrypted = new Uint8Array(text.length + 16);
+    cryptography.aead(key, isPortable).encrypt(0, bytesOf(text), 0, text.length, encrypted, 0);
+    return encrypted;
   };
-  const data = [seal(second.keys.receive, 'yellowsubmarine'), seal(second.keys.send, 'submarineyellow')];
+  const data = [encrypt(second.keys.receive, 'yellowsubmarine'), encrypt(second.keys.send, 'submarineyellow')];
   expect([first.message, second.message, ...data].map(hexOf)).toEqual(VECTOR);
   expect([read.remoteKey, read.payload].map(hexOf)).toEqual([initiatorKey.publicKey, bytesOf('test_msg_0')].map(hexOf));
   expect(result?.keys).toEqual({ send: second.keys.receive, receive: second.keys.send });

@@ -14,7 +14,7 @@ import { bytesOf, joined } from './wire.ts';
 
 const PROTOCOL_NAME = 'Noise_IK_25519_AESGCM_SHA256';
 export const KEY_LENGTH = 32;
-const SEALED_KEY_END = 2 * KEY_LENGTH + AEAD_TAG_LENGTH;
+const ENCRYPTED_KEY_END = 2 * KEY_LENGTH + AEAD_TAG_LENGTH;
 
 /** The keys of one end of a session. */
 export interface TransportKeys {
@@ -44,13 +44,13 @@ export function initiate(
   const state = SymmetricState.start(crypto, prologue, remoteKey);
   const ephemeral = newKeyPair(crypto);
   state.mixHash(ephemeral.publicKey);
-  const sealedKey = state.mixKey(ephemeral.agree(remoteKey))?.encryptAndHash(own.publicKey);
-  const sealedPayload = sealedKey && state.mixKey(own.agree(remoteKey))?.encryptAndHash(payload);
-  if (sealedKey === undefined || sealedPayload === undefined) {
+  const encryptedKey = state.mixKey(ephemeral.agree(remoteKey))?.encryptAndHash(own.publicKey);
+  const encryptedPayload = encryptedKey && state.mixKey(own.agree(remoteKey))?.encryptAndHash(payload);
+  if (encryptedKey === undefined || encryptedPayload === undefined) {
     return undefined;
   }
   return {
-    message: joined(ephemeral.publicKey, sealedKey, sealedPayload),
+    message: joined(ephemeral.publicKey, encryptedKey, encryptedPayload),
     readResponse: (message) => {
       const remoteEphemeral = message.subarray(0, KEY_LENGTH);
       const next = state.copy().mixHash(remoteEphemeral);
@@ -72,9 +72,9 @@ export function readInitiation(
 ): ReceivedInitiation | undefined {
   const remoteEphemeral = joined(message.subarray(0, KEY_LENGTH));
   const state = SymmetricState.start(crypto, prologue, own.publicKey).mixHash(remoteEphemeral);
-  const sealedKey = message.subarray(KEY_LENGTH, SEALED_KEY_END);
-  const remoteKey = state.mixKey(own.agree(remoteEphemeral))?.decryptAndHash(sealedKey);
-  const payload = remoteKey && state.mixKey(own.agree(remoteKey))?.decryptAndHash(message.subarray(SEALED_KEY_END));
+  const encryptedKey = message.subarray(KEY_LENGTH, ENCRYPTED_KEY_END);
+  const remoteKey = state.mixKey(own.agree(remoteEphemeral))?.decryptAndHash(encryptedKey);
+  const payload = remoteKey && state.mixKey(own.agree(remoteKey))?.decryptAndHash(message.subarray(ENCRYPTED_KEY_END));
   if (remoteKey === undefined || payload === undefined) {
     return undefined;
   }
@@ -84,12 +84,12 @@ export function readInitiation(
     respond: (answer) => {
       const ephemeral = newKeyPair(crypto);
       const next = state.copy().mixHash(ephemeral.publicKey);
-      const sealed = next
+      const encrypted = next
         .mixKey(ephemeral.agree(remoteEphemeral))
         ?.mixKey(ephemeral.agree(remoteKey))
         ?.encryptAndHash(answer);
       const [receive, send] = next.split();
-      return sealed && { message: joined(ephemeral.publicKey, sealed), keys: { send, receive } };
+      return encrypted && { message: joined(ephemeral.publicKey, encrypted), keys: { send, receive } };
     },
   };
 }
@@ -139,14 +139,14 @@ class SymmetricState {
   }
 
   encryptAndHash(plain: Uint8Array): Uint8Array {
-    const sealed = this.#crypto.encrypt(this.#key, 0, this.#hash, plain);
-    this.mixHash(sealed);
-    return sealed;
+    const encrypted = this.#crypto.encrypt(this.#key, 0, this.#hash, plain);
+    this.mixHash(encrypted);
+    return encrypted;
   }
 
-  decryptAndHash(sealed: Uint8Array): Uint8Array | undefined {
-    const plain = this.#crypto.decrypt(this.#key, 0, this.#hash, sealed);
-    this.mixHash(sealed);
+  decryptAndHash(encrypted: Uint8Array): Uint8Array | undefined {
+    const plain = this.#crypto.decrypt(this.#key, 0, this.#hash, encrypted);
+    this.mixHash(encrypted);
     return plain;
   }
 

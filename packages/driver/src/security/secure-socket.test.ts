@@ -68,11 +68,11 @@ describe('a session', () => {
   });
 
   it('is renewed after its share of datagrams, and never wraps its counter', () => {
-    const seal = jest.spyOn(Session.prototype, 'seal');
+    const encrypt = jest.spyOn(Session.prototype, 'encrypt');
     const { scene, tap, a, b } = connected();
     const sessionOfA = (): Session => {
       a.send('x', b.address);
-      return seal.mock.contexts.at(-1) as Session;
+      return encrypt.mock.contexts.at(-1) as Session;
     };
     sessionOfA().counter = REKEY_AFTER_DATAGRAMS;
     scene.elapse(20);
@@ -83,7 +83,7 @@ describe('a session', () => {
     expect(tap.seen.slice(before).map(kind)).toEqual([Kind.INITIATION]);
     scene.elapse(5);
     expect(b.received).toEqual(['x', 'x', 'waits']);
-    seal.mockRestore();
+    encrypt.mockRestore();
   });
 
   it.each([

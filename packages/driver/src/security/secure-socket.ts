@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket that seals all that it sends, and delivers only what a trusted peer has sealed. Without a session it behaves like a
+ * A datagram socket that encrypts all that it sends, and delivers only what a trusted peer has encrypted. Without a session it behaves like a
  * network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered without security.
  *
  * @hot
@@ -84,7 +84,7 @@ export class SecureSocket implements DatagramSocket {
   }
 
   get runLimit(): number {
-    return Math.min(this.#socket.runLimit, this.#context.sealedLengths.length);
+    return Math.min(this.#socket.runLimit, this.#context.encryptedLengths.length);
   }
 
   get burstLength(): number {
@@ -115,13 +115,13 @@ export class SecureSocket implements DatagramSocket {
     }
     const link = this.#use(target);
     const session = link.current;
-    if (session === undefined || !session.canSeal(1)) {
+    if (session === undefined || !session.canEncrypt(1)) {
       this.#stage(link, source, offset, length);
       return length;
     }
-    const { sealed } = this.#context;
-    session.seal(source, offset, length, sealed, 0);
-    return this.#socket.send(sealed, 0, length + SECURITY_OVERHEAD, link.address) === 0 ? 0 : length;
+    const { encrypted } = this.#context;
+    session.encrypt(source, offset, length, encrypted, 0);
+    return this.#socket.send(encrypted, 0, length + SECURITY_OVERHEAD, link.address) === 0 ? 0 : length;
   }
 
   sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
@@ -130,11 +130,11 @@ export class SecureSocket implements DatagramSocket {
     }
     const link = this.#use(target);
     const session = link.current;
-    if (session === undefined || !session.canSeal(count)) {
+    if (session === undefined || !session.canEncrypt(count)) {
       this.#stageRun(link, source, offset, lengths, count);
       return count;
     }
-    const { sealed, sealedLengths } = this.#context;
+    const { encrypted, encryptedLengths } = this.#context;
     let sentCount = 0;
     let from = offset;
     while (sentCount < count) {
@@ -142,16 +142,16 @@ export class SecureSocket implements DatagramSocket {
       let at = 0;
       do {
         const length = lengths[sentCount + partCount] as number;
-        session.seal(source, from, length, sealed, at);
-        sealedLengths[partCount++] = length + SECURITY_OVERHEAD;
+        session.encrypt(source, from, length, encrypted, at);
+        encryptedLengths[partCount++] = length + SECURITY_OVERHEAD;
         from += length;
         at += length + SECURITY_OVERHEAD;
       } while (
         sentCount + partCount < count &&
-        partCount < sealedLengths.length &&
-        at + (lengths[sentCount + partCount] as number) + SECURITY_OVERHEAD <= sealed.length
+        partCount < encryptedLengths.length &&
+        at + (lengths[sentCount + partCount] as number) + SECURITY_OVERHEAD <= encrypted.length
       );
-      const accepted = this.#socket.sendRun(sealed, 0, sealedLengths, partCount, link.address);
+      const accepted = this.#socket.sendRun(encrypted, 0, encryptedLengths, partCount, link.address);
       sentCount += accepted;
       if (accepted < partCount) {
         break;
@@ -232,21 +232,21 @@ export class SecureSocket implements DatagramSocket {
       this.#onOther(bytes, offset, length, address, port);
       return;
     }
-    const link = this.#open(bytes, offset, length, address, port);
+    const link = this.#decrypt(bytes, offset, length, address, port);
     if (link !== undefined && length > SECURITY_OVERHEAD) {
-      const { nowMs, opened } = this.#context;
+      const { nowMs, decrypted } = this.#context;
       link.lastUseMs = nowMs;
       if (link.owedSinceMs === NEVER) {
         link.owedSinceMs = nowMs;
       }
       this.#deliveredCount++;
-      this.#handler?.(opened, 0, length - SECURITY_OVERHEAD, link.name.address, link.name.port, context);
+      this.#handler?.(decrypted, 0, length - SECURITY_OVERHEAD, link.name.address, link.name.port, context);
     }
   };
 
-  /** Decrypts into `opened`. Nothing changes unless the datagram is authentic and new. @returns its link if so. */
-  #open(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
-    const { counters, opened } = this.#context;
+  /** Decrypts into `decrypted`. Nothing changes unless the datagram is authentic and new. @returns its link if so. */
+  #decrypt(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
+    const { counters, decrypted } = this.#context;
     const session = this.#table.sessions.get(getInt32(bytes, offset));
     if (session === undefined) {
       counters.sessionless.increment();
@@ -259,7 +259,10 @@ export class SecureSocket implements DatagramSocket {
       counters.replayed.increment();
       return undefined;
     }
-    if (!isInRange || !session.opener.open(counter, bytes, offset + DATA_OFFSET, length - DATA_OFFSET, opened)) {
+    if (
+      !isInRange ||
+      !session.decryptor.decrypt(counter, bytes, offset + DATA_OFFSET, length - DATA_OFFSET, decrypted)
+    ) {
       counters.forged.increment();
       return undefined;
     }

@@ -10,8 +10,8 @@ import type { SharedKeys } from './shared-keys.ts';
 import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
 
 /** Room for 64 datagrams of the default length, and for the longest one. */
-const SEALED_LENGTH = 128 * 1024;
-const OPENED_LENGTH = 65_536;
+const ENCRYPTED_LENGTH = 128 * 1024;
+const DECRYPTED_LENGTH = 65_536;
 const RUN_LIMIT = 64;
 const INTERFACES_LIFETIME_MS = 1000;
 
@@ -42,9 +42,9 @@ export class SecurityContext {
   readonly guesses = new TokenBucket(GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Datagrams on their way out and in. They are valid during one call. */
-  readonly sealed = new Uint8Array(SEALED_LENGTH);
-  readonly sealedLengths = new Int32Array(RUN_LIMIT);
-  readonly opened = new Uint8Array(OPENED_LENGTH);
+  readonly encrypted = new Uint8Array(ENCRYPTED_LENGTH);
+  readonly encryptedLengths = new Int32Array(RUN_LIMIT);
+  readonly decrypted = new Uint8Array(DECRYPTED_LENGTH);
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
   readonly #platform: SecurityParts['platform'];

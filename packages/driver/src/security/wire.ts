@@ -20,7 +20,7 @@ export const MARK_OFFSET = 4;
 export const HEADER_LENGTH = 8;
 export const COUNTER_OFFSET = 8;
 export const DATA_OFFSET = 16;
-/** Bytes that sealing adds to a datagram. */
+/** Bytes that encryption adds to a datagram. */
 export const SECURITY_OVERHEAD = DATA_OFFSET + AEAD_TAG_LENGTH;
 
 export const MAC_LENGTH = 16;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands backup, verify-backup and restore, in virtual time. */
 
-import { epochOfFrame, sealFrames } from '@aeron/archive/checksum/frame-seals';
+import { epochOfFrame, putFrameChecksums } from '@aeron/archive/checksum/frame-checksums';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
@@ -49,11 +49,11 @@ describe('cluster-tool', () => {
         await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
         expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
         const bytes = Buffer.from(files.read(LOG_SEGMENT));
-        // With its old seal the changed frame would be damage, and not another log.
+        // With its old checksum the changed frame would be damage, and not another log.
         const frame = new AtomicBuffer(bytes, (bytes.indexOf('xxxx') - 64) & ~31);
         const epoch = epochOfFrame(frame, 0, frame.getInt32(0));
         bytes.write('y', bytes.indexOf('xxxx'));
-        sealFrames(frame, frame.getInt32(0), epoch);
+        putFrameChecksums(frame, frame.getInt32(0), epoch);
         files.write(LOG_SEGMENT, bytes);
         expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
           /^255 .*logs of the member and the backup differ/,

@@ -93,7 +93,7 @@ export const protectRecordingsRequest = message(
   SESSION,
   {},
   {
-    doc: 'Asks for seals and syncs for all that this session records or replicates from now on. The answer has their sync level.',
+    doc: 'Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their sync level.',
   },
 );
 

@@ -33,7 +33,7 @@ export const recordingSettings = settingsTable(
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
       default: false,
-      doc: 'Seal each frame and catalog entry with a checksum, verify all that is read, and sync at level 1. The recordings of our cluster are always protected.',
+      doc: 'Store a checksum with each frame and catalog entry, verify all that is read, and sync at level 1. The recordings of our cluster are always protected.',
     }),
     scrubBytesPerSecond: size({
       property: 'aeron.archive.scrub.rate',
@@ -87,7 +87,7 @@ export const recordingSettings = settingsTable(
     recordChecksum: choice(['CRC-32', 'CRC-32C'], {
       property: 'aeron.archive.record.checksum',
       aliases: CHECKSUM_ALIASES,
-      doc: 'Checksum that is stored with each recorded frame, in place of its session id. It covers the payload only, and replaces the stronger seal of a protected recording. Unset: none.',
+      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id. In a protected recording it replaces the frame checksum, which also covers the header. Unset: none.',
     }),
     replayChecksum: choice(['CRC-32', 'CRC-32C'], {
       property: 'aeron.archive.replay.checksum',

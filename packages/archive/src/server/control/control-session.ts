@@ -52,7 +52,7 @@ export class ControlSession implements Session, SessionProxy {
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
   /** Whether the client is being sent a list. It may ask for one at a time. */
   isListing = false;
-  /** Whether the client has asked for seals and syncs. */
+  /** Whether the client has asked for frame checksums and syncs. */
   protectsRecordings = false;
   /** Whether the session has ended because its accepted client closed the response channel. */
   hasLeft = false;

@@ -123,7 +123,7 @@ describe('a short commit', () => {
     await expect(commit(LONG.repeat(4))).rejects.toThrow();
   });
 
-  it.each(['.rec', '.seal'])('is not confirmed if the sync of %s fails', async (pathIncludes) => {
+  it.each(['.rec', '.commit'])('is not confirmed if the sync of %s fails', async (pathIncludes) => {
     await open();
     const publication = await record();
     stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes }, 'EIO');
@@ -132,19 +132,19 @@ describe('a short commit', () => {
     expect([await member.run(listDamage), await member.read(0)]).toEqual([[], TEXTS]);
   });
 
-  // The first sector of the seal file has the confirmation. The copy is in the sectors 1 to 3, or 8 to 10.
+  // The first sector of the commit file has the confirmation. The copy is in the sectors 1 to 3, or 8 to 10.
   it.each<[string, (sector: number) => boolean, (sector: number) => boolean, boolean]>([
-    ['only the seal file', () => true, () => false, true],
-    ['the seal file and a part of the segment', () => true, (sector) => sector !== 1, true],
+    ['only the commit file', () => true, () => false, true],
+    ['the commit file and a part of the segment', () => true, (sector) => sector !== 1, true],
     ['only the segment', () => false, () => true, true],
     ['only the confirmation', (sector) => sector === 0, () => false, false],
     ['only the copy', (sector) => sector > 0, () => false, false],
     ['parts of both', (sector) => sector % 7 !== 2, (sector) => sector !== 1, false],
-  ])('is no damage if %s got to the disk', async (_, isSealNew, isSegmentNew, isKept) => {
+  ])('is no damage if %s got to the disk', async (_, isCommitFileNew, isSegmentNew, isKept) => {
     const statesOf = await commitTwice();
-    const [[, olderSeal, seal], [, olderSegment, segment]] = [statesOf('0.seal'), statesOf('0-0.rec')];
+    const [[, olderCommitFile, commitFile], [, olderSegment, segment]] = [statesOf('0.commit'), statesOf('0-0.rec')];
     await member.restart('lost', () => {
-      member.plant('0.seal', withSectors(olderSeal, seal, isSealNew));
+      member.plant('0.commit', withSectors(olderCommitFile, commitFile, isCommitFileNew));
       member.plant('0-0.rec', withSectors(olderSegment, segment, isSegmentNew));
     });
     await member.restart('lost');
@@ -154,24 +154,24 @@ describe('a short commit', () => {
 
   it('that the segment has lost is restored while the next copy is torn', async () => {
     const statesOf = await commitTwice();
-    const [, olderSeal, seal] = statesOf('0.seal');
+    const [, olderCommitFile, commitFile] = statesOf('0.commit');
     await member.restart('lost', () => {
       member.plant(
-        '0.seal',
-        withSectors(olderSeal, seal, (sector) => sector > 0),
+        '0.commit',
+        withSectors(olderCommitFile, commitFile, (sector) => sector > 0),
       );
       member.plant('0-0.rec', statesOf('0-0.rec')[0]);
     });
     expect(await member.read(0)).toEqual([...TEXTS, 'before']);
   });
 
-  it.each<[string, (seal: Uint8Array) => Uint8Array]>([
-    ['a flipped bit', (seal) => seal.map((byte, index) => (index % (7 * 512) === 1100 ? byte ^ 1 : byte))],
-    ['zeros', (seal) => seal.slice().fill(0, 512, 15 * 512)],
+  it.each<[string, (commitFile: Uint8Array) => Uint8Array]>([
+    ['a flipped bit', (commitFile) => commitFile.map((byte, index) => (index % (7 * 512) === 1100 ? byte ^ 1 : byte))],
+    ['zeros', (commitFile) => commitFile.slice().fill(0, 512, 15 * 512)],
   ])('that the segment has lost is damage if its copy has %s', async (_, damage) => {
     const statesOf = await commitTwice();
     await member.restart('lost', () => {
-      member.plant('0.seal', damage(statesOf('0.seal')[2]));
+      member.plant('0.commit', damage(statesOf('0.commit')[2]));
       member.plant('0-0.rec', statesOf('0-0.rec')[1]);
     });
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END + FRAME_LENGTH }]);
@@ -289,15 +289,15 @@ describe('damage', () => {
     expect(await member.read(0)).toEqual(['first', 'again']);
   });
 
-  it('is found by the scrub, which also restores the catalog and the seal file', async () => {
+  it('is found by the scrub, which also restores the catalog and the commit file', async () => {
     await open();
     await record();
     flip('0-0.rec', 40);
     member.plant('archive.catalog', undefined);
-    member.plant('0.seal', undefined);
+    member.plant('0.commit', undefined);
     await stage.advance(11_000, 50);
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
-    expect([...member.copyFiles().keys()]).toEqual(expect.arrayContaining(['archive.catalog', '0.seal']));
+    expect([...member.copyFiles().keys()]).toEqual(expect.arrayContaining(['archive.catalog', '0.commit']));
   });
 
   it('is an old copy of a segment with frames that were replaced since', async () => {
@@ -317,7 +317,7 @@ describe('damage', () => {
     ['old', 'no error'],
     ['lost', 'EIO'],
     ['old', 'EMFILE'],
-  ])('is such a copy after an earlier start has found the seal file %s, and met %s', async (fate, error) => {
+  ])('is such a copy after an earlier start has found the commit file %s, and met %s', async (fate, error) => {
     await open();
     await record();
     await member.restart('stop');
@@ -325,7 +325,7 @@ describe('damage', () => {
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     await member.restart('stop', () => {
-      member.plant('0.seal', fate === 'old' ? old.get('0.seal') : undefined);
+      member.plant('0.commit', fate === 'old' ? old.get('0.commit') : undefined);
       if (error !== 'no error') {
         failNextSegmentCall(error === 'EIO' ? 'read' : 'open', error);
       }
@@ -335,7 +335,7 @@ describe('damage', () => {
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: FRAME_LENGTH });
   });
 
-  it('is such a copy after an old seal file has named an extension within a present frame', async () => {
+  it('is such a copy after an old commit file has named an extension within a present frame', async () => {
     const longer = (text: string): string => text.padEnd(FRAME_LENGTH, '.');
     const replacedPosition = FRAME_LENGTH + 3 * 96;
     await open();
@@ -343,14 +343,14 @@ describe('damage', () => {
     await member.restart('stop');
     await record(['more'], 0);
     await member.restart('stop');
-    const oldSeal = member.copyFiles().get('0.seal');
+    const oldCommitFile = member.copyFiles().get('0.commit');
     await truncate(FRAME_LENGTH);
     await record(['a', 'b', 'c', 'cut off'].map(longer), 0);
     await member.restart('stop');
     const oldSegment = member.copyFiles().get('0-0.rec');
     await truncate(replacedPosition);
     await record([longer('confirmed')], 0);
-    await member.restart('stop', () => member.plant('0.seal', oldSeal));
+    await member.restart('stop', () => member.plant('0.commit', oldCommitFile));
     await member.restart('stop', () => member.plant('0-0.rec', oldSegment));
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({
       intactPosition: replacedPosition,
@@ -384,7 +384,7 @@ describe('damage', () => {
       await open(options);
       const publication = await record();
       stage.host.disk.faults.syncMs = syncMs;
-      const end = publication.offer('x'.repeat(4000)); // a short one would be restored from the seal file
+      const end = publication.offer('x'.repeat(4000)); // a short one would be restored from the commit file
       await stage.tick();
       const confirming = member.client.awaitDurable(0, end);
       for (let elapsedMs = 0; elapsedMs < delayMs; elapsedMs++) {

@@ -5,9 +5,9 @@ import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { AtomicBuffer, toError } from '@aeron/core/internal';
 import type { EpochSpan } from '../../checksum/epoch-spans.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
+import { type Damage, damageText } from '../../storage/commit-file.ts';
+import { noteDamage } from '../../storage/commit-record-changes.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { noteDamage } from '../../storage/seal-changes.ts';
-import { type Damage, damageText } from '../../storage/seal-file.ts';
 import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -35,7 +35,7 @@ export class Integrity {
   /** Sends the known damage, the newest recordings first. */
   list(request: ControlRequest, maxCount: number): void {
     const { catalog } = this.#services;
-    const damaged = catalog.seals.all
+    const damaged = catalog.commitRecords.all
       .flatMap(({ descriptor, damage }) => {
         const recording = damage && catalog.find(descriptor.recordingId);
         return damage === undefined || recording === undefined ? [] : [{ recording, damage }];
@@ -60,7 +60,7 @@ export class Integrity {
         `no frame begins here: recordingId=${recordingId} position=${position}`,
       );
     }
-    const known = catalog.seals.get(recordingId)?.damage;
+    const known = catalog.commitRecords.get(recordingId)?.damage;
     if (typeof outcome !== 'number') {
       // Known damage comes first even if its frame reads well by now, because a client can truncate only there.
       const first = known !== undefined && known.position >= position ? known : outcome;
@@ -106,7 +106,7 @@ export class Integrity {
     const { catalog, store } = this.#services;
     for (let attempt = 1; ; attempt++) {
       try {
-        return verifyFrames(store, recording, catalog.seals.get(recording.recordingId)?.spans ?? [], from, to);
+        return verifyFrames(store, recording, catalog.commitRecords.get(recording.recordingId)?.spans ?? [], from, to);
       } catch (error) {
         if ((error as { readonly code?: unknown }).code !== 'EIO') {
           throw error;
@@ -120,7 +120,7 @@ export class Integrity {
 
   #note(recording: RecordingDescriptor, damage: Damage): Damage {
     const { catalog, onError } = this.#services;
-    const known = catalog.seals.get(recording.recordingId)?.damage;
+    const known = catalog.commitRecords.get(recording.recordingId)?.damage;
     if (known === undefined || damage.position < known.position) {
       onError(new ArchiveError('GENERIC', damageText(recording.recordingId, damage)));
       try {
@@ -154,5 +154,5 @@ export function verifiedSpans(
   { catalog, config }: ArchiveServices,
   recordingId: number,
 ): readonly EpochSpan[] | undefined {
-  return catalog.seals.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);
+  return catalog.commitRecords.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);
 }

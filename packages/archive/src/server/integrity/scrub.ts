@@ -55,10 +55,12 @@ export class Scrub implements Session {
 
   *#scrubAll(): Generator<number, void> {
     const { catalog, onError } = this.#archive.services;
-    const recordingIds = catalog.seals.all.map(({ descriptor }) => descriptor.recordingId);
+    const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
     this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
     for (const recordingId of recordingIds) {
-      this.#restore(`the seal file of recordingId=${recordingId}`, () => catalog.seals.restoreFile(recordingId));
+      this.#restore(`the commit file of recordingId=${recordingId}`, () =>
+        catalog.commitRecords.restoreFile(recordingId),
+      );
       try {
         yield* this.#scrubRecording(recordingId);
       } catch (error) {

@@ -2,8 +2,8 @@
 /** The copy of a short commit (ADR 133) when the files of a recording disagree. */
 import { listDamage } from '../../client/integrity.ts';
 import { Catalog } from '../../storage/catalog.ts';
+import { COMMIT_RECORDS_OFFSET } from '../../storage/commit-file.ts';
 import { restoreCatalog } from '../../storage/restore-catalog.ts';
-import { SEAL_RECORDS_OFFSET } from '../../storage/seal-file.ts';
 import { SegmentStore } from '../../storage/segment-store.ts';
 import { SECTOR_LENGTH } from '../../storage/tail-copy.ts';
 import { ARCHIVE_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
@@ -44,18 +44,18 @@ function withRestoredCatalog(change?: (catalog: Catalog) => void): void {
   catalog.close();
 }
 
-describe('an older seal file does not bring back a truncated commit', () => {
+describe('an older commit file does not bring back a truncated commit', () => {
   async function commitAndTruncate(): Promise<Uint8Array | undefined> {
     await commit(TEXTS);
-    const seal = member.copyFiles().get('0.seal');
+    const commitFile = member.copyFiles().get('0.commit');
     await member.restart('stop');
     await stage.settle(member.client.truncateRecording(0, LAST_POSITION));
     await stage.advance(5);
-    return seal;
+    return commitFile;
   }
 
   it('if the next extension has the same correlation id, as it may after a restart of the driver', async () => {
-    const seal = await commitAndTruncate();
+    const commitFile = await commitAndTruncate();
     let correlationId: number | bigint = -1;
     await member.restart('stop', () =>
       withRestoredCatalog((catalog) => {
@@ -66,15 +66,15 @@ describe('an older seal file does not bring back a truncated commit', () => {
     await stage.advance(20);
     await member.restart('lost', () => {
       withRestoredCatalog((catalog) => catalog.update(0, { correlationId }));
-      member.plant('0.seal', seal);
+      member.plant('0.commit', commitFile);
     });
     expect(await member.read(0)).toEqual(TEXTS.slice(0, -1));
   });
 
   it('if the catalog is lost too', async () => {
-    const seal = await commitAndTruncate();
+    const commitFile = await commitAndTruncate();
     await member.restart('lost', () => {
-      member.plant('0.seal', seal);
+      member.plant('0.commit', commitFile);
       member.plant('archive.catalog', undefined);
     });
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: LAST_POSITION, confirmedPosition: -1 }]);
@@ -83,11 +83,11 @@ describe('an older seal file does not bring back a truncated commit', () => {
 
 it('a power cut during the start does not turn an unfinished commit into damage', async () => {
   const older = await commit(TEXTS);
-  const seal = member.copyFiles().get('0.seal');
+  const commitFile = member.copyFiles().get('0.commit');
   await member.restart('lost', () => {
     // The first power cut came in a change of the entry, which only the catalog has.
     withRestoredCatalog((catalog) => catalog.update(0, { startTimestamp: 1 }));
-    member.plant('0.seal', seal);
+    member.plant('0.commit', commitFile);
     member.plant('0-0.rec', older.get('0-0.rec'));
     withRestoredCatalog();
   });
@@ -95,19 +95,22 @@ it('a power cut during the start does not turn an unfinished commit into damage'
   expect(await member.read(0)).toEqual(TEXTS);
 });
 
-it('a lost last commit is noticed if the first block of the seal file is zero', async () => {
+it('a lost last commit is noticed if the first block of the commit file is zero', async () => {
   const older = await commit(TEXTS);
   await member.restart('lost', () => {
-    member.plant('0.seal', member.copyFiles().get('0.seal')?.fill(0, 0, 4096));
+    member.plant('0.commit', member.copyFiles().get('0.commit')?.fill(0, 0, 4096));
     member.plant('0-0.rec', older.get('0-0.rec'));
   });
   expect(await member.run(listDamage)).toMatchObject([{ intactPosition: LAST_POSITION, confirmedPosition: -1 }]);
 });
 
-describe('a seal file from before ADR 133', () => {
+describe('a commit file from before ADR 133', () => {
   function removeSlots(): void {
-    const seal = member.copyFiles().get('0.seal') as Uint8Array;
-    member.plant('0.seal', Buffer.concat([seal.subarray(0, SECTOR_LENGTH), seal.subarray(SEAL_RECORDS_OFFSET)]));
+    const commitFile = member.copyFiles().get('0.commit') as Uint8Array;
+    member.plant(
+      '0.commit',
+      Buffer.concat([commitFile.subarray(0, SECTOR_LENGTH), commitFile.subarray(COMMIT_RECORDS_OFFSET)]),
+    );
   }
 
   it('is no damage, and its recording can be extended', async () => {

@@ -12,9 +12,9 @@ import { ArchiveError } from '../../errors/archive-error.ts';
 import { counterReference } from '../../recorder/guarded-counter.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
 import { recordingCounter } from '../../status/archive-counter-details.ts';
+import { beginEpoch } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { bootTag } from '../../storage/recovery-mark.ts';
-import { beginEpoch } from '../../storage/seal-changes.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -176,7 +176,7 @@ export class ActiveRecording implements Session {
     const isProtected =
       config.protectRecordings ||
       this.#request.session.protectsRecordings ||
-      catalog.seals.get(recordingId) !== undefined;
+      catalog.commitRecords.get(recordingId) !== undefined;
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
       catalog.setDurablePosition(recordingId, position); // without a boot id; an unmarked recording counts as durable
@@ -189,13 +189,13 @@ export class ActiveRecording implements Session {
     }
     const { spans, epoch } = beginEpoch(catalog, recording, position);
     replayer.send({ type: 'epochBegun', recordingId, spans });
-    return { syncLevel, seal: { epoch, boot: bootTag(platform.host.bootId) } };
+    return { syncLevel, protection: { epoch, boot: bootTag(platform.host.bootId) } };
   }
 
   /** Clients take the counter as a promise that the recording exists, and holds everything before its join position. */
-  #isPrepared({ syncLevel, seal }: SyncPolicy): boolean {
+  #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
     const { catalog, config, durability } = this.#services;
-    const needsEntry = seal !== undefined || config.catalogFileSyncLevel > 0;
+    const needsEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
     return (
       (!needsEntry || catalog.pollDurable(this.recordingId)) &&
       (syncLevel === 0 || durability.poll(this.#facts.recording, this.position) >= this.position)

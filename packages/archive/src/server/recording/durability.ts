@@ -139,9 +139,9 @@ export class Durability {
 
   #intactEnd(recording: RecordingDescriptor, from: number): number {
     const { catalog, store } = this.#services;
-    const seal = catalog.seals.get(recording.recordingId);
-    if (seal !== undefined) {
-      return verifyFrames(store, recording, seal.spans, from, recording.stopPosition).position;
+    const commitRecord = catalog.commitRecords.get(recording.recordingId);
+    if (commitRecord !== undefined) {
+      return verifyFrames(store, recording, commitRecord.spans, from, recording.stopPosition).position;
     }
     const frame = new FrameCursor(store.files, store.directory, recording, from);
     try {

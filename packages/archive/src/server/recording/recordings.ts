@@ -5,7 +5,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
-import { damageText } from '../../storage/seal-file.ts';
+import { damageText } from '../../storage/commit-file.ts';
 import type { ArchiveServices } from '../archive-services.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
@@ -218,7 +218,7 @@ export class Recordings {
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
     }
-    const damage = this.#services.catalog.seals.get(recordingId)?.damage;
+    const damage = this.#services.catalog.commitRecords.get(recordingId)?.damage;
     if (damage !== undefined && damage.end !== 'intact') {
       throw new ArchiveError('GENERIC', `cannot extend before it is truncated: ${damageText(recordingId, damage)}`);
     }

@@ -6,9 +6,9 @@
 import { RecordingState } from '@aeron/codecs/archive';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
+import { adoptEpochs } from '../../storage/commit-record-changes.ts';
 import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { adoptEpochs } from '../../storage/seal-changes.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ArchiveServices } from '../archive-services.ts';
@@ -53,7 +53,7 @@ export class Segments {
     const { startPosition, stopPosition } = recording;
     const basePosition = segmentBasePosition(recording, position);
     const keepsSegment = position !== startPosition && position !== basePosition;
-    const isAtDamage = position === catalog.seals.get(recordingId)?.damage?.position;
+    const isAtDamage = position === catalog.commitRecords.get(recordingId)?.damage?.position;
     const cutsSegment = keepsSegment && (position !== stopPosition || isAtDamage);
     if (cutsSegment && !isAtDamage) {
       this.#checkFrame(recording, position);

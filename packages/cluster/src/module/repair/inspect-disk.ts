@@ -27,7 +27,7 @@ interface StoredLog extends LogExtent {
   readonly recordingId: number;
 }
 
-/** Frames of the reference have no seal. A term with a flipped bit must not become the term of the whole cluster. */
+/** Frames of the reference have no frame checksum. A term with a flipped bit must not become the term of the whole cluster. */
 const MAX_UNSTORED_TERMS = 1024;
 
 const NO_LOG: StoredLog = { recordingId: -1, startPosition: 0, stopPosition: 0 };
@@ -134,7 +134,7 @@ function* checkLog(
     ) ?? (yield* verifyRecording(archive, recordingId, startPosition));
   const damage = found && { reason: damageText('the log', found), isLogEndKnown: found.confirmedPosition >= 0 };
   if (damage?.isLogEndKnown === false && canRepair(config)) {
-    // The log may look whole by now. Only its seal file knows better, and that can be lost too.
+    // The log may look whole by now. Only its commit file knows better, and that can be lost too.
     memberFiles.change({ damage });
   }
   return damage;

@@ -11,7 +11,7 @@ import { backupArchiveDirectory } from './own-archive.ts';
 const CATALOG = 'archive.catalog';
 const CHUNK_LENGTH = 1024 * 1024;
 
-/** Copies catalog, segments and their seal files. @returns the entries of the recording log that belong to them. */
+/** Copies catalog, segments and their commit files. @returns the entries of the recording log that belong to them. */
 export function copyBackup(call: ClusterToolCall, target: string): Promise<readonly RecordingLogEntry[]> {
   const { files, scheduler } = call.platform;
   const source = backupArchiveDirectory(call);
@@ -24,7 +24,7 @@ export function copyBackup(call: ClusterToolCall, target: string): Promise<reado
   return whileStopped(call, async () => {
     const entries = readRecordingLog(files, call.directory);
     files.createDirectories(target);
-    for (const name of files.list(source).filter((each) => each === CATALOG || /\.(rec|seal)$/.test(each))) {
+    for (const name of files.list(source).filter((each) => each === CATALOG || /\.(rec|commit)$/.test(each))) {
       copyFile(call, `${source}/${name}`, `${target}/${name}`);
       await delay(scheduler, 1, call.signal);
     }

@@ -21,14 +21,14 @@ import {
   type Request,
   STATUS,
 } from '../wire/envelope.ts';
-import { Sealer } from '../wire/sealer.ts';
+import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { CommandBatches } from './command-batches.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
-const sealer = new Sealer();
+const copier = new FrozenCopier();
 /** Keyed by the bytes of a single answer, so that it is decoded only once. */
 const decodedAnswers = new WeakMap<Buffer, unknown>();
 
@@ -104,11 +104,11 @@ export class Calls {
 
   async command(name: string, schema: Schema, input: unknown, options: CommandOptions = {}): Promise<unknown> {
     const { idempotencyKey = null, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const sealed = checkedInput(name, schema, input);
+    const frozen = checkedInput(name, schema, input);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
-    const length = FIELDS_LENGTH + sealer.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
+    const length = FIELDS_LENGTH + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
     const deadlineMs = this.#nowMs() + timeoutMs;
     const remainingMs = (): number => Math.max(0, deadlineMs - this.#nowMs());
     for (let attempt = 1; ; attempt++) {
@@ -116,7 +116,7 @@ export class Calls {
       const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
       const id = this.#nextId++;
       const oldestId = this.#batches.oldestPendingId(id);
-      const command = endingWith([COMMAND, id, caller.id, caller.secret, oldestId, idempotencyKey, name], sealed);
+      const command = endingWith([COMMAND, id, caller.id, caller.secret, oldestId, idempotencyKey, name], frozen);
       const ending = this.#batches.add(command, length, signal, isFirst ? timeoutMs : remainingMs());
       const { answer, error, sendCount } = await ending;
       if (answer === undefined) {
@@ -134,8 +134,8 @@ export class Calls {
   }
 
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
-    const sealed = checkedInput(name, schema, input);
-    return this.ask((id) => endingWith([QUERY, id, name], sealed), name, options);
+    const frozen = checkedInput(name, schema, input);
+    return this.ask((id) => endingWith([QUERY, id, name], frozen), name, options);
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
@@ -162,7 +162,7 @@ export function invalid(message: string, cause?: unknown): CallError {
 function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   try {
     validate(schema, input, 'input');
-    return sealer.seal(input, 'input', MAX_VALUE_LENGTH);
+    return copier.copy(input, 'input', MAX_VALUE_LENGTH);
   } catch (error) {
     throw invalid(`${name}: ${messageOf(error)}`, error);
   }

@@ -3,7 +3,7 @@
 import { ConfigurationError } from '@aeron/core';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/envelope.ts';
-import { mixText } from '../wire/sealer.ts';
+import { mixText } from '../wire/frozen-copier.ts';
 import { isSchema, type Schema } from './schema.ts';
 import type { Schemas, ServiceLimits, VersionOptions } from './shape.ts';
 

@@ -9,7 +9,7 @@ import type { StoredEvent } from '../state/event-log.ts';
 import type { ServiceState, StoredTimer } from '../state/service-state.ts';
 import { type CallErrorCode, failure, messageOf } from '../wire/call-error.ts';
 import { endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
-import { mix, mixText, Sealer } from '../wire/sealer.ts';
+import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { type ClusterValues, QUERY_VALUES, runDeterministically } from './determinism.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
@@ -17,7 +17,7 @@ const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 const MAX_DELAY_MS = 100 * 365 * 86_400_000;
 /** Upper bound for the fields of an event besides its name and data. */
 const EVENT_HEADER_LENGTH = 32;
-const sealer = new Sealer();
+const copier = new FrozenCopier();
 
 export interface Execution extends StoredOutcome {
   /** Set if the handler has thrown something other than a declared error. */
@@ -113,7 +113,7 @@ export class Executor {
     let valid: unknown;
     try {
       // The copy also detaches bytes from the log.
-      valid = validate(schema, sealer.seal(input, 'input', MAX_VALUE_LENGTH), 'input');
+      valid = validate(schema, copier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
     } catch (error) {
       throw new Rejection(refusal('INVALID_INPUT', messageOf(error)), -1);
     }
@@ -135,7 +135,7 @@ export class Executor {
       return failed(thrown);
     }
     const effects = this.#effects as Effects | undefined;
-    scalars.resultHash = mix(mix(mix(scalars.resultHash, sealer.hash), tables.hash), effects?.hash ?? 0);
+    scalars.resultHash = mix(mix(mix(scalars.resultHash, copier.hash), tables.hash), effects?.hash ?? 0);
     tables.commit();
     if (effects !== undefined) {
       this.#publish(effects);
@@ -169,16 +169,16 @@ export class Executor {
 
   #emit(name: string, data: unknown): void {
     const effects = this.#effectsOf('emit');
-    const sealed = checked(this.rules.events, 'event', name, data);
-    const length = EVENT_HEADER_LENGTH + 3 * name.length + sealer.length;
-    effects.events.push(endingWith([length, name, this.nowMs], sealed));
-    effects.hash = mix(mixText(effects.hash, name), sealer.hash);
+    const frozen = checked(this.rules.events, 'event', name, data);
+    const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
+    effects.events.push(endingWith([length, name, this.nowMs], frozen));
+    effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
   #fail(code: string, data: unknown): never {
-    const sealed = checked(this.rules.errors, 'error', code, data);
-    const outcome: Outcome = endingWith([code, 'the service refuses the call'], sealed);
-    throw new Rejection({ outcome, length: sealer.length + 3 * code.length }, mixText(sealer.hash, code));
+    const frozen = checked(this.rules.errors, 'error', code, data);
+    const outcome: Outcome = endingWith([code, 'the service refuses the call'], frozen);
+    throw new Rejection({ outcome, length: copier.length + 3 * code.length }, mixText(copier.hash, code));
   }
 
   #after(delayMs: number): object {
@@ -189,8 +189,8 @@ export class Executor {
       const effects = this.#effectsOf('scheduling a timer');
       // The input is stored as given. The version that runs the timer validates it again.
       validate(schema, input, `input of the timer ${name}`);
-      const timer = endingWith([name], sealer.seal(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
-      effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), sealer.hash);
+      const timer = endingWith([name], copier.copy(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
+      effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
       return (
         this.#state.scalars.lastTimerId + effects.timers.push({ timer, deadlineMs: this.nowMs + Math.ceil(delayMs) })
       );
@@ -218,13 +218,13 @@ function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
 
-/** Leaves the hash of the result in the sealer. */
+/** Leaves the hash of the result in the copier. */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
-    result.then(undefined, () => undefined); // sealing it fails, and says why
+    result.then(undefined, () => undefined); // copying it fails, and says why
   }
-  const sealed = sealer.seal(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: sealed === undefined ? [null] : [null, sealed], length: sealer.length };
+  const frozen = copier.copy(result, 'result', MAX_VALUE_LENGTH);
+  return { outcome: frozen === undefined ? [null] : [null, frozen], length: copier.length };
 }
 
 function failed(thrown: unknown): Execution {
@@ -233,11 +233,11 @@ function failed(thrown: unknown): Execution {
     : { ...refusal('HANDLER_FAILED', messageOf(thrown)), defect: { thrown } };
 }
 
-/** The data of an event or an error. Leaves its length and hash in the sealer. */
+/** The data of an event or an error. Leaves its length and hash in the copier. */
 function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
   const schema = schemas.get(name);
   if (schema === undefined) {
     throw new AeronError('INVALID_ARGUMENT', `the service declares no such ${kind}: name=${name}`);
   }
-  return sealer.seal(validate(schema, data, kind), kind, MAX_VALUE_LENGTH);
+  return copier.copy(validate(schema, data, kind), kind, MAX_VALUE_LENGTH);
 }

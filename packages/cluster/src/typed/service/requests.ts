@@ -32,13 +32,13 @@ import {
   type ServiceStatus,
   STATUS,
 } from '../wire/envelope.ts';
-import { mixText, Sealer } from '../wire/sealer.ts';
+import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { type Execution, Executor, refusal } from './executor.ts';
 import { isAgreed, requireRules } from './versions.ts';
 
 const MEMBER_PRINCIPAL = 'member';
 const INVALID = refusal('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
-const sealer = new Sealer();
+const copier = new FrozenCopier();
 
 export interface RequestListener {
   /** A version has begun, or its migration has failed. */
@@ -193,11 +193,11 @@ export class Requests {
     const { keys } = this.#state;
     const { rules, nowMs } = this.#executor;
     try {
-      sealer.seal(input, 'input', MAX_VALUE_LENGTH);
+      copier.copy(input, 'input', MAX_VALUE_LENGTH);
     } catch (error) {
       return refusal('INVALID_INPUT', messageOf(error));
     }
-    const callHash = mixText(sealer.hash, name);
+    const callHash = mixText(copier.hash, name);
     const first = keys.get(key);
     if (first !== undefined) {
       return first.callHash === callHash ? first : refusal('KEY_REUSED', `another call has used the key: key=${key}`);

@@ -8,7 +8,7 @@
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
-import { mix } from '../wire/sealer.ts';
+import { mix } from '../wire/frozen-copier.ts';
 
 const FILE_LENGTH = 4096;
 /** Two slots are written in turn, so that a kill leaves one whole. */

@@ -2,7 +2,7 @@
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
 import type { Table, TableKey } from '../definition/shape.ts';
-import { mix, mixText, Sealer } from '../wire/sealer.ts';
+import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { PagedMap } from './paged-map.ts';
 import type { LoadedSections, Section } from './sections.ts';
 
@@ -11,7 +11,7 @@ const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 const MAX_KEY_LENGTH = 64 * 1024;
 /** Holds the place of a row until the commit, so that an undo keeps the order of the keys. */
 const DELETED = Symbol('deleted');
-const sealer = new Sealer();
+const copier = new FrozenCopier();
 
 interface Change {
   readonly table: ManagedTable;
@@ -98,7 +98,7 @@ class ManagedTable implements Table<unknown, TableKey> {
     this.#nameHash = mixText(0, name);
     this.#rowLabel = `row of the table ${name}`;
     for (const [key, row] of rows) {
-      rows.set(key, this.#seal(row));
+      rows.set(key, this.#frozenCopy(row));
     }
   }
 
@@ -120,8 +120,8 @@ class ManagedTable implements Table<unknown, TableKey> {
     if (row === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
     }
-    const sealed = this.#seal(row);
-    this.#change(key, sealed, sealer.hash);
+    const frozen = this.#frozenCopy(row);
+    this.#change(key, frozen, copier.hash);
   }
 
   delete(key: TableKey): boolean {
@@ -182,21 +182,21 @@ class ManagedTable implements Table<unknown, TableKey> {
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
       throw new AeronError('INVALID_ARGUMENT', `a key must be a string, a number or a bigint: type=${typeof key}`);
     }
-    sealer.seal(key, 'key', MAX_KEY_LENGTH);
+    copier.copy(key, 'key', MAX_KEY_LENGTH);
     store.lastChange = { table: this, key, before: this.put(key, row), previous: store.lastChange };
-    store.hash = mix(mix(mix(store.hash, this.#nameHash), sealer.hash), rowHash);
+    store.hash = mix(mix(mix(store.hash, this.#nameHash), copier.hash), rowHash);
   }
 
-  #seal(row: unknown): unknown {
-    const sealed = sealer.seal(row, this.#rowLabel, MAX_ROW_LENGTH);
-    if (sealer.hasBytes) {
+  #frozenCopy(row: unknown): unknown {
+    const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    if (copier.hasBytes) {
       this.#withBytes ??= new WeakSet();
-      this.#withBytes.add(sealed as object);
+      this.#withBytes.add(frozen as object);
     }
-    return sealed;
+    return frozen;
   }
 
   #handOut(row: unknown): never {
-    return (this.#withBytes?.has(row as object) ? sealer.seal(row, this.#rowLabel, MAX_ROW_LENGTH) : row) as never;
+    return (this.#withBytes?.has(row as object) ? copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH) : row) as never;
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** MessagePack, with one extension for bigint. The only file that knows the library. */
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
-import { MAX_BIGINT_DIGITS } from './sealer.ts';
+import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
 /** Decimal digits in ASCII. A native integer would come back as a number, or make each long number a bigint. */
 const BIGINT_TYPE = 0;

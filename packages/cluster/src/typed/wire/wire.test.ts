@@ -2,12 +2,12 @@
 import fc from 'fast-check';
 import { decode, encode } from './encoding.ts';
 import { isRequest } from './envelope.ts';
-import { Sealer } from './sealer.ts';
+import { FrozenCopier } from './frozen-copier.ts';
 
-const seal = (value: unknown, sealer = new Sealer()) => sealer.seal(value, 'value', 1_000_000);
+const frozenCopy = (value: unknown, copier = new FrozenCopier()) => copier.copy(value, 'value', 1_000_000);
 const roundTrip = (value: unknown) => decode(encode(value).slice());
 
-describe('sealed values', () => {
+describe('frozen copies', () => {
   it('come back unchanged from the encoding, within their estimated length', () => {
     const text = fc.string({
       unit: fc.oneof(fc.constantFrom('\ufeff', '\ud800', 'é'), fc.string({ unit: 'binary' })),
@@ -16,19 +16,19 @@ describe('sealed values', () => {
     const anything = fc.anything({ withBigInt: true, withUnicodeString: true, withNullPrototype: true });
     fc.assert(
       fc.property(fc.oneof(anything, text, fc.uint8Array(), fc.double(), fc.bigInt()), (value) => {
-        const sealer = new Sealer();
-        let sealed: unknown;
+        const copier = new FrozenCopier();
+        let frozen: unknown;
         try {
-          sealed = seal(value, sealer);
+          frozen = frozenCopy(value, copier);
         } catch {
           return fc.pre(false);
         }
-        const { hash, length } = sealer;
-        fc.pre(sealed !== undefined);
-        expect(roundTrip(sealed)).toEqual(sealed);
-        expect(encode(sealed).length).toBeLessThanOrEqual(length);
-        seal(roundTrip(sealed), sealer);
-        expect(sealer.hash).toBe(hash);
+        const { hash, length } = copier;
+        fc.pre(frozen !== undefined);
+        expect(roundTrip(frozen)).toEqual(frozen);
+        expect(encode(frozen).length).toBeLessThanOrEqual(length);
+        frozenCopy(roundTrip(frozen), copier);
+        expect(copier.hash).toBe(hash);
       }),
       { numRuns: 300 },
     );
@@ -36,7 +36,7 @@ describe('sealed values', () => {
 
   it('keep long bigints, and bytes', () => {
     const value = { big: -(2n ** 200n), small: 1n, number: 2 ** 53 - 1, bytes: Uint8Array.of(0, 255) };
-    expect(roundTrip(seal(value))).toEqual(value);
+    expect(roundTrip(frozenCopy(value))).toEqual(value);
   });
 
   const cycle: unknown[] = [];
@@ -52,7 +52,7 @@ describe('sealed values', () => {
     [`\ufeff${'x'.repeat(300)}`, 'byte order mark'],
     [[new Uint8Array(1_000_000)], 'too long'],
   ])('exclude case %#', (value, problem) => {
-    expect(() => seal(value)).toThrow(problem);
+    expect(() => frozenCopy(value)).toThrow(problem);
   });
 });
 

@@ -22,7 +22,7 @@ export interface ProtectRecordingsRequestFields {
 }
 
 /**
- * Asks for seals and syncs for all that this session records or replicates from now on. The answer has their sync level.
+ * Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their sync level.
  *
  * @source aeron-archive-codecs.xml template 1110
  */

@@ -45,11 +45,11 @@ export class SimulatedCryptography extends NodeCryptography {
     const aead = super.aead(key, isPortable);
     const keyText = key.join();
     return {
-      seal: (counter, source, offset, length, target, at) => {
+      encrypt: (counter, source, offset, length, target, at) => {
         this.#nonces.use(keyText, counter);
-        aead.seal(counter, source, offset, length, target, at);
+        aead.encrypt(counter, source, offset, length, target, at);
       },
-      open: (counter, source, offset, length, target) => aead.open(counter, source, offset, length, target),
+      decrypt: (counter, source, offset, length, target) => aead.decrypt(counter, source, offset, length, target),
       close: () => aead.close(),
     };
   }

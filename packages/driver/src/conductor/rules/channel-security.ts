@@ -22,12 +22,12 @@ export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string 
   return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
 }
 
-/** The longest frame that is not longer than `mtuLength` when it is sealed. */
+/** The longest frame that is not longer than `mtuLength` when it is encrypted. */
 export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
 }
 
-/** @throws AeronError INVALID_URI if the sealed frames would not fit into a datagram. */
+/** @throws AeronError INVALID_URI if the encrypted frames would not fit into a datagram. */
 export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: Config): void {
   const limit = securedMtuLength(MAX_UDP_PAYLOAD_LENGTH);
   if (mtuLength > limit && securityOf(channel, config) !== 'off') {

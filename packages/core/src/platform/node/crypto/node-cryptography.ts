@@ -82,17 +82,17 @@ function usableOpenSsl(): OpenSsl | undefined {
 function agreesWithNode(ssl: OpenSsl): boolean {
   const key = crypto.randomBytes(32);
   const plain = crypto.randomBytes(100);
-  const sealed = Buffer.alloc(plain.length + AEAD_TAG_LENGTH);
-  const opened = Buffer.alloc(plain.length);
+  const encrypted = Buffer.alloc(plain.length + AEAD_TAG_LENGTH);
+  const decrypted = Buffer.alloc(plain.length);
   let aead: Aead | undefined;
   try {
     aead = new OpenSslAead(ssl, key);
-    aead.seal(1, plain, 0, plain.length, sealed, 0);
+    aead.encrypt(1, plain, 0, plain.length, encrypted, 0);
     return (
-      sealed.equals(encrypt(key, 1, new Uint8Array(0), plain)) &&
-      !aead.open(2, sealed, 0, sealed.length, opened) &&
-      aead.open(1, sealed, 0, sealed.length, opened) &&
-      opened.equals(plain)
+      encrypted.equals(encrypt(key, 1, new Uint8Array(0), plain)) &&
+      !aead.decrypt(2, encrypted, 0, encrypted.length, decrypted) &&
+      aead.decrypt(1, encrypted, 0, encrypted.length, decrypted) &&
+      decrypted.equals(plain)
     );
   } catch {
     return false;

@@ -66,7 +66,7 @@ export class OpenSslAead implements Aead {
     }
   }
 
-  seal(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
     const ssl = this.#ssl;
     const context = this.#context;
     const { addresses, registers, lengthAddress } = ssl;
@@ -74,18 +74,18 @@ export class OpenSslAead implements Aead {
     addresses.locate(target, at, length + AEAD_TAG_LENGTH, registers, OUTPUT);
     const output = registers[OUTPUT] as number;
     ssl.nonce.setUint32(8, counter);
-    const isSealed =
+    const isEncrypted =
       context !== 0 &&
       ssl.start(context, 0, 0, 0, ssl.nonceAddress, 1) === 1 &&
       ssl.update(context, output, lengthAddress, registers[INPUT] as number, length) === 1 &&
       ssl.finish(context, output, lengthAddress) === 1 &&
       ssl.control(context, GET_TAG, AEAD_TAG_LENGTH, output + length) === 1;
-    if (!isSealed) {
-      throwFailed('seal');
+    if (!isEncrypted) {
+      throwFailed('encrypt');
     }
   }
 
-  open(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
+  decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
     const ssl = this.#ssl;
     const context = this.#context;
     const { addresses, registers, lengthAddress } = ssl;
@@ -104,7 +104,7 @@ export class OpenSslAead implements Aead {
       ssl.update(context, output, lengthAddress, input, plainLength) === 1 &&
       ssl.control(context, SET_TAG, AEAD_TAG_LENGTH, input + plainLength) === 1;
     if (!isRead) {
-      throwFailed('open');
+      throwFailed('decrypt');
     }
     return ssl.finish(context, output, lengthAddress) === 1;
   }

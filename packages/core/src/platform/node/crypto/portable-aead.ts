@@ -16,14 +16,17 @@ export function decrypt(
   key: Uint8Array,
   counter: number,
   associated: Uint8Array,
-  sealed: Uint8Array,
+  encrypted: Uint8Array,
 ): Uint8Array | undefined {
-  const length = sealed.length - AEAD_TAG_LENGTH;
+  const length = encrypted.length - AEAD_TAG_LENGTH;
   if (length < 0) {
     return undefined;
   }
   const decipher = createDecipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS);
-  const plain = decipher.setAAD(associated).setAuthTag(sealed.subarray(length)).update(sealed.subarray(0, length));
+  const plain = decipher
+    .setAAD(associated)
+    .setAuthTag(encrypted.subarray(length))
+    .update(encrypted.subarray(0, length));
   try {
     decipher.final();
     return plain;
@@ -39,11 +42,11 @@ export class PortableAead implements Aead {
     this.#key = Uint8Array.from(key);
   }
 
-  seal(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
     target.set(encrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length)), at);
   }
 
-  open(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
+  decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
     const plain = decrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length));
     target.set(plain ?? NOTHING);
     return plain !== undefined;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sealing and opening one datagram, the fast way and the portable way. Behind ADR 120.
+ * Encrypting and decrypting one datagram, the fast way and the portable way. Behind ADR 120.
  *
- *     npx tsx bench/micro/sealing.ts
+ *     npx tsx bench/micro/encryption.ts
  */
 import { NodeCryptography } from '../../packages/core/src/platform/node/crypto/node-cryptography.ts';
 import { measure } from './micro.ts';
@@ -15,16 +15,16 @@ for (const [way, calls] of [
 ] as const) {
   for (const length of [64, 1376]) {
     const aead = crypto.aead(crypto.randomBytes(32), way === 'portable');
-    const [plain, sealed] = [new Uint8Array(2048), new Uint8Array(2048)];
+    const [plain, encrypted] = [new Uint8Array(2048), new Uint8Array(2048)];
     let counter = 0;
-    measure(`${way}: seal ${length} bytes`, calls, (count) => {
+    measure(`${way}: encrypt ${length} bytes`, calls, (count) => {
       for (let i = 0; i < count; i++) {
-        aead.seal(++counter, plain, 0, length, sealed, 0);
+        aead.encrypt(++counter, plain, 0, length, encrypted, 0);
       }
     });
-    measure(`${way}: open ${length} bytes`, calls, (count) => {
+    measure(`${way}: decrypt ${length} bytes`, calls, (count) => {
       for (let i = 0; i < count; i++) {
-        aead.open(counter, sealed, 0, length + 16, plain);
+        aead.decrypt(counter, encrypted, 0, length + 16, plain);
       }
     });
   }

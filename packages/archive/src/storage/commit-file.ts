@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The side file `<recordingId>.seal` of a protected recording. The reference ignores it.
+ * The commit file `<recordingId>.commit` of a protected recording. The reference ignores it.
  *
  * ```
  * 0                    512                                7680
@@ -16,7 +16,7 @@ import type { EpochSpan } from '../checksum/epoch-spans.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { type CopyLabel, hasHeldCopy, readCopy, SECTOR_LENGTH, SLOTS_END } from './tail-copy.ts';
 
-export const SEAL_RECORDS_OFFSET = SLOTS_END;
+export const COMMIT_RECORDS_OFFSET = SLOTS_END;
 /** Enough to recognise a record, and no longer than the label of a sector. Bytes. */
 const FIRST_RECORD_PREFIX_LENGTH = 16;
 
@@ -58,7 +58,7 @@ export interface Damage {
 }
 
 /** A second copy of the catalog entry, with what the catalog has no room for. */
-export interface SealRecord {
+export interface CommitRecord {
   /** Counts the changes of the entry. The generation that starts or extends a recording is the epoch of its frames. */
   readonly generation: number;
   readonly descriptor: RecordingDescriptor;
@@ -68,33 +68,33 @@ export interface SealRecord {
 }
 
 /** Parts that are missing or damaged are undefined. */
-export interface SealContent {
+export interface CommitFileContent {
   readonly confirmation: Confirmation | undefined;
   /** It ends at the position of the confirmation. */
   readonly tail: CopiedTail | undefined;
   /** Whether there was a confirmation that can't be read. */
   readonly isConfirmationLost: boolean;
-  readonly record: SealRecord | undefined;
+  readonly record: CommitRecord | undefined;
 }
 
 export function damageText(recordingId: number, { position, end, reason }: Damage): string {
   return `recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
 }
 
-export function sealFilePath(directory: string, recordingId: number): string {
-  return `${directory}/${recordingId}.seal`;
+export function commitFilePath(directory: string, recordingId: number): string {
+  return `${directory}/${recordingId}.commit`;
 }
 
-/** The recordings that have a seal file. */
-export function listSealFiles(files: Files, directory: string): number[] {
+/** The recordings that have a commit file. */
+export function listCommitFiles(files: Files, directory: string): number[] {
   return files
     .list(directory)
-    .filter((name) => /^\d{1,16}\.seal$/.test(name))
+    .filter((name) => /^\d{1,16}\.commit$/.test(name))
     .map((name) => Number.parseInt(name, 10));
 }
 
 /** The line begins with a line break too, which separates it from a torn one. */
-export function encodeSealLine(record: SealRecord): Uint8Array {
+export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   const json = JSON.stringify(record, (_key, each) => (typeof each === 'bigint' ? { bigint: String(each) } : each));
   return Buffer.from(lineOf(json));
 }
@@ -105,10 +105,10 @@ export function putConfirmation(head: Uint8Array, confirmation: StoredConfirmati
   head.fill(0, encoder.encodeInto(line + line, head).written, SECTOR_LENGTH);
 }
 
-export function readSealFile(files: Files, directory: string, recordingId: number): SealContent {
-  const path = sealFilePath(directory, recordingId);
+export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {
+  const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
-  const record = lastIntactLine<SealRecord>(content.subarray(recordsOffsetOf(content)));
+  const record = lastIntactLine<CommitRecord>(content.subarray(recordsOffsetOf(content)));
   const head = content.subarray(0, SECTOR_LENGTH);
   const stored = lastIntactLine<StoredConfirmation>(head);
   const tail = stored && tailOf(content, stored);
@@ -126,7 +126,7 @@ export function readSealFile(files: Files, directory: string, recordingId: numbe
  */
 function recordsOffsetOf(content: Buffer): number {
   const start = content.toString('latin1', SECTOR_LENGTH, SECTOR_LENGTH + FIRST_RECORD_PREFIX_LENGTH);
-  return /^\n\d{1,10} \{"\w/.test(start) ? SECTOR_LENGTH : SEAL_RECORDS_OFFSET;
+  return /^\n\d{1,10} \{"\w/.test(start) ? SECTOR_LENGTH : COMMIT_RECORDS_OFFSET;
 }
 
 /** A damaged copy may have been whole, so its frames may have been confirmed. */

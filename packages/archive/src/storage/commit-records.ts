@@ -1,42 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The seal records of all protected recordings, in memory and in their files. The catalog keeps them up to date. */
+/** The commit records of all protected recordings, in memory and in their files. The catalog keeps them up to date. */
 import { RecordingState } from '@aeron/codecs/archive';
 import { type FileSync, type Files, replaceFile, startFileSync, syncFile } from '@aeron/core/internal';
-import { encodeSealLine, readSealFile, SEAL_RECORDS_OFFSET, type SealRecord, sealFilePath } from './seal-file.ts';
+import {
+  COMMIT_RECORDS_OFFSET,
+  type CommitRecord,
+  commitFilePath,
+  encodeCommitRecord,
+  readCommitFile,
+} from './commit-file.ts';
 
 /** A file of more bytes than this is replaced when its recording stops. */
 const MAX_FILE_LENGTH = 256 * 1024;
 
-export class Seals {
+export class CommitRecords {
   readonly #files: Files;
   readonly #directory: string;
-  readonly #records = new Map<number, SealRecord>();
+  readonly #records = new Map<number, CommitRecord>();
   /** Records that were appended, and whose sync has not failed. */
-  readonly #written = new WeakSet<SealRecord>();
-  readonly #durable = new WeakSet<SealRecord>();
-  readonly #syncs = new WeakMap<SealRecord, readonly FileSync[]>();
+  readonly #written = new WeakSet<CommitRecord>();
+  readonly #durable = new WeakSet<CommitRecord>();
+  readonly #syncs = new WeakMap<CommitRecord, readonly FileSync[]>();
 
   constructor(files: Files, directory: string) {
     this.#files = files;
     this.#directory = directory;
   }
 
-  get all(): readonly SealRecord[] {
+  get all(): readonly CommitRecord[] {
     return [...this.#records.values()];
   }
 
-  get(recordingId: number): SealRecord | undefined {
+  get(recordingId: number): CommitRecord | undefined {
     return this.#records.get(recordingId);
   }
 
   /** Adds a record that was read from its file. */
-  load(record: SealRecord): void {
+  load(record: CommitRecord): void {
     this.#records.set(record.descriptor.recordingId, record);
     this.#durable.add(record);
   }
 
   /** Follows a change of the catalog, which has happened and does not depend on this copy. */
-  put(record: SealRecord, waitsForDisk: boolean): void {
+  put(record: CommitRecord, waitsForDisk: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
     try {
@@ -53,17 +59,17 @@ export class Seals {
   }
 
   /** Returns when the record is on the disk. */
-  store(record: SealRecord): void {
+  store(record: CommitRecord): void {
     this.#append(record);
     this.#written.delete(record);
-    syncFile(this.#files, sealFilePath(this.#directory, record.descriptor.recordingId));
+    syncFile(this.#files, commitFilePath(this.#directory, record.descriptor.recordingId));
     this.#files.syncDirectory(this.#directory);
     this.#durable.add(record);
   }
 
   remove(recordingId: number): void {
     this.#records.delete(recordingId);
-    this.#files.deleteTree(sealFilePath(this.#directory, recordingId));
+    this.#files.deleteTree(commitFilePath(this.#directory, recordingId));
   }
 
   /** Syncs the record of a recording in the background. @returns whether that is done. @throws Error of the disk. */
@@ -87,30 +93,30 @@ export class Seals {
     const record = this.get(recordingId);
     const isLost =
       record !== undefined &&
-      readSealFile(this.#files, this.#directory, recordingId).record?.generation !== record.generation;
+      readCommitFile(this.#files, this.#directory, recordingId).record?.generation !== record.generation;
     if (isLost) {
       this.store(record);
     }
     return isLost;
   }
 
-  #startSyncs(record: SealRecord): readonly FileSync[] {
+  #startSyncs(record: CommitRecord): readonly FileSync[] {
     if (!this.#written.has(record)) {
       this.#append(record);
     }
-    const path = sealFilePath(this.#directory, record.descriptor.recordingId);
+    const path = commitFilePath(this.#directory, record.descriptor.recordingId);
     const syncs = [startFileSync(this.#files, path), this.#files.startDirectorySync(this.#directory)];
     this.#syncs.set(record, syncs);
     return syncs;
   }
 
-  #append(record: SealRecord): void {
-    const line = encodeSealLine(record);
-    const file = this.#files.open(sealFilePath(this.#directory, record.descriptor.recordingId), 'open-or-create');
+  #append(record: CommitRecord): void {
+    const line = encodeCommitRecord(record);
+    const file = this.#files.open(commitFilePath(this.#directory, record.descriptor.recordingId), 'open-or-create');
     try {
-      const offset = Math.max(file.length(), SEAL_RECORDS_OFFSET);
+      const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
       if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
-        replaceFile(this.#files, file.path, Buffer.concat([Buffer.alloc(SEAL_RECORDS_OFFSET), line]));
+        replaceFile(this.#files, file.path, Buffer.concat([Buffer.alloc(COMMIT_RECORDS_OFFSET), line]));
       } else {
         file.write(offset, line, 0, line.length);
       }

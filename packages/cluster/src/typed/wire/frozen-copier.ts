@@ -28,8 +28,8 @@ export function mixText(hash: number, text: string): number {
   return mixed;
 }
 
-/** The public fields describe the value that was sealed last. */
-export class Sealer {
+/** The public fields describe the value that was copied last. */
+export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
   /** Does not depend on the order of properties. */
@@ -45,16 +45,16 @@ export class Sealer {
    * @param what names the value in errors.
    * @throws AeronError INVALID_ARGUMENT.
    */
-  seal<Value>(value: Value, what: string, maxLength: number): Value {
+  copy<Value>(value: Value, what: string, maxLength: number): Value {
     this.length = 0;
     this.hash = 0;
     this.hasBytes = false;
     this.#maxLength = maxLength;
     this.#what = what;
-    return value === undefined ? value : (this.#copy(value, 0) as Value);
+    return value === undefined ? value : (this.#value(value, 0) as Value);
   }
 
-  #copy(value: unknown, depth: number): unknown {
+  #value(value: unknown, depth: number): unknown {
     this.#count(HEADER_LENGTH);
     switch (typeof value) {
       case 'string':
@@ -89,7 +89,7 @@ export class Sealer {
       const copy: unknown[] = [];
       this.hash = mix(this.hash, ~value.length);
       for (let i = 0; i < value.length; i++) {
-        copy.push(this.#copy(value[i], depth));
+        copy.push(this.#value(value[i], depth));
       }
       return Object.freeze(copy);
     }
@@ -120,7 +120,7 @@ export class Sealer {
         this.hash = 0;
         this.#count(HEADER_LENGTH);
         this.#text(key);
-        copy[key] = this.#copy(item, depth);
+        copy[key] = this.#value(item, depth);
         sum = (sum + this.hash) | 0;
       }
     }

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The reference's checksum (`aeron.archive.record.checksum`). It covers the payload of a data frame up to the aligned end
+ * of the frame, and is stored in place of the session id, which a replay replaces anyway. Padding has none. Protected
+ * recordings use the same field for a stronger checksum: see frame-checksums.ts.
+ *
+ * @source aeron-archive/RecordingWriter, aeron-archive/ReplaySession
+ */
+import {
+  alignFrame,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  isPaddingFrame,
+} from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import type { Checksum } from './checksum.ts';
+
+/** Stores the payload checksum of each frame of a block of whole frames that begins at 0. */
+export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
+  for (let offset = 0; offset < length; ) {
+    const alignedLength = alignFrame(block.getInt32(offset));
+    block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, payloadChecksum(checksum, block, offset, alignedLength));
+    offset += alignedLength;
+  }
+}
+
+/**
+ * Verifies data frames that were read, up to the first that is not complete.
+ *
+ * @param offset of the first frame, whose length is `frameLength` whatever the buffer says.
+ * @param end of what was read.
+ * @returns offset of the first frame whose checksum does not match, or -1.
+ */
+export function findCorruptFrame(
+  checksum: Checksum,
+  buffer: AtomicBuffer,
+  offset: number,
+  frameLength: number,
+  end: number,
+): number {
+  let frameOffset = offset;
+  let alignedLength = alignFrame(frameLength);
+  while (alignedLength >= DATA_HEADER_BLOCK_LENGTH && frameOffset + alignedLength <= end) {
+    if (isPaddingFrame(buffer, frameOffset)) {
+      break;
+    }
+    if (!hasValidChecksum(checksum, buffer, frameOffset, alignedLength)) {
+      return frameOffset;
+    }
+    frameOffset += alignedLength;
+    alignedLength = frameOffset + DATA_HEADER_BLOCK_LENGTH <= end ? alignFrame(buffer.getInt32(frameOffset)) : 0;
+  }
+  return -1;
+}
+
+/** Whether the data frame at `offset` has the checksum that is stored in it. */
+export function hasValidChecksum(
+  checksum: Checksum,
+  buffer: AtomicBuffer,
+  offset: number,
+  alignedLength: number,
+): boolean {
+  const computed = payloadChecksum(checksum, buffer, offset, alignedLength);
+  return buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET) === computed;
+}
+
+function payloadChecksum(checksum: Checksum, buffer: AtomicBuffer, offset: number, alignedLength: number): number {
+  return checksum(buffer, offset + DATA_HEADER_BLOCK_LENGTH, alignedLength - DATA_HEADER_BLOCK_LENGTH);
+}

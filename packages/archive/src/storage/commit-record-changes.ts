@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Changes of commit records while an archive runs. */
+import { joinSpans, spanOf } from '../checksum/epoch-spans.ts';
+import type { Catalog } from './catalog.ts';
+import { joinDamage } from './catalog-rules.ts';
+import type { CommitRecord, Damage } from './commit-file.ts';
+import type { RecordingDescriptor } from './recording-descriptor.ts';
+
+/** Protects what is recorded from this position on. Nothing may be written until `Catalog.pollDurable` agrees. */
+export function beginEpoch(
+  catalog: Catalog,
+  descriptor: RecordingDescriptor,
+  position: number,
+): { readonly epoch: number; readonly spans: CommitRecord['spans'] } {
+  const record = commitRecordOf(catalog, descriptor);
+  const spans = joinSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
+  if (record.generation === 0 && position > descriptor.startPosition) {
+    // Only the commit file shows that the older frames have no checksums, so it must reach the disk before the catalog does.
+    catalog.commitRecords.store({ ...record, spans, generation: 1 });
+  }
+  catalog.putProtected({ ...record, spans }, 'later');
+  return { epoch: record.generation + 1, spans };
+}
+
+/** Notes damage for good. */
+export function noteDamage(catalog: Catalog, descriptor: RecordingDescriptor, found: Damage): void {
+  const record = commitRecordOf(catalog, descriptor);
+  const damaged = { ...record, damage: joinDamage(record.damage, found) };
+  catalog.commitRecords.load(damaged); // clients must learn of it even if the disk takes no writes
+  catalog.putProtected(damaged, 'later');
+  catalog.pollDurable(descriptor.recordingId);
+}
+
+/** Lets a recording accept the frames of another one, whose segments are about to be moved to it. */
+export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, destination: RecordingDescriptor): void {
+  const [from, to] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];
+  const generation = Math.max(from.generation, to.generation);
+  if (generation > 0) {
+    const spans =
+      source.stopPosition === destination.startPosition
+        ? joinSpans(from.spans, source.stopPosition, to.spans)
+        : joinSpans(to.spans, source.startPosition, from.spans);
+    catalog.commitRecords.store({ ...to, generation: generation + 1, spans });
+    catalog.putProtected({ ...to, generation, spans }, 'always');
+  }
+}
+
+function commitRecordOf(catalog: Catalog, descriptor: RecordingDescriptor): CommitRecord {
+  const { recordingId } = descriptor;
+  const durablePosition = catalog.durablePosition(recordingId);
+  return { generation: 0, spans: [], ...catalog.commitRecords.get(recordingId), descriptor, durablePosition };
+}
