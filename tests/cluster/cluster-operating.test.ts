@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hand-over, retention and disk replacement with real processes, under load. `HAND_OVERS=30` repeats the hand-over and prints the pauses. */
+/** Leadership transfer, retention and disk replacement with real processes, under load. `LEADERSHIP_TRANSFERS=30` repeats the leadership transfer and prints the pauses. */
 import { ClusterTool } from '@aeron/cluster';
 import { ClusterNodes } from './support/cluster-nodes.ts';
 import { LedgerClient } from './support/ledger-client.ts';
 
 const PROPERTIES = {
-  // No member fails here, so a busy machine need not cause an election or end a hand-over.
+  // No member fails here, so a busy machine need not cause an election or end a leadership transfer.
   'aeron.cluster.leader.heartbeat.timeout': '15s',
   'aeron.cluster.startup.canvass.timeout': '30s',
-  'aeron.cluster.step.down.timeout': '15s',
+  'aeron.cluster.leadership.transfer.timeout': '15s',
   'aeron.cluster.retention.snapshots': '1',
   'aeron.cluster.retention.interval': '200ms',
   'aeron.archive.segment.file.length': '262144',
@@ -24,7 +24,7 @@ async function onLeader(nodes: ClusterNodes, command: string): Promise<void> {
 }
 
 /** @returns the time from the last answer until the client knows the new leader, and until the next answer. */
-async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<string> {
+async function transferLeadership(nodes: ClusterNodes, ledger: LedgerClient): Promise<string> {
   let lastMs = performance.now();
   let pauseMs = 0;
   const onMessage = (): void => {
@@ -36,31 +36,31 @@ async function stepDown(nodes: ClusterNodes, ledger: LedgerClient): Promise<stri
     leaderMs = performance.now() - lastMs;
   });
   ledger.client.on('message', onMessage);
-  await onLeader(nodes, 'step-down');
+  await onLeader(nodes, 'transfer-leadership');
   await ledger.untilAnswered(1000);
   ledger.client.off('message', onMessage);
   return `${Math.round(leaderMs)}/${Math.round(pauseMs)}`;
 }
 
-/** @returns the id of a leader that has handed over on SIGTERM. It stays down. */
+/** @returns the id of a leader that has transferred leadership on SIGTERM. It stays down. */
 async function stopLeader(nodes: ClusterNodes): Promise<number> {
   const id = await nodes.untilLeader();
   const node = nodes.node(id);
-  const count = (): number => `${node.stdout}${node.stderr}`.split('its term: hands over').length;
+  const count = (): number => `${node.stdout}${node.stderr}`.split('its term: transfers leadership').length;
   const before = count();
   await nodes.stop(id);
   expect(count()).toBe(before + 1);
   return id;
 }
 
-it('hands over, purges, and takes back a member with an empty disk', async () => {
+it('transfers leadership, purges, and takes back a member with an empty disk', async () => {
   await using nodes = await ClusterNodes.start({ properties: PROPERTIES });
   await using ledger = await LedgerClient.start(nodes);
   const output = (id: number): string => `${nodes.node(id).stdout}${nodes.node(id).stderr}`;
   await ledger.untilAnswered(2000);
   const pausesMs: string[] = [];
-  while (pausesMs.length < Number(process.env.HAND_OVERS ?? 1)) {
-    pausesMs.push(await stepDown(nodes, ledger));
+  while (pausesMs.length < Number(process.env.LEADERSHIP_TRANSFERS ?? 1)) {
+    pausesMs.push(await transferLeadership(nodes, ledger));
   }
   if (pausesMs.length > 1) {
     console.log(`ms until the new leader/until its first answer: ${pausesMs.join(' ')}`);

@@ -39,7 +39,7 @@ export {
 } from './config/consensus-module-config.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
-export { ConsensusModule, type StepDownOptions } from './module/consensus-module.ts';
+export { ConsensusModule, type TransferLeadershipOptions } from './module/consensus-module.ts';
 export type { ConsensusModuleOptions, ConsensusModuleWiring } from './module/consensus-module-options.ts';
 export type {
   ConsensusModuleControl,

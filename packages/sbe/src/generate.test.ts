@@ -208,13 +208,13 @@ describe('included files', () => {
 });
 
 describe('names in the generated code', () => {
-  it('give way to what the class has itself', () => {
+  it('yield to what the class has itself', () => {
     const code = codeOf(schema('', '<field name="offset" type="int32"/><field name="Count" type="int32"/>'), 'test.ts');
     expect(code).toContain('get offset_(): number');
     expect(code).toContain('get count_(): number');
   });
 
-  it('give way to the further properties of another field', () => {
+  it('yield to the further properties of another field', () => {
     const code = codeOf(
       schema('', '<field name="memoLength" type="int32"/><data name="memo" type="text"/>'),
       'test.ts',

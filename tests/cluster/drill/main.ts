@@ -16,17 +16,17 @@ const SERVICE = fileURLToPath(new URL('../../system/programs/ledger-service.mjs'
 const MESSAGES_BEFORE_PURGE = 4000;
 
 await using nodes = await ClusterNodes.start({
-  properties: { 'aeron.archive.segment.file.length': '256k', 'aeron.cluster.step.down.timeout': '60s' },
+  properties: { 'aeron.archive.segment.file.length': '256k', 'aeron.cluster.leadership.transfer.timeout': '60s' },
 });
 await using ledger = await LedgerClient.start(nodes);
 const backup = join(nodes.folder, 'backup');
 const consensusEndpoints = nodes.endpoints.map(([, consensus]) => consensus).join();
 
-await step('rolling restart with hand-over', async () => {
-  await onMember(await nodes.untilLeader(), 'step-down');
+await step('rolling restart with leadership transfer', async () => {
+  await onMember(await nodes.untilLeader(), 'transfer-leadership');
   for (const id of nodes.memberIds) {
     await nodes.untilLeader();
-    await nodes.stop(id); // a leader hands over on SIGTERM
+    await nodes.stop(id); // a leader transfers leadership on SIGTERM
     await ledger.untilAnswered();
     await nodes.startNode(id);
   }

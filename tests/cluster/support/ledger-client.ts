@@ -158,7 +158,7 @@ export class LedgerClient implements AsyncDisposable {
       this.problem ??= `answers are missing or doubled: expected=${period?.nextAnswer} answer=${message.text()}`;
       return;
     }
-    // After a hand-over the former leader lives on, and its last answers may come late.
+    // After a leadership transfer the former leader lives on, and its last answers may come late.
     if (place <= this.#lastPlace && period === this.#period) {
       this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPlace}`;
     }

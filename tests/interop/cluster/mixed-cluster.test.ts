@@ -13,7 +13,7 @@ afterEach(() => stage?.close());
 
 const otherKind = ({ kind }: StageNode): NodeKind => (kind === 'ours' ? 'reference' : 'ours');
 
-/** Restarts followers until the leader is the only one of its kind. Then its successor is of the other kind. */
+/** Restarts followers until the leader is the only one of its kind. Then the next leader is of the other kind. */
 async function singleOutLeader(client: CountingClient): Promise<StageNode> {
   for (;;) {
     const leader = await stage.level();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hand-over, retention and disk replacement beside a member of the reference, which knows none of their messages. */
+/** Leadership transfer, retention and disk replacement beside a member of the reference, which knows none of their messages. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
@@ -28,7 +28,7 @@ async function handTo(java: StageNode): Promise<void> {
       await stage.level();
       await stage.startNode(java, 'reference');
     } else {
-      output = await tool(leader, 'step-down', '0');
+      output = await tool(leader, 'transfer-leadership', '0');
       expect(output).toMatch(/^member \d leads$|this member was elected again/);
     }
   }
@@ -36,7 +36,7 @@ async function handTo(java: StageNode): Promise<void> {
 }
 
 it(
-  'hands over to a Java member, keeps the log for it, and rejoins it with an empty disk',
+  'transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk',
   repeatingOnKnownStall(
     () => stage,
     async () => {
@@ -45,7 +45,7 @@ it(
       await handTo(java);
       await stage.level();
       await using client = await CountingClient.connect(stage.ingressEndpoints);
-      await client.ask('after the hand-over');
+      await client.ask('after the leadership transfer');
 
       await client.client.requestSnapshot();
       await until(() => stage.counter(ours, 'snapshotCount') === 1, 'a snapshot');

@@ -110,7 +110,7 @@ it.each<[string, (scene: Scene) => void]>([
   ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
   ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
-])('a leader with %s is not ready, and gives way in one election', (_, fault) =>
+])('a leader with %s is not ready, and is replaced in one election', (_, fault) =>
   play(async (scene) => {
     const { client, cluster, follower, leader } = scene;
     const { leadershipTermId } = leader;
@@ -151,7 +151,7 @@ describe('an MTU black hole that only an answer meets', () => {
       const answers: string[] = [];
       client.on('message', (message) => answers.push(message.text()));
       client.offer('long');
-      // A leader that commits nothing gives way after 10 s. Waiting longer shows that this one stays.
+      // A leader that commits nothing steps down after 10 s. Waiting longer shows that this one stays.
       const request = client.request('short', () => true, { timeoutMs: 15_000 });
       await expect(request).rejects.toMatchObject({ code: 'TIMEOUT' });
       expect([cluster.leader === leader, leader?.isReady, client.isConnected]).toEqual([true, true, true]);
@@ -181,7 +181,7 @@ describe('during a snapshot', () => {
     await cluster.until(() => leader.counter('COMMIT_POSITION')?.get() !== position);
   }
 
-  it('a leader whose disk stalls is not ready, and gives way', () =>
+  it('a leader whose disk stalls is not ready, and steps down', () =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       await beginSnapshot(scene);
@@ -228,7 +228,7 @@ describe('during a snapshot that is replayed', () => {
     return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
   }
 
-  it('a new leader whose disk stalls gives way', () =>
+  it('a new leader whose disk stalls steps down', () =>
     play(async ({ cluster }) => {
       const stalled = await restartInSnapshot(cluster);
       stalled.disk.slowSyncs(Number.POSITIVE_INFINITY);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hand-over, retention and disk replacement on whole nodes in virtual time. `SEED=2` gives another run. */
+/** Leadership transfer, retention and disk replacement on whole nodes in virtual time. `SEED=2` gives another run. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
@@ -53,7 +53,9 @@ class Site {
     await this.cluster.settle();
     await this.cluster.advance(20);
     const sessionId = this.#client.session?.clusterSessionId;
-    expect(await this.tool(this.cluster.leader as Node, `step-down ${node.id}`)).toBe(`0 member ${node.id} leads`);
+    expect(await this.tool(this.cluster.leader as Node, `transfer-leadership ${node.id}`)).toBe(
+      `0 member ${node.id} leads`,
+    );
     await this.cluster.until(() => this.#client.session?.leaderMemberId === node.id);
     expect(this.#client.session?.clusterSessionId).toBe(sessionId);
   }
@@ -80,11 +82,13 @@ function onSite(properties: Record<string, string>, script: (site: Site) => Prom
   });
 }
 
-it('hands over within 500 ms and without a warning, and says why it does not', () =>
+it('transfers leadership within 500 ms and without a warning, and says why it does not', () =>
   onSite({}, async (site) => {
     const { cluster, followers, leader } = site;
-    expect(await site.tool(followers[0], 'step-down')).toBe('255 no hand-over: this member does not lead');
-    expect(await site.tool(leader, 'step-down 7')).toMatch(/^255 .*not an active follower/);
+    expect(await site.tool(followers[0], 'transfer-leadership')).toBe(
+      '255 no leadership transfer: this member does not lead',
+    );
+    expect(await site.tool(leader, 'transfer-leadership 7')).toMatch(/^255 .*not an active follower/);
     await site.ask();
     for (const node of [...followers, leader]) {
       const startMs = cluster.nowMs;

@@ -159,7 +159,7 @@ it('two of five members repair frame headers at once, and then delete their old 
     await site.cluster.until(() => [first, second].every(({ disk }) => !disk.files().includes(path)));
   }));
 
-it('a leader that finds damage gives way, and repairs it without a supervisor', () =>
+it('a leader that finds damage transfers leadership, and repairs it without a supervisor', () =>
   onSite(3, async (site) => {
     await site.followers[0].stop();
     await site.write();

@@ -16,7 +16,7 @@ const RESTART_MAX_MS = 1500;
 const RECOVERY_MAX_MS = 15_000;
 const LOST_DISK_RATE = 0.3;
 /** Chances per step. */
-const STEP_DOWN_RATE = 0.004;
+const LEADERSHIP_TRANSFER_RATE = 0.004;
 const NEW_DISK_RATE = 0.002;
 const CONTROLS: readonly ControlAction[] = ['SUSPEND', 'SNAPSHOT', 'SNAPSHOT', 'STANDBY_SNAPSHOT', 'SHUTDOWN', 'ABORT'];
 
@@ -119,15 +119,15 @@ export class ClusterSimulation implements SimulatedRun {
     }
   }
 
-  /** Hand-overs and new disks in the middle of other faults. A cluster can lose one disk at a time, once all members have joined it. */
+  /** Leadership transfers and new disks in the middle of other faults. A cluster can lose one disk at a time, once all members have joined it. */
   #maintain(): void {
     const { disks, memberIds, random, referenceMemberIds } = this.stage;
     if (referenceMemberIds.length > 0) {
       return;
     }
-    for (const leader of random.chance(STEP_DOWN_RATE) ? this.stage.leaders : []) {
-      this.stage.count('step down');
-      leader.stepDown(random.pick([-1, ...memberIds]));
+    for (const leader of random.chance(LEADERSHIP_TRANSFER_RATE) ? this.stage.leaders : []) {
+      this.stage.count('leadership transfer');
+      leader.transferLeadership(random.pick([-1, ...memberIds]));
     }
     if (
       random.chance(NEW_DISK_RATE) &&

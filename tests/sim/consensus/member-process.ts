@@ -112,8 +112,8 @@ export class MemberProcess {
     this.#isStepping = false;
   }
 
-  stepDown(successorId = -1): void {
-    this.handle({ type: 'stepDown', successorId, logPosition: this.publication?.log.endPosition ?? 0 });
+  transferLeadership(transfereeId = -1): void {
+    this.handle({ type: 'transferLeadership', transfereeId, logPosition: this.publication?.log.endPosition ?? 0 });
   }
 
   /** A client's request. @returns whether it was appended. */
@@ -202,8 +202,8 @@ export class MemberProcess {
       case 'moduleStateChanged':
         stage.note(memberId, `${effect.from} -> ${effect.to} ${effect.reason}`);
         break;
-      case 'stepDownFailed':
-        stage.note(memberId, `does not step down: ${effect.reason}`);
+      case 'leadershipTransferFailed':
+        stage.note(memberId, `does not transfer leadership: ${effect.reason}`);
         break;
       case 'truncationRefused':
         stage.checks.onRefusal(memberId, effect.reason);

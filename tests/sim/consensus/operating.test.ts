@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for planned hand-overs and for members with new disks. */
+/** The rules for planned leadership transfers and for members with new disks. */
 import { ScriptedCluster } from './scripted-cluster.ts';
 
-/** As in production: a hand-over must not depend on short timeouts. */
+/** As in production: a leadership transfer must not depend on short timeouts. */
 const DEFAULTS = {
   electionTimeoutMs: 1000,
   electionStatusIntervalMs: 100,
@@ -20,16 +20,16 @@ function started(...args: ConstructorParameters<typeof ScriptedCluster>): Script
 }
 
 /** @returns for how long nobody took requests. */
-function handOver(cluster: ScriptedCluster, from: number, to: number): number {
+function transferLeadership(cluster: ScriptedCluster, from: number, to: number): number {
   const startMs = cluster.nowMs;
   const entry = cluster.write(from);
-  cluster.member(from).stepDown(to);
+  cluster.member(from).transferLeadership(to);
   cluster.until('a leader', () => cluster.leaders.length > 0);
   expect([cluster.leaders[0]?.memberId, cluster.isApplied(entry)]).toEqual([to, true]);
   return cluster.nowMs - startMs;
 }
 
-describe('a hand-over', () => {
+describe('a leadership transfer', () => {
   it('takes less than 500 ms under load, 1000 times', () => {
     const cluster = started(3, { settings: DEFAULTS });
     cluster.network.delayMaxMs = 15;
@@ -40,7 +40,7 @@ describe('a hand-over', () => {
         cluster.write(leaderId);
         cluster.step();
       }
-      longestMs = Math.max(longestMs, handOver(cluster, leaderId, (leaderId + 1) % 3));
+      longestMs = Math.max(longestMs, transferLeadership(cluster, leaderId, (leaderId + 1) % 3));
       cluster.untilLevel();
     }
     expect(longestMs).toBeLessThan(500);
@@ -49,22 +49,22 @@ describe('a hand-over', () => {
   it('does not wait for a member that is down', () => {
     const cluster = started(3, { settings: DEFAULTS });
     cluster.kill(1);
-    expect(handOver(cluster, 0, 2)).toBeLessThan(500);
+    expect(transferLeadership(cluster, 0, 2)).toBeLessThan(500);
   });
 
-  it('is given up if the successor does not catch up', () => {
+  it('is given up if the transferee does not catch up', () => {
     const cluster = started(3, { settings: DEFAULTS });
     const termId = cluster.member(0).rules.leadershipTermId;
     cluster.kill(1);
     cluster.write(0);
-    cluster.member(0).stepDown(1);
+    cluster.member(0).transferLeadership(1);
     expect(cluster.leaders).toHaveLength(0);
     expect(cluster.elect(0, 2)).toBe(termId);
   });
 
-  it('ends in a normal election if the successor dies', () => {
+  it('ends in a normal election if the transferee dies', () => {
     const cluster = started(3);
-    cluster.member(0).stepDown(1);
+    cluster.member(0).transferLeadership(1);
     cluster.until('the end of the term', () => cluster.member(0).rules.role !== 'LEADER');
     cluster.kill(1);
     expect(cluster.elect(2, 0)).toBeGreaterThan(0);

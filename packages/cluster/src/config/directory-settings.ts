@@ -39,7 +39,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.storage.reserve',
       default: '0',
       doc:
-        'With less free space, a leader takes no messages, and hands over to a follower that has space. At twice as much it warns, and takes a snapshot if retention is on. ' +
+        'With less free space, a leader takes no messages, and transfers leadership to a follower that has space. At twice as much it warns, and takes a snapshot if retention is on. ' +
         '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
     }),
     storageDirectoryName: text({

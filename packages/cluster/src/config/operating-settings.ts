@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows of a member: hand-over, retention and disk replacement. The reference has none of them. */
+/** Settings rows of a member: leadership transfer, retention and disk replacement. The reference has none of them. */
 import { boolean, duration, integer, settingsTable, size } from '@aeron/core/internal';
 
 export const operatingSettings = settingsTable(
   {
-    stepDownTimeoutNs: duration({
-      property: 'aeron.cluster.step.down.timeout',
+    leadershipTransferTimeoutNs: duration({
+      property: 'aeron.cluster.leadership.transfer.timeout',
       default: '5s',
       min: '1ms',
-      doc: 'How long a request to step down waits for the new leader.',
+      doc: 'How long a leadership transfer waits for the new leader.',
     }),
-    stepDownOnSignal: boolean({
-      property: 'aeron.cluster.step.down.on.signal',
+    leadershipTransferOnSignal: boolean({
+      property: 'aeron.cluster.leadership.transfer.on.signal',
       default: true,
-      doc: 'Whether a leader that `aeron-cluster node` runs hands over before it ends on SIGTERM or SIGINT.',
+      doc: 'Whether a leader that `aeron-cluster node` runs transfers leadership before it ends on SIGTERM or SIGINT.',
     }),
     snapshotLogLength: size({
       property: 'aeron.cluster.snapshot.log.length',
@@ -43,5 +43,5 @@ export const operatingSettings = settingsTable(
       doc: 'Whether a member with an empty or damaged directory first asks the others and copies their snapshots. With false a damaged one stops, and an empty one votes at once, which can lose committed entries.',
     }),
   },
-  'Hand-over, retention and disk replacement',
+  'Leadership transfer, retention and disk replacement',
 );

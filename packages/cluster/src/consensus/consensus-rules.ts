@@ -17,9 +17,9 @@ import {
   FOLLOWER_REPLAY,
 } from './election/follower-states.ts';
 import { FOLLOWING } from './election/following.ts';
-import { problemOf } from './election/give-way.ts';
-import { handOverRules } from './election/hand-over.ts';
+import { problemOf } from './election/leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './election/leader-states.ts';
+import { leadershipTransferRules } from './election/leadership-transfer.ts';
 import { LEADING } from './election/leading.ts';
 import { identifyPeer } from './election/reference-peers.ts';
 import type { Input, LogProgress } from './inputs.ts';
@@ -142,7 +142,7 @@ export class ConsensusRules implements ConsensusView {
       electionState === 'CLOSED' &&
       role.name === 'LEADER' &&
       module.state === 'ACTIVE' &&
-      role.resignation === undefined
+      role.pendingTransfer === undefined
     );
   }
 
@@ -164,7 +164,7 @@ export class ConsensusRules implements ConsensusView {
     let { stateCount } = member;
     observe(member, input);
     handle(rulesOf(member), member, input);
-    handle(handOverRules, member, input);
+    handle(leadershipTransferRules, member, input);
     while (member.stateCount !== stateCount) {
       stateCount = member.stateCount;
       const rules = rulesOf(member);

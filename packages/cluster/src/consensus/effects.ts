@@ -164,7 +164,7 @@ export interface ElectionStateChanged {
 /** The member gives up its leader, or its own leadership. This goes to the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
-  /** It is part of a hand-over, and so no cause for a warning. */
+  /** It is part of a leadership transfer, and so no cause for a warning. */
   readonly isPlanned?: boolean;
   readonly reason: string;
 }
@@ -221,9 +221,9 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
-/** The member does not hand over. If it leads, it appends again. */
-export interface StepDownFailed {
-  readonly type: 'stepDownFailed';
+/** The member does not transfer leadership. If it leads, it appends again. */
+export interface LeadershipTransferFailed {
+  readonly type: 'leadershipTransferFailed';
   readonly reason: string;
 }
 
@@ -237,7 +237,7 @@ export interface TruncationRefused {
 
 export type Effect =
   | TruncationRefused
-  | StepDownFailed
+  | LeadershipTransferFailed
   | Send
   | StoreCandidateTerm
   | StoreTerm

@@ -150,17 +150,17 @@ export interface Control {
   readonly action: ControlAction;
 }
 
-/** An operator asks the leader to hand over. Either an election or `stepDownFailed` follows. */
-export interface StepDown {
-  readonly type: 'stepDown';
+/** An operator asks the leader to transfer leadership. Either an election or `leadershipTransferFailed` follows. */
+export interface TransferLeadership {
+  readonly type: 'transferLeadership';
   /** -1: the leader chooses. */
-  readonly successorId: number;
+  readonly transfereeId: number;
   /** End of what the leader has appended. Its archive may not have all of it yet. */
   readonly logPosition: number;
 }
 
 export type LocalInput =
-  | StepDown
+  | TransferLeadership
   | Tick
   | LocalStatus
   | LogProgress

@@ -12,7 +12,7 @@ import { FailureDetector } from './failure-detector.ts';
 import type { LocalStatus } from './inputs.ts';
 import { LogState } from './log-state.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
-import { type CanvassPosition, type HandOver, type MemberMessage, NULL_VALUE } from './messages.ts';
+import { type CanvassPosition, type LeadershipTransfer, type MemberMessage, NULL_VALUE } from './messages.ts';
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';
 import { quorumSize } from './quorum.ts';
@@ -30,8 +30,8 @@ export class Member {
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
   readonly backoff: Backoff;
-  /** The last leader has named a successor. */
-  succession: { readonly handOver: HandOver; readonly deadlineMs: number } | undefined;
+  /** The last leader has named a transferee. */
+  announcedTransfer: { readonly message: LeadershipTransfer; readonly deadlineMs: number } | undefined;
   /** The term in which the live log had advanced before this member could join it. */
   missedLiveLogTermId = NULL_VALUE;
 
@@ -198,7 +198,7 @@ export class Member {
     });
     this.#isStartup = false;
     this.#isRejoining = false;
-    this.succession = undefined;
+    this.announcedTransfer = undefined;
     this.backoff.onElectionCompleted();
     this.enter('CLOSED', isLeader ? 'leads' : `follows member ${leaderMemberId}`);
   }

@@ -134,12 +134,12 @@ export interface TerminationAck {
 }
 
 /** "My term ends here, and this member campaigns next." The reference ignores it. */
-export interface HandOver {
-  readonly type: 'HandOver';
+export interface LeadershipTransfer {
+  readonly type: 'LeadershipTransfer';
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly leaderMemberId: number;
-  readonly successorMemberId: number;
+  readonly transfereeMemberId: number;
 }
 
 /** "What do you have on your disk?" The reference does not answer. */
@@ -177,7 +177,7 @@ export interface ReportedSnapshot {
 }
 
 export type MemberMessage =
-  | HandOver
+  | LeadershipTransfer
   | DiskQuery
   | DiskReport
   | CanvassPosition

@@ -53,7 +53,7 @@ function isLeading(member: Member): boolean {
 
 function control(member: Member, { action }: Control): void {
   const { module } = member;
-  if (!isLeading(member) || member.asLeader.resignation !== undefined) {
+  if (!isLeading(member) || member.asLeader.pendingTransfer !== undefined) {
     return;
   }
   if (action === 'ABORT') {

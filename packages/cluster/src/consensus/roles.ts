@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
-import type { StepDown } from './inputs.ts';
+import type { TransferLeadership } from './inputs.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
 /** The member knows no leader. */
@@ -83,10 +83,10 @@ export class Leader {
   isReplaying = false;
   /** An `appendTermEvent` is running. */
   isAppendingTerm = false;
-  /** The leader appends nothing, and waits for a successor to catch up. */
-  resignation: (StepDown & { readonly deadlineMs: number }) | undefined;
-  /** The time of the next attempt to hand over because of low disk space. */
-  handOverAtMs: number | undefined;
+  /** The leader appends nothing, and waits for a transferee to catch up. */
+  pendingTransfer: (TransferLeadership & { readonly deadlineMs: number }) | undefined;
+  /** The time of the next attempt to transfer leadership because of low disk space. */
+  transferAtMs: number | undefined;
 
   constructor(termBaseLogPosition: number, isStartup: boolean, followerIds: readonly number[]) {
     this.termBaseLogPosition = termBaseLogPosition;

@@ -62,7 +62,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   };
   const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
   closed.catch(() => undefined); // the caller may attach its handler later
-  return { closed, close: () => closing ?? node.handOver().then(close) };
+  return { closed, close: () => closing ?? node.transferLeadership().then(close) };
 }
 
 class NodeParts {
@@ -115,11 +115,11 @@ class NodeParts {
     ];
   }
 
-  /** Hands the leadership over. If that fails, the others elect a leader as after a crash. */
-  async handOver(): Promise<void> {
+  /** Transfers leadership. If that fails, the others elect a leader as after a crash. */
+  async transferLeadership(): Promise<void> {
     const module = this.#module;
-    if (module?.isLeader === true && module.config.stepDownOnSignal && module.config.members.length > 1) {
-      await module.stepDown().catch(this.#options.onError);
+    if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.config.members.length > 1) {
+      await module.transferLeadership().catch(this.#options.onError);
     }
   }
 

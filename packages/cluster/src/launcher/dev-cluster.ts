@@ -33,7 +33,7 @@ const DEFAULTS = {
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.dir.delete.on.start': 'true',
   'aeron.dir.delete.on.shutdown': 'true',
-  'aeron.cluster.step.down.on.signal': 'false', // all nodes end together
+  'aeron.cluster.leadership.transfer.on.signal': 'false', // all nodes end together
 } as const;
 
 const SHARED_MEMORY = '/dev/shm';

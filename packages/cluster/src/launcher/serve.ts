@@ -75,7 +75,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
-  /** Ends the member and its clients. A leader first hands over. Idempotent. */
+  /** Ends the member and its clients. A leader first transfers leadership. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -184,7 +184,7 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
     service.closed.catch(onFailure); // it also ends cleanly, with its module
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
-    // The node goes first: a leader needs its service to hand over, and would take its end for a failure.
+    // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a failure.
     await closeInReverse(parts);
     await replacing;
     await closeInReverse(services);

@@ -160,7 +160,8 @@ export class ActiveMember {
           serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // queries can fill the stream
         }
       },
-      stepDown: () => this.maintenance.stepDown(-1, { resolve: () => undefined, reject: services.onError }),
+      transferLeadership: () =>
+        this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: services.onError }),
     });
     this.#backups = new BackupRequests(sessionContext);
     this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, onMessage, {

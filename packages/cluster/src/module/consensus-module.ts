@@ -22,8 +22,8 @@ import { type ConsensusModuleOptions, planConsensusModule } from './consensus-mo
 import type { Operator } from './operating/operator.ts';
 import type { PurgeOptions, PurgeResult } from './operating/purge.ts';
 
-/** The options of {@link ConsensusModule.stepDown}. */
-export interface StepDownOptions {
+/** The options of {@link ConsensusModule.transferLeadership}. */
+export interface TransferLeadershipOptions {
   /** Id of the member that should lead next. Default: the first follower that has the whole log. */
   readonly to?: number;
 }
@@ -76,14 +76,14 @@ export class ConsensusModule implements AsyncDisposable {
   }
 
   /**
-   * Hands the leadership to another member, and waits until this member follows it.
+   * Transfers leadership to another member, and waits until this member follows it.
    *
    * @returns the id of the new leader. It differs from `to` if another member wins the election.
-   * @throws AeronError CLUSTER if the member does not lead or finds no successor; TIMEOUT after `stepDownTimeoutNs`;
+   * @throws AeronError CLUSTER if the member does not lead or finds no transferee; TIMEOUT after `leadershipTransferTimeoutNs`;
    * CLOSED.
    */
-  stepDown({ to = -1 }: StepDownOptions = {}): Promise<number> {
-    return this.#operator.stepDown(to);
+  transferLeadership({ to = -1 }: TransferLeadershipOptions = {}): Promise<number> {
+    return this.#operator.transferLeadership(to);
   }
 
   /**

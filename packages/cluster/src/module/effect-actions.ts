@@ -126,8 +126,8 @@ export class EffectActions {
       case 'takeSnapshot':
         this.#tasks.set(effect, this.#takeSnapshot(effect));
         break;
-      case 'stepDownFailed':
-        this.#targets.maintenance.onStepDownFailed(effect.reason);
+      case 'leadershipTransferFailed':
+        this.#targets.maintenance.onLeadershipTransferFailed(effect.reason);
         break;
       case 'truncationRefused':
         this.#onTruncationRefused(effect);

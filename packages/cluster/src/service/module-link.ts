@@ -122,7 +122,7 @@ export class ModuleLink {
     }
   }
 
-  /** Hands over hashes, for comparison with the other members. */
+  /** Sends hashes to the module, for comparison with the other members. */
   postDigest(digest: ServiceDigest): void {
     this.post(new ServiceDigestFlyweight(), { ...digest, memberId: -1, isRebuilding: false, isAnswer: false });
   }

@@ -13,7 +13,7 @@ import { describeSnapshot } from './describe-snapshot.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
-import { purge, stepDown } from './operator-commands.ts';
+import { purge, transferLeadership } from './operator-commands.ts';
 import { reconfigure } from './reconfigure.ts';
 import {
   invalidateLatestSnapshot,
@@ -61,10 +61,10 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     doc: 'On the leader: all members stop without a snapshot.',
     run: toggle({ action: 'ABORT', isAwaited: false }),
   },
-  'step-down': {
+  'transfer-leadership': {
     usage: '[member-id]',
-    doc: 'On the leader: hands the leadership to another member.',
-    run: withMark(stepDown),
+    doc: 'On the leader: transfers leadership to another member.',
+    run: withMark(transferLeadership),
   },
   purge: {
     usage: '[sets-to-keep]',

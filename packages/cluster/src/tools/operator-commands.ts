@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `step-down` and `purge`. The running member does the work. */
+/** `transfer-leadership` and `purge`. The running member does the work. */
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
 import type { ClusterMessageFields } from '../message-writer.ts';
 import { askModule } from './ask-module.ts';
@@ -8,13 +8,13 @@ import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';
 
 const TIMEOUT_MS = 30_000;
 
-export function stepDown(call: ClusterToolCall, [memberId]: readonly string[]): number | Promise<number> {
+export function transferLeadership(call: ClusterToolCall, [memberId]: readonly string[]): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
     return fail(call, `expected the id of a member: ${memberId}`);
   }
-  return request(call, 'StepDownRequest', (correlationId) => ({
+  return request(call, 'TransferLeadershipRequest', (correlationId) => ({
     correlationId,
-    successorMemberId: Number(memberId ?? -1),
+    transfereeMemberId: Number(memberId ?? -1),
   }));
 }
 
@@ -31,7 +31,7 @@ export function purge(call: ClusterToolCall, [count, ...rest]: readonly string[]
   }));
 }
 
-async function request<Name extends 'StepDownRequest' | 'PurgeRequest'>(
+async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'>(
   call: ClusterToolCall,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,

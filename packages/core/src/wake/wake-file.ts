@@ -140,7 +140,7 @@ export class WakeFile implements TopicFile {
     return before === AWAKE || before === ASLEEP;
   }
 
-  /** Marks the sleeper as awake, and hands over its keys. @returns whether it was signalled. */
+  /** Marks the sleeper as awake, and passes on its keys. @returns whether it was signalled. */
   takeKeys(slot: number, onKey: (key: number) => void): boolean {
     const words = this.#words;
     const state = SLEEPERS + slot * SLEEPER_WORDS;

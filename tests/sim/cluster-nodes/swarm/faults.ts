@@ -37,14 +37,14 @@ export const FAULTS = {
   kill: { ...ofKit('kill'), isMasked: true },
   stop: { ...ofKit('stop'), isMasked: true },
   'kill-all': { begin: ({ cluster }) => cluster.nodes.map((node) => node.kill()) },
-  'step-down': {
+  'transfer-leadership': {
     begin: ({ cluster, node }) => {
       const platform = cluster.world.platform((cluster.leader ?? node).host.name);
-      cluster.note('a hand-over is requested');
+      cluster.note('a leadership transfer is requested');
       // Other faults may defeat the command. What counts is what the cluster does.
       new ClusterTool('/data/cluster', { platform, print: () => undefined })
-        .run('step-down')
-        .catch((error) => cluster.note(`no hand-over: ${error.message}`));
+        .run('transfer-leadership')
+        .catch((error) => cluster.note(`no leadership transfer: ${error.message}`));
     },
     isMasked: true,
   },

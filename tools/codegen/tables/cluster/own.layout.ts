@@ -10,17 +10,17 @@ import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
 const SENDER = i32.about('The sender.');
 
-export const handOver = message(
+export const leadershipTransfer = message(
   cluster,
   1000,
-  'HandOver',
+  'LeadershipTransfer',
   {
     leadershipTermId: LEADERSHIP_TERM_ID.at(0),
     logPosition: i64.at(8).about('End of the term. The log is committed up to here.'),
     leaderMemberId: SENDER.at(16),
-    successorMemberId: i32.at(20).about('Member that stands for election at once.'),
+    transfereeMemberId: i32.at(20).about('Member that stands for election at once.'),
   },
-  { doc: 'The leader ends its term and names a successor.' },
+  { doc: 'The leader ends its term and names a transferee.' },
 );
 
 export const diskQuery = message(
@@ -52,12 +52,12 @@ export const diskReport = message(
   { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
 );
 
-export const stepDownRequest = message(
+export const transferLeadershipRequest = message(
   cluster,
   1003,
-  'StepDownRequest',
-  { correlationId: CORRELATION_ID.at(0), successorMemberId: i32.at(8).about('-1: the leader chooses.') },
-  { doc: 'A tool asks the local consensus module to hand over its leadership.' },
+  'TransferLeadershipRequest',
+  { correlationId: CORRELATION_ID.at(0), transfereeMemberId: i32.at(8).about('-1: the leader chooses.') },
+  { doc: 'A tool asks the local consensus module to transfer leadership.' },
 );
 
 export const purgeRequest = message(
@@ -77,7 +77,7 @@ export const operatorResponse = message(
   1005,
   'OperatorResponse',
   { correlationId: CORRELATION_ID.at(0), isDone: boolean32.at(8), text: ascii.about('What was done, or why not.') },
-  { doc: 'Answers a StepDownRequest or a PurgeRequest.' },
+  { doc: 'Answers a TransferLeadershipRequest or a PurgeRequest.' },
 );
 
 export const servicePosition = message(

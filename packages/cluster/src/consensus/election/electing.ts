@@ -10,8 +10,8 @@ import { type CanvassPosition, NULL_VALUE, type RequestVote, type Vote } from '.
 import type { Peer } from '../peers.ts';
 import { compareLogs, type LogEnd } from '../quorum.ts';
 import type { StateRules } from '../state-rules.ts';
-import { defersToOthers } from './give-way.ts';
-import { announceHandOver, defersToSuccessor, statusIntervalMs, successorId } from './hand-over.ts';
+import { defersToOthers } from './leader-progress.ts';
+import { announceTransfer, defersToTransferee, statusIntervalMs, transfereeId } from './leadership-transfer.ts';
 import { meetLeader } from './meet-leader.ts';
 
 const comparing: StateRules = {
@@ -52,8 +52,8 @@ export const NOMINATE: StateRules = {
     if (!hasPreVotes(member)) {
       member.enter('CANVASS', 'has lost its support');
     } else if (
-      (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToSuccessor(member)) ||
-      successorId(member) === member.memberId
+      (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToTransferee(member)) ||
+      transfereeId(member) === member.memberId
     ) {
       member.enter('CANDIDATE_BALLOT', 'no other member campaigned');
     } else {
@@ -119,7 +119,7 @@ function begin(member: Member): void {
 
 function canvass(member: Member): void {
   if (member.isSendDue(statusIntervalMs(member))) {
-    announceHandOver(member);
+    announceTransfer(member);
     member.sendToAll(member.canvassPosition());
   }
 }
@@ -141,13 +141,13 @@ function canCampaign(member: Member): boolean {
   if (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId) {
     return false;
   }
-  if (!hasPreVotes(member) || defersToSuccessor(member) || !canVoteFor(member, log.end)) {
+  if (!hasPreVotes(member) || defersToTransferee(member) || !canVoteFor(member, log.end)) {
     return false;
   }
   const isUnanimous = peers.all.every((peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer));
   const hasWaited =
     detector.isLeaderSilent(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
-  return successorId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
+  return transfereeId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
 }
 
 function firstCanvassMs({ log, peers, settings }: Member): number {

@@ -6,7 +6,7 @@ import {
   APPEND_POSITION_NOT_JOINED,
   APPEND_POSITION_UNFIT,
   type CommitPosition,
-  type HandOver,
+  type LeadershipTransfer,
   type NewLeadershipTerm,
 } from '../messages.ts';
 import type { StateRules } from '../state-rules.ts';
@@ -16,7 +16,7 @@ import { failElection, leaveForLaterTerm, startElection } from './start-election
 export const following: StateRules = {
   NewLeadershipTerm: (member, message) => onLeaderPosition(member, message, message.commitPosition),
   CommitPosition: (member, message) => onLeaderPosition(member, message, message.logPosition),
-  HandOver: (member, message) => onLeaderPosition(member, message, message.logPosition),
+  LeadershipTransfer: (member, message) => onLeaderPosition(member, message, message.logPosition),
   RequestVote: joinMixedBallot,
   CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
     const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
@@ -92,7 +92,7 @@ export function reportPosition(
 
 function onLeaderPosition(
   member: Member,
-  message: CommitPosition | HandOver | NewLeadershipTerm,
+  message: CommitPosition | LeadershipTransfer | NewLeadershipTerm,
   commitPosition: number,
 ): void {
   const { leaderMemberId, leadershipTermId, logPosition } = message;

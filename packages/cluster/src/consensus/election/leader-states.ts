@@ -9,7 +9,7 @@
  */
 import type { Member } from '../member.ts';
 import type { StateRules } from '../state-rules.ts';
-import { stepDownIfStalled, watchReplay } from './give-way.ts';
+import { stepDownIfStalled, watchReplay } from './leader-progress.ts';
 import { announceTerm, checkQuorum, confirmedByQuorum, countLog, leading } from './leading.ts';
 import { failElection } from './start-election.ts';
 

@@ -22,7 +22,7 @@ import type { Peer } from '../peers.ts';
 import { quorumPosition } from '../quorum.ts';
 import type { Progress } from '../roles.ts';
 import type { StateRules } from '../state-rules.ts';
-import { onFollowerPosition, watchLeadership } from './give-way.ts';
+import { onFollowerPosition, watchLeadership } from './leader-progress.ts';
 import { countsForQuorum, joinMixedBallot, termsToName } from './reference-peers.ts';
 import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 

@@ -5,11 +5,11 @@ import type { Member } from '../member.ts';
 
 /** Closes the log, ends all work on it, and starts an election. No-op for a member that is ending. */
 export function startElection(member: Member, reason: string, suffix?: ConflictingSuffix): void {
-  const { effects, leadershipTermId, log, module, succession } = member;
+  const { effects, leadershipTermId, log, module, announcedTransfer } = member;
   if (module.isEnding || member.electionState === 'INIT') {
     return;
   }
-  const isPlanned = succession?.handOver.leadershipTermId === leadershipTermId;
+  const isPlanned = announcedTransfer?.message.leadershipTermId === leadershipTermId;
   effects.push({ type: 'electionStarted', reason, isPlanned });
   log.close(suffix);
   module.onElection(log.commitPosition);

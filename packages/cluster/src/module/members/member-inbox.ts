@@ -22,7 +22,7 @@ const SENDERS = {
   AppendPosition: 'followerMemberId',
   CommitPosition: 'leaderMemberId',
   CatchupPosition: 'followerMemberId',
-  HandOver: 'leaderMemberId',
+  LeadershipTransfer: 'leaderMemberId',
   DiskQuery: 'memberId',
   DiskReport: 'memberId',
   StopCatchup: undefined,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The work of a running member beside consensus: it steps down on request, purges old data, and answers disk queries.
+ * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers disk queries.
  */
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -21,9 +21,9 @@ export class Maintenance {
   readonly #started: StartedMember;
   readonly #survey: DiskSurvey;
   readonly #damageWatch: DamageWatch;
-  readonly #stepDowns = new TaskQueue();
+  readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
-  #stepDownFailure: string | undefined;
+  #transferFailure: string | undefined;
   #retentionAtNs = 0;
   #gapCheckAtNs: number | undefined;
   /** Value of the snapshot counter when retention last left nothing to do. */
@@ -38,23 +38,23 @@ export class Maintenance {
   }
 
   get isLeader(): boolean {
-    return this.#view.role === 'LEADER' && !this.#stepDowns.isClosed;
+    return this.#view.role === 'LEADER' && !this.#transfers.isClosed;
   }
 
   get isIdle(): boolean {
-    return this.#stepDowns.isEmpty && this.#diskTasks.isEmpty;
+    return this.#transfers.isEmpty && this.#diskTasks.isEmpty;
   }
 
   /** @param outcome gets the id of the new leader. */
-  stepDown(successorId: number, outcome: Outcome<number>): void {
+  transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
     const { config, platform } = this.#context;
     const task = within(
       platform.clock,
-      config.stepDownTimeoutNs,
-      'timed out waiting for the hand-over:',
-      this.#stepDown(successorId),
+      config.leadershipTransferTimeoutNs,
+      'timed out waiting for the leadership transfer:',
+      this.#transferLeadership(transfereeId),
     );
-    this.#stepDowns.add(task, outcome);
+    this.#transfers.add(task, outcome);
   }
 
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
@@ -81,8 +81,8 @@ export class Maintenance {
     }
   }
 
-  onStepDownFailed(reason: string): void {
-    this.#stepDownFailure = reason;
+  onLeadershipTransferFailed(reason: string): void {
+    this.#transferFailure = reason;
   }
 
   onElectionCompleted(): void {
@@ -93,7 +93,7 @@ export class Maintenance {
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
     this.#damageWatch.poll(nowNs);
-    this.#stepDowns.poll();
+    this.#transfers.poll();
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
     } else if (this.#view.electionState === 'CLOSED') {
@@ -105,21 +105,24 @@ export class Maintenance {
 
   close(): void {
     this.#damageWatch.close();
-    this.#stepDowns.close();
+    this.#transfers.close();
     this.#diskTasks.close();
   }
 
-  *#stepDown(successorId: number): Task<number> {
+  *#transferLeadership(transfereeId: number): Task<number> {
     const { streams, submit } = this.#context;
     const view = this.#view;
     yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
     const { leadershipTermId } = view;
-    this.#stepDownFailure = undefined;
-    submit({ type: 'stepDown', successorId, logPosition: streams.publication?.position ?? 0 });
+    this.#transferFailure = undefined;
+    submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
-    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#stepDownFailure);
+    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#transferFailure);
     if (!hasNewLeader() || view.role === 'LEADER') {
-      throw new AeronError('CLUSTER', `no hand-over: ${this.#stepDownFailure ?? 'this member was elected again'}`);
+      throw new AeronError(
+        'CLUSTER',
+        `no leadership transfer: ${this.#transferFailure ?? 'this member was elected again'}`,
+      );
     }
     return view.leaderMemberId;
   }

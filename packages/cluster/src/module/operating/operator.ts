@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes requests to step down or to purge, from the application and from tools. */
+/** Takes requests to transfer leadership or to purge, from the application and from tools. */
 import { AeronError } from '@aeron/core/internal';
 import type { ServiceLink, ToolRequestHandlers } from '../services/service-link.ts';
 import type { Maintenance } from './maintenance.ts';
@@ -18,8 +18,10 @@ export class Operator {
     return this.#maintenance()?.isLeader === true;
   }
 
-  stepDown(successorId: number): Promise<number> {
-    return new Promise((resolve, reject) => this.#started(reject)?.stepDown(successorId, { resolve, reject }));
+  transferLeadership(transfereeId: number): Promise<number> {
+    return new Promise((resolve, reject) =>
+      this.#started(reject)?.transferLeadership(transfereeId, { resolve, reject }),
+    );
   }
 
   purge(options: PurgeOptions): Promise<PurgeResult> {
@@ -29,9 +31,9 @@ export class Operator {
   /** The handlers use no promises, because the module's thread may block its event loop. */
   toolHandlers(link: ServiceLink): ToolRequestHandlers {
     return {
-      StepDownRequest: ({ correlationId, successorMemberId }) => {
+      TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {
         const outcome = answer(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
-        this.#started(outcome.reject)?.stepDown(successorMemberId, outcome);
+        this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
       },
       PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
         const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));

@@ -121,7 +121,7 @@ export class DamageWatch {
     }
     if (!isNeeded) {
       if (isNew) {
-        yield* this.#stepDown();
+        yield* this.#transferLeadership();
       }
       if (canRepair(config) && canLeaveForRepair(config.members.length, yield* this.survey.ask())) {
         throw requestRepair(this.#context, reason);
@@ -131,20 +131,20 @@ export class DamageWatch {
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
       readiness.report(REPAIR_TOPIC, reason);
-      yield* this.#stepDown();
+      yield* this.#transferLeadership();
       throw restartRequest(reason); // the start finds the damage again
     }
   }
 
-  /** A hand-over saves the others from waiting for a timeout. */
-  *#stepDown(): Task<void> {
+  /** A leadership transfer saves the others from waiting for a timeout. */
+  *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#context;
     const { leadershipTermId, role } = this.#view;
     if (role === 'LEADER' && config.members.length > 1) {
       const deadlineNs = platform.clock.nanoTime() + config.electionTimeoutNs;
-      submit({ type: 'stepDown', successorId: -1, logPosition: streams.publication?.position ?? 0 });
+      submit({ type: 'transferLeadership', transfereeId: -1, logPosition: streams.publication?.position ?? 0 });
       yield* until(
-        'GIVE_WAY',
+        'TRANSFER_LEADERSHIP',
         () => this.#view.leadershipTermId > leadershipTermId || platform.clock.nanoTime() >= deadlineNs || undefined,
       );
     }

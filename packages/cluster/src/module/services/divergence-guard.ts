@@ -22,7 +22,7 @@ const VOTE_TIMEOUT_NS = 30e9;
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
-/** Failures in quick succession must leave room for heartbeats on the channel. */
+/** Failures in quick announcedTransfer must leave room for heartbeats on the channel. */
 const SEND_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 
@@ -33,7 +33,7 @@ interface GuardedMember {
   hasReferencePeer(): boolean;
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
-  stepDown(): void;
+  transferLeadership(): void;
   releaseAnswers(serviceId: number, logPosition: number): void;
 }
 
@@ -61,7 +61,7 @@ export class DivergenceGuard {
   #termination: Error | undefined;
   #wantsSnapshot = false;
   #nextSendNs = Number.NEGATIVE_INFINITY;
-  #hasSteppedDown = false;
+  #hasRequestedTransfer = false;
   #snapshotAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(services: ModuleServices, member: GuardedMember) {
@@ -126,9 +126,14 @@ export class DivergenceGuard {
       this.#services.readiness.clear(TOPIC);
     }
     // There is no majority to decide, but this member was wrong last time.
-    if (digests.isRebuilding && view.isAppending && !this.#hasSteppedDown && current.some((each) => each.isDisputed)) {
-      this.#hasSteppedDown = true;
-      this.#member.stepDown();
+    if (
+      digests.isRebuilding &&
+      view.isAppending &&
+      !this.#hasRequestedTransfer &&
+      current.some((each) => each.isDisputed)
+    ) {
+      this.#hasRequestedTransfer = true;
+      this.#member.transferLeadership();
     }
     this.#wantsSnapshot &&= view.role === 'LEADER';
     if (this.#wantsSnapshot && nowNs >= this.#snapshotAtNs && this.#member.trySnapshot()) {

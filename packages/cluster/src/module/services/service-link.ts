@@ -40,7 +40,7 @@ export type ServiceRequestHandlers = Pick<
 /** Tools use the streams of the services. */
 export type ToolRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
-  'StepDownRequest' | 'PurgeRequest'
+  'TransferLeadershipRequest' | 'PurgeRequest'
 >;
 
 export class ServiceLink {

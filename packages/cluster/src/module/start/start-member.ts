@@ -115,7 +115,7 @@ export function* startMember(
     if (state.timers.expiries.knowsPositions) {
       serviceLink.post('ModuleGreeting', { memberId: config.clusterMemberId });
     }
-    // A single member has no successor.
+    // A single member has nobody to transfer leadership to.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
     return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links };

@@ -24,7 +24,7 @@ export interface TimerService {
   schedule(timer: Timer): void;
   /** @returns whether there was such a timer. */
   cancel(correlationId: bigint): boolean;
-  /** Hands over timers whose deadline is not after `now`, the earliest first. @returns their number. */
+  /** Passes the timers whose deadline is not after `now` to the handler, the earliest first. @returns their number. */
   poll(now: number, onExpired: TimerHandler): number;
   /** Returns all timers, in no particular order. */
   timers(): Iterable<Timer>;

@@ -52,7 +52,7 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
     expect(problems).toEqual([]);
   });
 
-  it('keep a timer whose handler refuses it, and hand over a limited number at once', () => {
+  it('keep a timer whose handler refuses it, and deliver a limited number at once', () => {
     const service = create();
     for (let id = 0; id < 2 * TIMER_POLL_LIMIT; id++) {
       service.schedule({ correlationId: BigInt(id), deadline: 5n });

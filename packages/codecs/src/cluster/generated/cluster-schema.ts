@@ -27,11 +27,11 @@ import { CommitPositionFlyweight } from './commit-position.ts';
 import { ConsensusModuleFlyweight } from './consensus-module.ts';
 import { DiskQueryFlyweight } from './disk-query.ts';
 import { DiskReportFlyweight } from './disk-report.ts';
-import { HandOverFlyweight } from './hand-over.ts';
 import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
 import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
+import { LeadershipTransferFlyweight } from './leadership-transfer.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
 import { ModuleGreetingFlyweight } from './module-greeting.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
@@ -66,12 +66,12 @@ import { SnapshotProgressFlyweight } from './snapshot-progress.ts';
 import { SnapshotRecordingQueryFlyweight } from './snapshot-recording-query.ts';
 import { SnapshotRecordingsFlyweight } from './snapshot-recordings.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
-import { StepDownRequestFlyweight } from './step-down-request.ts';
 import { StopCatchupFlyweight } from './stop-catchup.ts';
 import { TerminationAckFlyweight } from './termination-ack.ts';
 import { TerminationPositionFlyweight } from './termination-position.ts';
 import { TimerEventFlyweight } from './timer-event.ts';
 import { TimerFlyweight } from './timer.ts';
+import { TransferLeadershipRequestFlyweight } from './transfer-leadership-request.ts';
 import { VoteFlyweight } from './vote.ts';
 
 /** The messages between clients, members and services of a cluster, and the contents of its log and snapshots. */
@@ -142,10 +142,10 @@ export const CLUSTER_SCHEMA = {
     ClusterMembers: { templateId: 106, sinceVersion: 0, Flyweight: ClusterMembersFlyweight },
     PendingMessageTracker: { templateId: 107, sinceVersion: 0, Flyweight: PendingMessageTrackerFlyweight },
     RequestServiceAck: { templateId: 108, sinceVersion: 0, Flyweight: RequestServiceAckFlyweight },
-    HandOver: { templateId: 1000, sinceVersion: 0, Flyweight: HandOverFlyweight },
+    LeadershipTransfer: { templateId: 1000, sinceVersion: 0, Flyweight: LeadershipTransferFlyweight },
     DiskQuery: { templateId: 1001, sinceVersion: 0, Flyweight: DiskQueryFlyweight },
     DiskReport: { templateId: 1002, sinceVersion: 0, Flyweight: DiskReportFlyweight },
-    StepDownRequest: { templateId: 1003, sinceVersion: 0, Flyweight: StepDownRequestFlyweight },
+    TransferLeadershipRequest: { templateId: 1003, sinceVersion: 0, Flyweight: TransferLeadershipRequestFlyweight },
     PurgeRequest: { templateId: 1004, sinceVersion: 0, Flyweight: PurgeRequestFlyweight },
     OperatorResponse: { templateId: 1005, sinceVersion: 0, Flyweight: OperatorResponseFlyweight },
     ServicePosition: { templateId: 1006, sinceVersion: 0, Flyweight: ServicePositionFlyweight },

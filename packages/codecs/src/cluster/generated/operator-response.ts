@@ -27,7 +27,7 @@ export interface OperatorResponseFields {
 }
 
 /**
- * Answers a StepDownRequest or a PurgeRequest.
+ * Answers a TransferLeadershipRequest or a PurgeRequest.
  *
  * @source aeron-cluster-codecs.xml template 1005
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** StepDownRequest, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
+/** TransferLeadershipRequest, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
@@ -8,18 +8,18 @@ const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** The fields of StepDownRequest as a plain object. */
-export interface StepDownRequestFields {
+/** The fields of TransferLeadershipRequest as a plain object. */
+export interface TransferLeadershipRequestFields {
   readonly correlationId: number;
-  readonly successorMemberId: number;
+  readonly transfereeMemberId: number;
 }
 
 /**
- * A tool asks the local consensus module to hand over its leadership.
+ * A tool asks the local consensus module to transfer leadership.
  *
  * @source aeron-cluster-codecs.xml template 1003
  */
-export class StepDownRequestFlyweight implements SbeFlyweight {
+export class TransferLeadershipRequestFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -59,11 +59,11 @@ export class StepDownRequestFlyweight implements SbeFlyweight {
   }
 
   /** -1: the leader chooses. */
-  get successorMemberId(): number {
+  get transfereeMemberId(): number {
     return this.buffer.getInt32(this.offset + 8);
   }
 
-  set successorMemberId(value: number) {
+  set transfereeMemberId(value: number) {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
@@ -87,21 +87,21 @@ export class StepDownRequestFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): StepDownRequestFields {
+  toObject(): TransferLeadershipRequestFields {
     return {
       correlationId: this.correlationId,
-      successorMemberId: this.successorMemberId,
+      transfereeMemberId: this.transfereeMemberId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: StepDownRequestFields): this {
+  set(values: TransferLeadershipRequestFields): this {
     this.correlationId = values.correlationId;
-    this.successorMemberId = values.successorMemberId;
+    this.transfereeMemberId = values.transfereeMemberId;
     return this;
   }
 
   toString(): string {
-    return describeMessage('StepDownRequest', this);
+    return describeMessage('TransferLeadershipRequest', this);
   }
 }

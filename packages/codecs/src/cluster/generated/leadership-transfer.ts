@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** HandOver, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
+/** LeadershipTransfer, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
@@ -8,20 +8,20 @@ const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** The fields of HandOver as a plain object. */
-export interface HandOverFields {
+/** The fields of LeadershipTransfer as a plain object. */
+export interface LeadershipTransferFields {
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly leaderMemberId: number;
-  readonly successorMemberId: number;
+  readonly transfereeMemberId: number;
 }
 
 /**
- * The leader ends its term and names a successor.
+ * The leader ends its term and names a transferee.
  *
  * @source aeron-cluster-codecs.xml template 1000
  */
-export class HandOverFlyweight implements SbeFlyweight {
+export class LeadershipTransferFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -79,11 +79,11 @@ export class HandOverFlyweight implements SbeFlyweight {
   }
 
   /** Member that stands for election at once. */
-  get successorMemberId(): number {
+  get transfereeMemberId(): number {
     return this.buffer.getInt32(this.offset + 20);
   }
 
-  set successorMemberId(value: number) {
+  set transfereeMemberId(value: number) {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
@@ -107,25 +107,25 @@ export class HandOverFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): HandOverFields {
+  toObject(): LeadershipTransferFields {
     return {
       leadershipTermId: this.leadershipTermId,
       logPosition: this.logPosition,
       leaderMemberId: this.leaderMemberId,
-      successorMemberId: this.successorMemberId,
+      transfereeMemberId: this.transfereeMemberId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: HandOverFields): this {
+  set(values: LeadershipTransferFields): this {
     this.leadershipTermId = values.leadershipTermId;
     this.logPosition = values.logPosition;
     this.leaderMemberId = values.leaderMemberId;
-    this.successorMemberId = values.successorMemberId;
+    this.transfereeMemberId = values.transfereeMemberId;
     return this;
   }
 
   toString(): string {
-    return describeMessage('HandOver', this);
+    return describeMessage('LeadershipTransfer', this);
   }
 }

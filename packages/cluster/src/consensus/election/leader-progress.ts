@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A leader that can't make progress steps down, if the others can do without it. See ADR 100.
+ * A leader that can't make progress is replaced, if the others can do without it. See ADR 100.
  *
- *     low disk space                                  ─▶ hand-over to a follower that has space
- *     no commit: stalled disk, log does not arrive    ─▶ election, in which this member campaigns last
+ *     low disk space                                  ─▶ leadership transfer to a follower that has space
+ *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
  *     the others have ended their snapshots long ago  ─▶ the same
  */
 import type { LocalStatus } from '../inputs.ts';
@@ -11,7 +11,7 @@ import type { Member } from '../member.ts';
 import { NULL_VALUE } from '../messages.ts';
 import { compareLogs } from '../quorum.ts';
 import type { Progress } from '../roles.ts';
-import { handOverToFitFollower } from './hand-over.ts';
+import { transferToFitFollower } from './leadership-transfer.ts';
 import { failElection } from './start-election.ts';
 
 export function watchLeadership(member: Member, { publishedPosition }: LocalStatus): void {
@@ -20,13 +20,13 @@ export function watchLeadership(member: Member, { publishedPosition }: LocalStat
     member.onProgress();
   }
   if (!member.isStorageLow) {
-    leader.handOverAtMs = undefined;
-  } else if (leader.handOverAtMs === undefined) {
+    leader.transferAtMs = undefined;
+  } else if (leader.transferAtMs === undefined) {
     // Disks often fill up together, so the followers get time to report low space.
-    leader.handOverAtMs = nowMs + settings.electionTimeoutMs;
-  } else if (nowMs >= leader.handOverAtMs) {
-    leader.handOverAtMs = nowMs + 2 * settings.electionTimeoutMs;
-    handOverToFitFollower(member, publishedPosition);
+    leader.transferAtMs = nowMs + settings.electionTimeoutMs;
+  } else if (nowMs >= leader.transferAtMs) {
+    leader.transferAtMs = nowMs + 2 * settings.electionTimeoutMs;
+    transferToFitFollower(member, publishedPosition);
   }
   stepDownIfStalled(member);
 }

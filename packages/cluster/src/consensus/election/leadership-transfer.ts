@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Leadership transfer, a planned change of leader:
+ *
+ *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ LeadershipTransfer ─▶ that follower campaigns
+ *
+ * These rules only decide who campaigns when. Votes are given as always, so a lost or late LeadershipTransfer costs time but
+ * never an entry.
+ */
+import type { TransferLeadership } from '../inputs.ts';
+import type { Member } from '../member.ts';
+import { type LeadershipTransfer, NULL_VALUE } from '../messages.ts';
+import type { Progress } from '../roles.ts';
+import type { Handlers } from '../state-rules.ts';
+import { startElection } from './start-election.ts';
+
+/** Members ignore each other while they close their logs, so the first messages of an election are often lost. */
+const STATUS_INTERVAL_MS = 5;
+/** In an idle cluster a dead follower has the whole log too. */
+const MISSED_HEARTBEATS_MAX = 3;
+
+/** These rules apply in every election state. */
+export const leadershipTransferRules: Handlers = {
+  transferLeadership,
+  LeadershipTransfer: onLeadershipTransfer,
+  tick: (member) => {
+    awaitTransferee(member);
+    leaveEndedTerm(member);
+  },
+};
+
+/** The member that may campaign at once while all others wait, or -1. */
+export function transfereeId({ nowMs, announcedTransfer }: Member): number {
+  return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs
+    ? announcedTransfer.message.transfereeMemberId
+    : NULL_VALUE;
+}
+
+/** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
+export function defersToTransferee(member: Member): boolean {
+  const { detector, memberId, nowMs, announcedTransfer } = member;
+  if (announcedTransfer?.message.leaderMemberId === memberId) {
+    return nowMs < announcedTransfer.deadlineMs + detector.timeoutMs;
+  }
+  const id = transfereeId(member);
+  return id !== NULL_VALUE && id !== memberId;
+}
+
+/** The interval at which a member repeats its messages in an election. */
+export function statusIntervalMs(member: Member): number {
+  const { electionStatusIntervalMs } = member.settings;
+  return transfereeId(member) === NULL_VALUE
+    ? electionStatusIntervalMs
+    : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
+}
+
+/** No-op unless this member has just transferred leadership. */
+export function announceTransfer(member: Member): void {
+  const message = member.announcedTransfer?.message;
+  if (message?.leaderMemberId === member.memberId && transfereeId(member) !== NULL_VALUE) {
+    member.sendToAll(message);
+  }
+}
+
+/** No-op unless the leader can transfer leadership now, and a follower would do better. */
+export function transferToFitFollower(member: Member, logPosition: number): void {
+  const request = { type: 'transferLeadership', transfereeId: NULL_VALUE, logPosition } as const;
+  if (refusal(member, request) === undefined && candidates(member, request).some(({ isUnfit }) => !isUnfit)) {
+    transferLeadership(member, request);
+  }
+}
+
+function transferLeadership(member: Member, request: TransferLeadership): void {
+  const reason = refusal(member, request);
+  if (reason === undefined) {
+    member.asLeader.pendingTransfer ??= { ...request, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
+  } else {
+    member.effects.push({ type: 'leadershipTransferFailed', reason });
+  }
+}
+
+function refusal(member: Member, request: TransferLeadership): string | undefined {
+  if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
+    return 'this member does not lead';
+  }
+  if (member.settings.appointedLeaderId !== NULL_VALUE) {
+    return 'this member is the appointed leader';
+  }
+  if (!member.module.isReading) {
+    return `the member is busy: state=${member.module.state}`;
+  }
+  if (candidates(member, request).length > 0) {
+    return undefined;
+  }
+  return request.transfereeId === NULL_VALUE
+    ? 'there is no active follower'
+    : `the transferee is not an active follower: memberId=${request.transfereeId}`;
+}
+
+/** Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer. */
+function candidates({ asLeader, nowMs, peers, settings }: Member, request: TransferLeadership): Progress[] {
+  const active = asLeader.followers.filter(
+    ({ hasJoined, memberId }) =>
+      hasJoined &&
+      nowMs - peers.get(memberId).lastHeardMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs &&
+      (request.transfereeId === NULL_VALUE || request.transfereeId === memberId),
+  );
+  const fit = active.filter(({ isUnfit }) => !isUnfit);
+  const own = fit.filter(({ memberId }) => !peers.get(memberId).isReference);
+  return [own, fit].find(({ length }) => length > 0) ?? active;
+}
+
+function awaitTransferee(member: Member): void {
+  const { leadershipTermId, memberId: leaderMemberId, peers, role } = member;
+  if (role.name !== 'LEADER' || role.pendingTransfer === undefined) {
+    return;
+  }
+  const { pendingTransfer } = role;
+  const { logPosition } = pendingTransfer;
+  const [transferee] = candidates(member, pendingTransfer)
+    .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
+    .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
+  if (transferee !== undefined && member.log.commitPosition >= logPosition) {
+    onLeadershipTransfer(member, {
+      type: 'LeadershipTransfer',
+      leadershipTermId,
+      logPosition,
+      leaderMemberId,
+      transfereeMemberId: transferee.memberId,
+    });
+    announceTransfer(member);
+    startElection(member, `transfers leadership to member ${transferee.memberId}`);
+  } else if (member.nowMs >= pendingTransfer.deadlineMs) {
+    role.pendingTransfer = undefined;
+    member.effects.push({
+      type: 'leadershipTransferFailed',
+      reason: `no transferee has caught up in time: logPosition=${logPosition}`,
+    });
+  }
+}
+
+function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void {
+  const { leadershipTermId } = message;
+  if (
+    leadershipTermId === member.leadershipTermId &&
+    leadershipTermId !== member.announcedTransfer?.message.leadershipTermId
+  ) {
+    member.backoff.forgetFailures(); // the log ends with the transfer, which is not a failure
+    member.announcedTransfer = {
+      message: { ...message },
+      deadlineMs: member.nowMs + member.settings.electionTimeoutMs,
+    };
+  }
+}
+
+/** A follower first reads the term to its end. That saves a replay from the archive. */
+function leaveEndedTerm(member: Member): void {
+  const message = member.announcedTransfer?.message;
+  if (
+    message !== undefined &&
+    member.role.name === 'FOLLOWER' &&
+    message.leadershipTermId === member.role.leader.leadershipTermId &&
+    member.log.commitPosition >= message.logPosition
+  ) {
+    startElection(
+      member,
+      `member ${message.leaderMemberId} transfers leadership to member ${message.transfereeMemberId}`,
+    );
+  }
+}
