@@ -14,10 +14,10 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');
 const committed = join(root, 'api');
 const packages = readPackages(root);
-const entries = packages.flatMap(({ name, doors }) =>
-  doors
-    .filter((door) => !NOT_FOR_USERS.test(`${name}/${door}`))
-    .map((door) => ({ name, door, report: door === 'index' ? name : `${name}-${door}` })),
+const entries = packages.flatMap(({ name, entryPoints }) =>
+  entryPoints
+    .filter((entryPoint) => !NOT_FOR_USERS.test(`${name}/${entryPoint}`))
+    .map((entryPoint) => ({ name, entryPoint, report: entryPoint === 'index' ? name : `${name}-${entryPoint}` })),
 );
 
 rmSync(work, { recursive: true, force: true });
@@ -38,7 +38,7 @@ function emitDeclarations() {
       rootDir: join(root, 'packages'),
       outDir: work,
     },
-    files: entries.map(({ name, door }) => join(root, 'packages', name, 'src', `${door}.ts`)),
+    files: entries.map(({ name, entryPoint }) => join(root, 'packages', name, 'src', `${entryPoint}.ts`)),
   };
   writeFileSync(join(work, 'tsconfig.json'), JSON.stringify(project));
   const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
@@ -65,7 +65,7 @@ function extractReports() {
   return reports;
 }
 
-function configOf({ name, door, report }) {
+function configOf({ name, entryPoint, report }) {
   const paths = packages.flatMap((each) => [
     [`@aeron/${each.name}`, [join(work, each.name, 'src', 'index.d.ts')]],
     [`@aeron/${each.name}/*`, [join(work, each.name, 'src', '*.d.ts')]],
@@ -86,8 +86,8 @@ function configOf({ name, door, report }) {
     packageJsonFullPath: join(root, 'packages', name, 'package.json'),
     configObject: {
       projectFolder: work,
-      mainEntryPointFilePath: join(work, name, 'src', `${door}.d.ts`),
-      compiler: { overrideTsconfig: { compilerOptions, files: [join(work, name, 'src', `${door}.d.ts`)] } },
+      mainEntryPointFilePath: join(work, name, 'src', `${entryPoint}.d.ts`),
+      compiler: { overrideTsconfig: { compilerOptions, files: [join(work, name, 'src', `${entryPoint}.d.ts`)] } },
       newlineKind: 'lf',
       apiReport: {
         enabled: true,

@@ -6,7 +6,7 @@ const { join } = require('node:path');
 
 const SCOPE = '@aeron/';
 
-/** All packages, each after its dependencies. `imports` holds the names of its sister packages, `doors` its entries. */
+/** All packages, each after its dependencies. `imports` holds the names of its sister packages, `entryPoints` its entry points. */
 function readPackages(root) {
   const found = readdirSync(join(root, 'packages'))
     .sort()
@@ -30,10 +30,10 @@ function readPackage(root, name) {
   const imports = Object.keys(manifest.dependencies ?? {})
     .filter((dependency) => dependency.startsWith(SCOPE))
     .map((dependency) => dependency.slice(SCOPE.length));
-  const doors = Object.keys(manifest.exports)
-    .filter((door) => !door.endsWith('.json'))
-    .map((door) => (door === '.' ? 'index' : door.slice('./'.length)));
-  return { name, folder: `packages/${name}`, isPrivate: manifest.private === true, imports, doors };
+  const entryPoints = Object.keys(manifest.exports)
+    .filter((entryPoint) => !entryPoint.endsWith('.json'))
+    .map((entryPoint) => (entryPoint === '.' ? 'index' : entryPoint.slice('./'.length)));
+  return { name, folder: `packages/${name}`, isPrivate: manifest.private === true, imports, entryPoints };
 }
 
 module.exports = { readPackages };

@@ -9,7 +9,7 @@ export interface PackageFacts {
   /** Sister packages that its package.json lists as dependencies. */
   readonly imports: readonly string[];
   /** Source files that `exports` opens, without folder and ending: `index`, `internal`, … */
-  readonly doors: readonly string[];
+  readonly entryPoints: readonly string[];
 }
 
 /** All packages, each after the ones that it depends on. */

@@ -9,6 +9,6 @@ export const NIGHTLY_TESTS = {
   'tests/sim/archive/archive.test.ts': 'the step `simulation`, with more seeds',
   'tests/sim/ipc.test.ts': 'the step `simulation`',
   'tests/sim/udp/udp-life.test.ts': 'the step `simulation`, with more seeds',
-  'tests/system/package-doors.test.ts': 'packaging/install, which loads each entry in both formats',
+  'tests/system/package-entry-points.test.ts': 'packaging/install, which loads each entry point in both formats',
   'tests/system/udp-kill-dedicated.test.ts': 'system/udp-kill',
 };

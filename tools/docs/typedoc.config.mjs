@@ -9,17 +9,20 @@ import { nameEntries } from './entry-names.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 /** Entries with an API for users, besides the main one. */
-const FURTHER_DOORS = ['low-level', 'metrics', 'sbe', 'tool', 'typed'];
+const FURTHER_ENTRY_POINTS = ['low-level', 'metrics', 'sbe', 'tool', 'typed'];
 /** The testing entry of core is for this repository alone. */
 const TEST_KIT = 'packages/cluster/testing';
 
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
   name: 'Aeron in TypeScript',
-  entryPoints: published.flatMap(({ folder, doors }) =>
-    doors
-      .filter((door) => door === 'index' || FURTHER_DOORS.includes(door) || `${folder}/${door}` === TEST_KIT)
-      .map((door) => join(root, folder, 'src', `${door}.ts`)),
+  entryPoints: published.flatMap(({ folder, entryPoints }) =>
+    entryPoints
+      .filter(
+        (entryPoint) =>
+          entryPoint === 'index' || FURTHER_ENTRY_POINTS.includes(entryPoint) || `${folder}/${entryPoint}` === TEST_KIT,
+      )
+      .map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
   ),
   basePath: join(root, 'packages'),
   tsconfig: join(root, 'tsconfig.json'),

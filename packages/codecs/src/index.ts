@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public door: the tables of what there is on the wire and in shared memory. Sister packages use `./internal`. */
+/** The public entry point: the tables of what there is on the wire and in shared memory. Sister packages use `./internal`. */
 export * from './command/commands.ts';
 export * from './command/error-code.ts';
 export * from './command/events.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The door for sister packages; no promise of stability. */
+/** The entry point for sister packages; no promise of stability. */
 
 export * from './cnc/aeron-directory.ts';
 export * from './cnc/cnc-file.ts';

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The door for sister packages whose code also runs in browsers. Nothing behind it needs Node. */
+/** The entry point for sister packages whose code also runs in browsers. Nothing behind it needs Node. */
 export { AtomicBuffer } from './buffer/atomic-buffer.ts';
 export { AeronError } from './errors/aeron-error.ts';

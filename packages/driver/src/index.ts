@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public door: what an application meets. Sister packages use `./internal`. */
+/** The public entry point: what an application meets. Sister packages use `./internal`. */
 
 export type { DriverConfig, DriverOptions } from './config/driver-config.ts';
 export type {

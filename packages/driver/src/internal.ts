@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The door for sister packages; no promise of stability. */
+/** The entry point for sister packages; no promise of stability. */
 
 export * from './config/driver-config.ts';
 export { platformOptions } from './config/platform-options.ts';

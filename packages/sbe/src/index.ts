@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public door: the generator as a function. The program aeron-sbe does the same with files. */
+/** The public entry point: the generator as a function. The program aeron-sbe does the same with files. */
 export type { EmittedFile } from './emit/files.ts';
 export { type GenerateOptions, generateSbe } from './generate.ts';
 export { type ReadInclude, SchemaError, type SchemaFile } from './schema/element.ts';

@@ -43,7 +43,7 @@ export const LOGGING = [
 /** The log of the program above. */
 export const LOGGED = /^\[\d+\.\d{9}\] DRIVER: CMD_IN_ADD_PUBLICATION buffer=streamId=1 .* channel=aeron:ipc$/m;
 
-/** A program that loads each entry in both formats and compares the exported names. */
+/** A program that loads each entry point in both formats and compares the exported names. */
 export function entriesProgram(entries: readonly string[]): string {
   return `
 import assert from 'node:assert';

@@ -10,12 +10,14 @@ import { readPackages } from '../../bootstrap/packages.cjs';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';
 
 /** Entries that only other packages of this project and tests use. */
-const SISTER_DOORS = new Set(['internal', 'testing']);
+const SISTER_ENTRY_POINTS = new Set(['internal', 'testing']);
 
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
-const PUBLIC_DOORS = new Set(
-  PACKAGES.flatMap(({ name, doors }) =>
-    doors.filter((door) => !SISTER_DOORS.has(door)).map((door) => `packages/${name}/src/${door}.ts`),
+const PUBLIC_ENTRY_POINTS = new Set(
+  PACKAGES.flatMap(({ name, entryPoints }) =>
+    entryPoints
+      .filter((entryPoint) => !SISTER_ENTRY_POINTS.has(entryPoint))
+      .map((entryPoint) => `packages/${name}/src/${entryPoint}.ts`),
   ),
 ).add('packages/cluster/src/testing.ts'); // the test kit is for users
 
@@ -66,7 +68,7 @@ export const exports: Rule = (files) => {
     for (const reference of imported) {
       markUsed(reference, modules, target);
     }
-    if (PUBLIC_DOORS.has(file.path)) {
+    if (PUBLIC_ENTRY_POINTS.has(file.path)) {
       markUsed({ path: file.path, name: ALL_NAMES }, modules, used);
     }
   }

@@ -8,14 +8,16 @@ import { type Finding, importsOf, lineOf, type Rule, type SourceFile } from '../
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
 /** Package → sister packages that it may import: the dependencies that its package.json lists. */
 const ALLOWED = new Map(PACKAGES.map(({ name, imports }) => [name, imports]));
-/** The entries of all packages. */
-const DOORS = new Set(PACKAGES.flatMap(({ folder, doors }) => doors.map((door) => `${folder}/src/${door}.ts`)));
+/** The entry points of all packages. */
+const ENTRY_POINTS = new Set(
+  PACKAGES.flatMap(({ folder, entryPoints }) => entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`)),
+);
 
 /** Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included. */
 const LAUNCHER = /^packages\/[a-z]+\/src\/(bin|launcher|testing)\//;
 
-/** Entries of the driver that only read files, and so work with any driver. */
-const OBSERVING_DOORS = new Set(['observe', 'findings']);
+/** Entry points of the driver that only read files, and so work with any driver. */
+const OBSERVING_ENTRY_POINTS = new Set(['observe', 'findings']);
 
 /** Code that only tests use. */
 const TEST_SUPPORT = /\/testing\//;
@@ -78,7 +80,7 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     if (sister[2]?.startsWith('testing/') && !TEST_SUPPORT.test(file.path)) {
       return `only tests import test support: ${specifier}`;
     }
-    if (sister[1] === 'driver' && !OBSERVING_DOORS.has(sister[2] ?? '') && !LAUNCHER.test(file.path)) {
+    if (sister[1] === 'driver' && !OBSERVING_ENTRY_POINTS.has(sister[2] ?? '') && !LAUNCHER.test(file.path)) {
       return `only launchers import the driver: ${specifier}`;
     }
     const allowed = ALLOWED.get(owner) ?? [];
@@ -94,7 +96,9 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     if (!file.isTest && !target.startsWith(`packages/${owner}/`)) {
       return `a relative import must stay in its package: ${specifier}`;
     }
-    return DOORS.has(target) && !DOORS.has(file.path) ? `import the file itself, not the door ${specifier}` : undefined;
+    return ENTRY_POINTS.has(target) && !ENTRY_POINTS.has(file.path)
+      ? `import the file itself, not the entry point ${specifier}`
+      : undefined;
   }
   if (HARMLESS_MODULES.has(specifier) || file.isTest || MAY_TOUCH_SYSTEM.some((allowed) => allowed.test(file.path))) {
     return undefined;

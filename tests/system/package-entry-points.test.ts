@@ -7,13 +7,16 @@ import { readPackages } from '../../tools/bootstrap/packages.cjs';
 const ROOT = join(__dirname, '..', '..');
 /** Loading this entry starts event logging, so its exports can't be inspected. */
 const HAS_EFFECTS = ['register'];
-const DOORS = readPackages(ROOT).flatMap(({ name, doors }) =>
-  doors
-    .filter((door) => !HAS_EFFECTS.includes(door))
-    .map((door) => [door === 'index' ? `@aeron/${name}` : `@aeron/${name}/${door}`, `${name}/src/${door}.ts`]),
+const ENTRY_POINTS = readPackages(ROOT).flatMap(({ name, entryPoints }) =>
+  entryPoints
+    .filter((entryPoint) => !HAS_EFFECTS.includes(entryPoint))
+    .map((entryPoint) => [
+      entryPoint === 'index' ? `@aeron/${name}` : `@aeron/${name}/${entryPoint}`,
+      `${name}/src/${entryPoint}.ts`,
+    ]),
 );
 
-describe.each(DOORS)('%s', (specifier, source) => {
+describe.each(ENTRY_POINTS)('%s', (specifier, source) => {
   const promised = Object.keys(require(join(ROOT, 'packages', source))).sort();
 
   it('exports as CommonJS what its source exports', () => {
