@@ -42,15 +42,6 @@ const MAY_TOUCH_SYSTEM = [
 /** The folders that must not import each other's values in a cycle. */
 const LAYERED_FOLDER = /^packages\/cluster\/src\/[^/]+\//;
 
-/**
- * The one import that may close a cycle. As in the reference, users reach the subscription from its image, and the images from their
- * subscription. Both are public types.
- */
-const BACK_REFERENCE = {
-  from: 'packages/client/src/subscription/image-state.ts',
-  to: 'packages/client/src/subscription/subscription.ts',
-};
-
 export const imports: Rule = (files) => {
   const findings: Finding[] = [];
   for (const file of files) {
@@ -109,8 +100,8 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
 type Edges = ReadonlyMap<string, readonly string[]>;
 
 /** Imports of types count too, except in `tests`, where a simulation and its actions know each other. */
-function countsTypes(from: string, to: string): boolean {
-  return !from.startsWith('tests/') && !(from === BACK_REFERENCE.from && to === BACK_REFERENCE.to);
+function countsTypes(from: string): boolean {
+  return !from.startsWith('tests/');
 }
 
 /** From each file to the files that it imports. */
@@ -119,7 +110,7 @@ function importEdges(files: readonly SourceFile[], withTypes = countsTypes): Edg
   for (const file of files) {
     const targets = importsOf(file).flatMap(({ specifier, typeOnly }) => {
       const target = posix.join(posix.dirname(file.path), specifier);
-      return specifier.startsWith('.') && (!typeOnly || withTypes(file.path, target)) ? [target] : [];
+      return specifier.startsWith('.') && (!typeOnly || withTypes(file.path)) ? [target] : [];
     });
     edges.set(file.path, targets);
   }

@@ -6,8 +6,9 @@
 
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
+import type { ImageOf } from '../subscription/image.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
-import type { Message } from './message.ts';
+import type { MessageOf } from './message.ts';
 import type { IteratedSubscription, MessageReader } from './message-reader.ts';
 
 const DEFAULT_MAX_MESSAGES = 256;
@@ -21,12 +22,12 @@ export interface BatchesOptions {
 }
 
 /** @internal For `Subscription.batches`. */
-export async function* messageBatches(
-  subscription: IteratedSubscription,
+export async function* messageBatches<Source extends ImageOf>(
+  subscription: IteratedSubscription<Source>,
   conductor: ClientPort,
-  reader: MessageReader,
+  reader: MessageReader<Source>,
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
-): AsyncGenerator<Message[], undefined> {
+): AsyncGenerator<MessageOf<Source>[], undefined> {
   const owner = {};
   const pace = new EventLoopPace(subscription.interest);
   reader.acquire(owner);

@@ -10,8 +10,9 @@ import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
+import type { ImageOf } from '../subscription/image.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
-import type { Message } from './message.ts';
+import type { MessageOf } from './message.ts';
 import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 64;
@@ -35,25 +36,25 @@ export interface MessagesOptions {
   readonly idleStrategy?: IdleStrategy;
 }
 
-interface Request {
-  readonly resolve: (result: IteratorResult<Message, undefined>) => void;
+interface Request<Source> {
+  readonly resolve: (result: IteratorResult<MessageOf<Source>, undefined>) => void;
   readonly reject: (reason: unknown) => void;
 }
 
-const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined };
+const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
-/** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
-export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
-  readonly #subscription: IteratedSubscription;
+/** The class behind {@link MessageIterator}, with the type of its images as a parameter. */
+export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableIterator<MessageOf<Source>, undefined> {
+  readonly #subscription: IteratedSubscription<Source>;
   readonly #conductor: ClientPort;
-  readonly #reader: MessageReader;
+  readonly #reader: MessageReader<Source>;
   readonly #mode: ReadMode;
   readonly #pace: EventLoopPace;
   readonly #signal: AbortSignal | undefined;
   readonly #endsOnDisconnect: boolean;
   readonly #onTurn = (): void => this.#serve();
   /** Pending calls of `next`, in order. Usually none or one. */
-  readonly #requests: Request[] = [];
+  readonly #requests: Request<Source>[] = [];
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
@@ -61,9 +62,9 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #failure: { readonly reason: unknown } | undefined;
 
   constructor(
-    subscription: IteratedSubscription,
+    subscription: IteratedSubscription<Source>,
     conductor: ClientPort,
-    reader: MessageReader,
+    reader: MessageReader<Source>,
     options: MessagesOptions = {},
   ) {
     const fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
@@ -89,7 +90,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
    *
    * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of a failed read.
    */
-  next(): Promise<IteratorResult<Message, undefined>> {
+  next(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
     if (!this.#hasStarted) {
       this.#start();
     }
@@ -101,14 +102,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. */
-  async return(): Promise<IteratorResult<Message, undefined>> {
+  async return(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
     this.#failure = undefined;
     this.#end();
     return DONE;
   }
 
   /** Ends the iteration as `return` does, and rejects with `error`. */
-  async throw(error: unknown): Promise<IteratorResult<Message, undefined>> {
+  async throw(error: unknown): Promise<IteratorResult<MessageOf<Source>, undefined>> {
     this.#end();
     throw error;
   }
@@ -135,7 +136,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** Apart from `next`, because a closure makes every call of its function allocate. */
-  #request(): Promise<IteratorResult<Message, undefined>> {
+  #request(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
     return new Promise((resolve, reject) => {
       this.#requests.push({ resolve, reject });
       if (!this.#pace.isScheduled) {
@@ -145,7 +146,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /** The fast path: a message is available and no other call of `next` is pending. */
-  #readAtOnce(): Message | undefined {
+  #readAtOnce(): MessageOf<Source> | undefined {
     const { isTurnOver, isScheduled } = this.#pace;
     if (isTurnOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#isOver()) {
       return undefined;

@@ -15,12 +15,12 @@ import {
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
 import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
+import type { Interest } from '../waiting/poller.ts';
 import { lagAt } from './image-lag.ts';
-import type { Subscription } from './subscription.ts';
 
 /** The parameters of a new image. */
-export interface ImageParameters {
-  readonly subscription: Subscription;
+export interface ImageParameters<Owner> {
+  readonly subscription: Owner & { readonly channel: string; readonly interest: Interest };
   readonly conductor: ImagePort;
   readonly sessionId: number;
   /** The values of all counters. */
@@ -38,8 +38,8 @@ const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
 // Fields that polls read start with a value of their final type: see AtomicBuffer.
-export abstract class ImageState {
-  readonly subscription: Subscription;
+export abstract class ImageState<Owner> {
+  readonly subscription: Owner;
   readonly sessionId: number;
   /** Id by which the driver knows this image. */
   readonly correlationId: number;
@@ -68,11 +68,12 @@ export abstract class ImageState {
   protected readonly counterOffset: number = 0;
   protected closed = false;
   readonly #conductor: ImagePort;
+  readonly #channel: string;
   #finalPosition = 0;
   #finalEndOfStreamPosition = INT64_MAX_AS_NUMBER;
   #wasRevoked = false;
 
-  constructor(parameters: ImageParameters) {
+  constructor(parameters: ImageParameters<Owner>) {
     const { logBuffers } = parameters;
     this.subscription = parameters.subscription;
     this.sessionId = parameters.sessionId;
@@ -85,6 +86,7 @@ export abstract class ImageState {
     this.positionBitsToShift = positionBitsToShift(logBuffers.termLength);
     this.mtuLength = logBuffers.mtuLength;
     this.#conductor = parameters.conductor;
+    this.#channel = parameters.subscription.channel;
     this.counterValues = parameters.counterValues;
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
@@ -93,7 +95,7 @@ export abstract class ImageState {
     this.dataTopic = logTopic(poller.file, logBuffers.metadata, 'data');
     this.consumedTopic = logTopic(poller.file, logBuffers.metadata, 'consumed');
     this.stepMask = poller.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = poller.watch(this.dataTopic, 'standing', this.subscription.interest);
+    this.dataWatch = poller.watch(this.dataTopic, 'standing', parameters.subscription.interest);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */
@@ -147,7 +149,7 @@ export abstract class ImageState {
    * @throws AeronError AERON for a spy, CLOSED when the image is closed.
    */
   async reject(reason: string, options?: WaitOptions): Promise<void> {
-    const { channel } = this.subscription;
+    const channel = this.#channel;
     if (channel.startsWith(SPY_PREFIX)) {
       throw new AeronError(
         'AERON',

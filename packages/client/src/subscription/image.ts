@@ -39,8 +39,12 @@ const WHOLE_MESSAGE = 0x0001c000;
 const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 
-/** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
-export class Image extends ImageState {
+/**
+ * The class behind {@link Image}. The type of its subscription is a parameter, so that images do not depend on subscriptions.
+ *
+ * @source aeron-client/Image
+ */
+export class ImageOf<Owner = unknown> extends ImageState<Owner> {
   readonly #errorHandler: ErrorHandler;
   readonly #terms: readonly AtomicBuffer[];
   readonly #header: Header = NO_HEADER;
@@ -56,7 +60,7 @@ export class Image extends ImageState {
   #readableLength = 0;
   #isReadable = true;
 
-  constructor(parameters: ImageParameters) {
+  constructor(parameters: ImageParameters<Owner>) {
     super(parameters);
     const { terms } = parameters.logBuffers;
     this.#errorHandler = parameters.subscriberErrorHandler;

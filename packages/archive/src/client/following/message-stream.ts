@@ -9,7 +9,7 @@ import { SplicedStream } from './spliced-stream.ts';
 
 export class MessageStream extends SplicedStream {
   #image: Image | undefined;
-  #reader: MessageReader | undefined;
+  #reader: MessageReader<Image> | undefined;
 
   /** @returns undefined if there is no message yet. A message that is no copy is valid until the next call. */
   read(mode: ReadMode): Message | undefined {
