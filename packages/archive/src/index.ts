@@ -6,8 +6,6 @@
  * @packageDocumentation
  */
 
-import { AeronArchive as LowLevelArchive } from './client/aeron-archive.ts';
-
 export type { RecordingFilter } from './client/archive-access.ts';
 export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
 export type { ArchiveWaitOptions } from './client/archive-operations.ts';
@@ -45,6 +43,3 @@ export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launch
 export { Archive } from './server/archive.ts';
 export type { ArchiveOptions, ArchiveWiring } from './server/archive-options.ts';
 export type { ArchiveConfig } from './server/config/archive-config.ts';
-
-/** @deprecated Use {@link ArchiveClient}, or import this class from `@aeron/archive/low-level`. */
-export const AeronArchive = LowLevelArchive;
