@@ -49,7 +49,7 @@ const IN_CORE = {
 const CONSTANTS: Readonly<Record<string, unknown>> = { ...IN_CORE, ...cnc, ...command, ...log, ...protocol };
 
 /** A member of a C struct: name, and bytes or a struct. `=name` states what we call it where that differs. */
-type Member = readonly [name: string, type: number | Struct, ours?: string];
+type StructMember = readonly [name: string, type: number | Struct, ours?: string];
 interface Struct {
   readonly members: readonly { readonly ours: string; readonly offset: number }[];
   readonly size: number;
@@ -62,7 +62,7 @@ const int64 = 8;
 const PAD = '';
 
 /** Lays members out as a C compiler does under `#pragma pack(pack)`; `array` members are given as their total size. */
-function struct(pack: number, ...members: readonly Member[]): Struct {
+function struct(pack: number, ...members: readonly StructMember[]): Struct {
   const laidOut: { ours: string; offset: number }[] = [];
   let end = 0;
   for (const [name, type, ours] of members) {
@@ -82,7 +82,7 @@ function struct(pack: number, ...members: readonly Member[]): Struct {
 }
 
 const frameHeader = struct(4, ['frame_length', int32], ['version', int8], ['flags', int8], ['type', int16]);
-const session: readonly Member[] = [
+const session: readonly StructMember[] = [
   ['session_id', int32],
   ['stream_id', int32],
 ];
@@ -272,7 +272,7 @@ const EVENTS: Readonly<Record<string, Struct>> = {
 const CACHE_LINE = 64;
 
 /** A 64-bit field with padding behind it up to two cache lines. */
-function padded(name: string, ours?: string): readonly Member[] {
+function padded(name: string, ours?: string): readonly StructMember[] {
   return [
     [name, int64, ours ?? name.toUpperCase()],
     [PAD, 2 * CACHE_LINE - int64],

@@ -29,13 +29,13 @@ export interface MemberCredentials {
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 
-type Member = Membership & { readonly config: ClusterClientConfig };
+type ResolvedMembership = Membership & { readonly config: ClusterClientConfig };
 
 export class Announcer {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #credentials: MemberCredentials;
-  #membership: Member | undefined;
+  #membership: ResolvedMembership | undefined;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
@@ -79,13 +79,13 @@ export class Announcer {
   }
 
   /** Reading `cluster.memberId` would weaken the comparison of answers between the members. */
-  #resolve(): Member {
+  #resolve(): ResolvedMembership {
     const membership = membershipOf(this.#cluster);
     const { credentialsSupplier } = this.#credentials;
     return { ...membership, config: resolveClusterClientOptions({ ...membership.clientOptions, credentialsSupplier }) };
   }
 
-  #connect({ config }: Member, nowNs: number): number {
+  #connect({ config }: ResolvedMembership, nowNs: number): number {
     if (nowNs < this.#dueNs) {
       return 0;
     }
@@ -106,7 +106,7 @@ export class Announcer {
 
   #announce(
     session: AeronCluster,
-    { memberId, memberCount, config }: Member,
+    { memberId, memberCount, config }: ResolvedMembership,
     next: NextVersion,
     nowNs: number,
   ): number {

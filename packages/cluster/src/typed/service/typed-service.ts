@@ -25,42 +25,42 @@ export interface TypedServiceOptions extends MemberCredentials {
 }
 
 export function createTypedService(options: TypedServiceOptions): ClusteredService {
-  let member: Member;
+  let running: RunningService;
   const service: ClusteredService = {
     async onStart(cluster, snapshot) {
       const state = new ServiceState(snapshot && (await readSections(snapshot)));
-      member = new Member(service, cluster, state, options);
+      running = new RunningService(service, cluster, state, options);
     },
     onSessionMessage(session, _timestamp, buffer, offset, length) {
       const message = decode(buffer.bytes.subarray(offset, offset + length));
       if (session !== undefined) {
-        member.requests.onMessage(session, message);
+        running.requests.onMessage(session, message);
       } else if (isFirstVersion(message)) {
-        member.requests.onFirstVersion(message);
+        running.requests.onFirstVersion(message);
       }
-      member.endEntry();
+      running.endEntry();
     },
     onQuery(session, buffer, offset, length) {
-      member.requests.onQuery(session, decode(buffer.bytes.subarray(offset, offset + length)));
-      member.throwDefect();
+      running.requests.onQuery(session, decode(buffer.bytes.subarray(offset, offset + length)));
+      running.throwDefect();
     },
     onTimerEvent(timerId) {
-      member.requests.onTimer(Number(timerId));
-      member.endEntry();
+      running.requests.onTimer(Number(timerId));
+      running.endEntry();
     },
-    onSessionClose: (session) => member.state.onSessionClose(session.id),
-    onNewLeadershipTerm: () => member.onNewTerm(),
+    onSessionClose: (session) => running.state.onSessionClose(session.id),
+    onNewLeadershipTerm: () => running.onNewTerm(),
     onTakeSnapshot() {
-      member.isSnapshotDue = false;
-      return { inBackground: member.state.snapshot() };
+      running.isSnapshotDue = false;
+      return { inBackground: running.state.snapshot() };
     },
     // The start may have failed.
-    onTerminate: () => member?.close(),
+    onTerminate: () => running?.close(),
   };
   return service;
 }
 
-class Member {
+class RunningService {
   readonly state: ServiceState;
   readonly requests: Requests;
   /** True after an upgrade. The snapshot lets the next release drop the old rules. */
