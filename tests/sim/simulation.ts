@@ -11,7 +11,7 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import type { Action } from './actions/action.ts';
 import { comeToRest, endAll } from './calm.ts';
 import { StreamLedger } from './model/stream-ledger.ts';
-import { ClientNode, type ClientSurroundings } from './nodes/client-node.ts';
+import { type ClientDependencies, ClientNode } from './nodes/client-node.ts';
 import { DriverNode } from './nodes/driver-node.ts';
 import type { Plan } from './plan.ts';
 
@@ -34,7 +34,7 @@ export interface RunSummary {
   readonly fingerprint: number;
 }
 
-export class Simulation implements ClientSurroundings {
+export class Simulation implements ClientDependencies {
   readonly world: SimulatedWorld;
   readonly plan: Plan;
   readonly drivers: readonly DriverNode[];

@@ -72,13 +72,13 @@ class Attack {
   readonly #carryUnrelatedStream: () => Promise<void>;
 
   private constructor(
-    parts: Pick<Attack, 'scene' | 'peer' | 'view' | 'attacker'>,
+    dependencies: Pick<Attack, 'scene' | 'peer' | 'view' | 'attacker'>,
     carryUnrelatedStream: () => Promise<void>,
   ) {
-    this.scene = parts.scene;
-    this.peer = parts.peer;
-    this.view = parts.view;
-    this.attacker = parts.attacker;
+    this.scene = dependencies.scene;
+    this.peer = dependencies.peer;
+    this.view = dependencies.view;
+    this.attacker = dependencies.attacker;
     this.#carryUnrelatedStream = carryUnrelatedStream;
   }
 

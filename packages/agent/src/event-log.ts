@@ -10,7 +10,7 @@ const ANSWER_TIMEOUT_MS = 10_000;
 type Unnumbered<R> = R extends unknown ? Omit<R, 'id'> : never;
 
 /** What an event log needs. */
-export interface EventLogParts {
+export interface EventLogDependencies {
   readonly platform: Platform;
   /** The reader thread. */
   readonly thread: ThreadHandle;
@@ -27,7 +27,7 @@ export class EventLog {
   #isReaderRunning = true;
   #lastId = 0;
 
-  constructor(memory: EventMemory, { platform, thread, warn }: EventLogParts) {
+  constructor(memory: EventMemory, { platform, thread, warn }: EventLogDependencies) {
     this.memory = memory;
     this.#platform = platform;
     this.#thread = thread;

@@ -17,7 +17,7 @@ export { openEvents } from './bin/open-events.ts';
 export type { AgentOptions } from './config/agent-config.ts';
 export type { AgentConfig } from './config/agent-settings.ts';
 export type { EventLog } from './event-log.ts';
-export type { EventSinkContext } from './reader/create-sink.ts';
+export type { EventSinkDependencies } from './reader/create-sink.ts';
 export { decodeRecord } from './reader/decode-record.ts';
 export { fieldOf, type LogEvent, type LogField, type LogValue } from './reader/log-event.ts';
 export { CollectingSink } from './sinks/collecting-sink.ts';

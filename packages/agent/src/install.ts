@@ -7,7 +7,7 @@ import { EventLog } from './event-log.ts';
 import { type LoadModule, loadEventTables } from './reader/load-extensions.ts';
 import type { ReaderConfig } from './reader/reader-config.ts';
 
-export interface InstallPorts {
+export interface InstallDependencies {
   readonly platform: Platform;
   /** Reports a problem to the user. */
   readonly warn: (text: string) => void;
@@ -17,7 +17,7 @@ export interface InstallPorts {
 }
 
 /** @throws ConfigurationError listing every invalid setting. */
-export function install(sources: AgentSources, { platform, warn, readerModule, load }: InstallPorts): EventLog {
+export function install(sources: AgentSources, { platform, warn, readerModule, load }: InstallDependencies): EventLog {
   const config = resolveAgentConfig(sources);
   const tables = [...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)];
   const memory = EventMemory.create(config.eventBufferLength);

@@ -41,5 +41,5 @@ export type { StorageSpace } from './client/storage-space.ts';
 export * from './errors/archive-error.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';
 export { Archive } from './server/archive.ts';
-export type { ArchiveOptions, ArchiveWiring } from './server/archive-options.ts';
+export type { ArchiveDependencies, ArchiveOptions } from './server/archive-options.ts';
 export type { ArchiveConfig } from './server/config/archive-config.ts';

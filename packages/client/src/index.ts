@@ -51,7 +51,7 @@ export {
   IDLE_STRATEGY_ALIASES,
   IDLE_YIELD,
   type IdleStrategy,
-  type IdleStrategyContext,
+  type IdleStrategyDependencies,
   idleStrategyAlias,
   isAeronError,
   MAX_COUNTER_KEY_LENGTH,
@@ -67,12 +67,12 @@ export type { ImageHandlers } from './conductor/registrations.ts';
 export type {
   AeronOptions,
   AvailableCounterHandler,
-  ClientWiring,
+  ClientDependencies,
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
 } from './config/client-options.ts';
 export { type ClientSettings, clientSettings } from './config/client-settings.ts';
-export type { ConnectWiring } from './config/connect-wiring.ts';
+export type { ConnectDependencies } from './config/connect-dependencies.ts';
 export * from './counter/aeron-counters.ts';
 export { Counter } from './counter/counter.ts';
 export {

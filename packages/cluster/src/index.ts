@@ -6,8 +6,12 @@
  * @packageDocumentation
  */
 
-export { CLUSTER_BACKUP_STATES, type ClusterBackupEvents, type ClusterBackupState } from './backup/backup-context.ts';
-export type { ClusterBackupOptions, ClusterBackupWiring } from './backup/backup-options.ts';
+export {
+  CLUSTER_BACKUP_STATES,
+  type ClusterBackupEvents,
+  type ClusterBackupState,
+} from './backup/backup-dependencies.ts';
+export type { ClusterBackupDependencies, ClusterBackupOptions } from './backup/backup-options.ts';
 export { clusterBackupSettings } from './backup/backup-settings.ts';
 export { ClusterBackup } from './backup/cluster-backup.ts';
 export {
@@ -40,7 +44,7 @@ export {
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export { ConsensusModule, type TransferLeadershipOptions } from './module/consensus-module.ts';
-export type { ConsensusModuleOptions, ConsensusModuleWiring } from './module/consensus-module-options.ts';
+export type { ConsensusModuleDependencies, ConsensusModuleOptions } from './module/consensus-module-options.ts';
 export type {
   ConsensusModuleControl,
   ConsensusModuleExtension,
@@ -62,13 +66,13 @@ export type {
   DerivedContainerSettings,
 } from './service/config/container-config.ts';
 export { type ContainerSettings, containerSettings } from './service/config/container-settings.ts';
-export type { ContainerOptions, ContainerWiring } from './service/container-options.ts';
+export type { ContainerDependencies, ContainerOptions } from './service/container-options.ts';
 export type { ClusterTimeUnitName } from './service/log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ClientSession } from './service/sessions/client-session.ts';
 export { SESSION_HEADER_LENGTH } from './session-header.ts';
-export { ClusterTool, type ClusterToolOptions, type ClusterToolWiring } from './tools/cluster-tool.ts';
+export { ClusterTool, type ClusterToolDependencies, type ClusterToolOptions } from './tools/cluster-tool.ts';
 export type { ClusterMemberStatus, ClusterMembership } from './tools/members.ts';
 export { clusterToolSettings } from './tools/tool-settings.ts';

@@ -4,7 +4,7 @@ export * from './agent/agent.ts';
 export * from './agent/idle-strategy.ts';
 export * from './agent/idle-strategy-names.ts';
 export * from './buffer/atomic-buffer.ts';
-export type { ServerWiring } from './config/server-wiring.ts';
+export type { ServerDependencies } from './config/server-dependencies.ts';
 export * from './counters/counters-descriptor.ts';
 export * from './counters/counters-reader.ts';
 export * from './counters/readable-counter.ts';

@@ -28,7 +28,7 @@ export {
 } from './loss/loss-generator.ts';
 export type { ControlMode, UdpChannel } from './media/udp-channel.ts';
 export { MediaDriver } from './media-driver.ts';
-export type { DriverWiring, MediaDriverOptions } from './media-driver-options.ts';
+export type { DriverDependencies, MediaDriverOptions } from './media-driver-options.ts';
 export type { NameResolverSupplier } from './naming/create-name-resolver.ts';
 export type {
   NameParameter,

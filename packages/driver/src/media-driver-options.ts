@@ -25,7 +25,7 @@ import type { DriverSuppliers, TerminationValidator } from './driver-suppliers.t
 import { driverThreadModule } from './threads/driver-thread-module.ts';
 
 /** The options that are code, not data. */
-export interface DriverWiring {
+export interface DriverDependencies {
   /** Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
   /** Called when a client has requested termination and is allowed to. By default the driver closes. */
@@ -52,7 +52,7 @@ export interface DriverWiring {
   readonly platform?: Platform;
 }
 
-const WIRING_KEYS = [
+const DEPENDENCY_KEYS = [
   'errorHandler',
   'onTerminationRequested',
   'validateTermination',
@@ -63,10 +63,10 @@ const WIRING_KEYS = [
   'environment',
   'signal',
   'platform',
-] as const satisfies readonly (keyof DriverWiring)[];
+] as const satisfies readonly (keyof DriverDependencies)[];
 
 /** All options of a driver. */
-export type MediaDriverOptions = DriverOptions & DriverWiring;
+export type MediaDriverOptions = DriverOptions & DriverDependencies;
 
 /** The resolved options. */
 export interface LaunchPlan {
@@ -74,12 +74,12 @@ export interface LaunchPlan {
   /** Settings that were adjusted or skipped. */
   readonly warnings: readonly string[];
   readonly platform: Platform;
-  readonly wiring: DriverWiring;
+  readonly dependencies: DriverDependencies;
 }
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planLaunch(options: MediaDriverOptions): LaunchPlan {
-  const { settings, wiring: given } = splitOptions(options, WIRING_KEYS);
+  const { settings, dependencies: given } = splitOptions(options, DEPENDENCY_KEYS);
   const platform = given.platform ?? nodePlatform();
   const sources = {
     options: settings,
@@ -89,7 +89,7 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
   const { config, warnings } = adjustSettings(resolveDriverConfig(sources, platform));
   refuseUnfit(config, given);
   const isGuest = mustBeGuest(config, given);
-  const wiring: DriverWiring = isGuest ? { ...given, callingThread: 'guest' } : given;
+  const dependencies: DriverDependencies = isGuest ? { ...given, callingThread: 'guest' } : given;
   return {
     config,
     warnings: [
@@ -97,15 +97,15 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
       ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
       ...(isGuest ? [`the driver runs in this event loop, because ${BUNDLED}`] : []),
     ],
-    platform: wiring.platform ?? ownPlatform(config, wiring),
-    wiring,
+    platform: dependencies.platform ?? ownPlatform(config, dependencies),
+    dependencies,
   };
 }
 
 const BUNDLED = 'a bundle lacks the modules of its threads: mark @aeron/driver as external to get them';
 
 /** @throws ConfigurationError if the settings ask for several threads, and there can't be any. */
-function mustBeGuest(config: DriverConfig, { callingThread }: DriverWiring): boolean {
+function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
   const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
   if (!needsThread || isModulePresent(driverThreadModule())) {
     return false;
@@ -117,19 +117,19 @@ function mustBeGuest(config: DriverConfig, { callingThread }: DriverWiring): boo
 }
 
 /** The platform of the calling thread. */
-function ownPlatform(config: DriverConfig, { callingThread }: DriverWiring): Platform {
+function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
   const isHost = config.threadingMode === 'SHARED' && callingThread !== 'owner';
   return nodePlatform(isHost ? guestPlatformOptions(config) : platformOptions(config));
 }
 
 /** Refuses options that are code if they are for another thread, because code can't be sent there. */
-function refuseUnfit(config: DriverConfig, wiring: DriverWiring): void {
+function refuseUnfit(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
-  const hasOwnThread = threadingMode !== 'INVOKER' && wiring.callingThread === undefined;
+  const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
   const unfit = [
     ...(hasOwnThread ? (['platform', 'validateTermination', 'suppliers'] as const) : []),
     ...(hasAgentThreads(config) ? (['platform', 'suppliers'] as const) : []),
-  ].find((name) => name in wiring);
+  ].find((name) => name in dependencies);
   if (unfit !== undefined) {
     const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
     throw new ConfigurationError(
@@ -140,22 +140,22 @@ function refuseUnfit(config: DriverConfig, wiring: DriverWiring): void {
 
 /** @param close closes the driver: the default for termination requests. */
 export function hooksOf(
-  { config, wiring }: LaunchPlan,
+  { config, dependencies }: LaunchPlan,
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {
-  const { errorHandler, onTerminationRequested = close } = wiring;
+  const { errorHandler, onTerminationRequested = close } = dependencies;
   return {
     onError: (error) => {
       diagnostics.publish('aeron:driver:error', error);
       errorHandler?.(error);
     },
-    notice: wiring.notice ?? printNotice,
+    notice: dependencies.notice ?? printNotice,
     onTerminationRequested: () => {
       diagnostics.publish('aeron:driver:termination');
       onTerminationRequested();
     },
-    validateTermination: wiring.validateTermination ?? (() => isTerminationAllowed(config)),
+    validateTermination: dependencies.validateTermination ?? (() => isTerminationAllowed(config)),
   };
 }
 

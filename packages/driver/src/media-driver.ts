@@ -53,7 +53,7 @@ export class MediaDriver implements AsyncDisposable {
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
     const plan = planLaunch(options);
-    const { signal } = plan.wiring;
+    const { signal } = plan.dependencies;
     signal?.throwIfAborted();
     let driver: MediaDriver | undefined;
     let isCloseRequested = false;
@@ -68,12 +68,12 @@ export class MediaDriver implements AsyncDisposable {
     }
     checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
-    const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.wiring.suppliers };
+    const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
     // Only after all settings were checked: invalid settings must neither delete a directory nor create one.
     await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(config, await startDriver(setup, plan.wiring.callingThread));
+    driver = new MediaDriver(config, await startDriver(setup, plan.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
     if (plan.config.printConfiguration) {

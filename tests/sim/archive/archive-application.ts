@@ -13,7 +13,7 @@ const UDP_CHANNELS: ArchiveClientOptions = {
 };
 
 /** What applications share with the simulation around them. */
-export interface ApplicationSurroundings {
+export interface ApplicationDependencies {
   readonly random: SeededRandom;
   /** By the name of the stream. */
   readonly streams: Map<string, RecordedStream>;
@@ -31,7 +31,7 @@ export class Violation extends Error {
 
 export abstract class ArchiveApplication {
   readonly name: string;
-  protected readonly surroundings: ApplicationSurroundings;
+  protected readonly dependencies: ApplicationDependencies;
   readonly #platform: SimulatedPlatform;
   readonly #isRemote: boolean;
   #client: ArchiveClient | undefined;
@@ -41,10 +41,10 @@ export abstract class ArchiveApplication {
   constructor(
     name: string,
     platform: SimulatedPlatform,
-    { surroundings, isRemote }: { readonly surroundings: ApplicationSurroundings; readonly isRemote: boolean },
+    { dependencies, isRemote }: { readonly dependencies: ApplicationDependencies; readonly isRemote: boolean },
   ) {
     this.name = name;
-    this.surroundings = surroundings;
+    this.dependencies = dependencies;
     this.#platform = platform;
     this.#isRemote = isRemote;
   }
@@ -69,10 +69,10 @@ export abstract class ArchiveApplication {
         }
       } catch (error) {
         if (error instanceof Violation) {
-          this.surroundings.onViolation(error);
+          this.dependencies.onViolation(error);
           return;
         }
-        this.surroundings.note('trouble', `${this.name}: ${(error as Error).message.slice(0, 200)}`);
+        this.dependencies.note('trouble', `${this.name}: ${(error as Error).message.slice(0, 200)}`);
         await this.pause(RETRY_DELAY_MS);
       }
     }
@@ -100,7 +100,7 @@ export abstract class ArchiveApplication {
       aeronDirectoryName: AERON_DIRECTORY,
       clientName: this.name,
       messageTimeoutNs: '5s',
-      errorHandler: (error) => this.surroundings.note('client error', `${this.name}: ${error.message.slice(0, 200)}`),
+      errorHandler: (error) => this.dependencies.note('client error', `${this.name}: ${error.message.slice(0, 200)}`),
       ...(this.#isRemote ? UDP_CHANNELS : {}),
     });
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What goes wrong around an archive: one row each. Most last for a while; `Surroundings.heal` ends them. */
+/** What goes wrong around an archive: one row each. Most last for a while; `heal` ends them. */
 import { ARCHIVE_DIRECTORY, type ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import type { SeededRandom } from '@aeron/core/testing';
 
@@ -8,7 +8,7 @@ const CLOCK_JUMPS_MS = [15_000, -15_000, 3_600_000];
 /** Calls of the disk that may succeed before the ones that fail. */
 const CALLS_MAX = 300;
 
-export interface FaultySurroundings {
+export interface FaultDependencies {
   readonly stage: ArchiveStage;
   readonly random: SeededRandom;
   note(what: string, details?: string): void;
@@ -20,13 +20,13 @@ export interface FaultySurroundings {
   replaceApplication(): void;
 }
 
-export type ArchiveFault = (surroundings: FaultySurroundings) => Promise<void> | void;
+export type ArchiveFault = (dependencies: FaultDependencies) => Promise<void> | void;
 
 export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
-  'kill archive': (surroundings) => surroundings.restartArchive(true),
-  'stop archive': (surroundings) => surroundings.restartArchive(false),
-  'power failure': (surroundings) => surroundings.losePower(surroundings.random.pick(['random', 'lost', 'kept'])),
-  'kill application': (surroundings) => surroundings.replaceApplication(),
+  'kill archive': (dependencies) => dependencies.restartArchive(true),
+  'stop archive': (dependencies) => dependencies.restartArchive(false),
+  'power failure': (dependencies) => dependencies.losePower(dependencies.random.pick(['random', 'lost', 'kept'])),
+  'kill application': (dependencies) => dependencies.replaceApplication(),
   'failing calls': ({ stage, random }) => {
     const target = {
       pathIncludes: ARCHIVE_DIRECTORY,

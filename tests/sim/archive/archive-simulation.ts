@@ -14,8 +14,8 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import { RunLog } from '../run-log.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import type { ApplicationSurroundings, ArchiveApplication } from './archive-application.ts';
-import { ARCHIVE_FAULTS, type FaultySurroundings, heal } from './archive-faults.ts';
+import type { ApplicationDependencies, ArchiveApplication } from './archive-application.ts';
+import { ARCHIVE_FAULTS, type FaultDependencies, heal } from './archive-faults.ts';
 import { RecordedPublisher } from './recorded-publisher.ts';
 import type { RecordedStream } from './recorded-stream.ts';
 import { ReaderResults, RecordingReader } from './recording-reader.ts';
@@ -34,7 +34,7 @@ const STOP_CHECK_INTERVAL_MS = 1000;
 const CONTROL_SESSION_TYPE_ID = 113;
 const SEGMENT_FILE_LENGTH = '64k';
 
-export class ArchiveSimulation implements SimulatedRun, ApplicationSurroundings, FaultySurroundings {
+export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies, FaultDependencies {
   readonly world: SimulatedWorld;
   readonly stage: ArchiveStage;
   readonly streams = new Map<string, RecordedStream>();
@@ -169,7 +169,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationSurroundings,
 
   #newApplication(kind: typeof RecordedPublisher | typeof RecordingReader, name: string): ArchiveApplication {
     const isRemote = this.random.chance(0.4);
-    return new kind(name, this.stage.platform(), { surroundings: this, isRemote });
+    return new kind(name, this.stage.platform(), { dependencies: this, isRemote });
   }
 
   async #advance(durationMs: number): Promise<void> {

@@ -20,7 +20,7 @@ export class RecordedPublisher extends ArchiveApplication {
   stream: RecordedStream | undefined;
 
   protected override async work(client: ArchiveClient): Promise<boolean> {
-    if (this.surroundings.isEnding) {
+    if (this.dependencies.isEnding) {
       return true;
     }
     const { publication, stream } = await this.#open(client);
@@ -33,7 +33,7 @@ export class RecordedPublisher extends ArchiveApplication {
   }
 
   async #open(client: ArchiveClient): Promise<{ publication: Publication; stream: RecordedStream }> {
-    const { random, note, streams } = this.surroundings;
+    const { random, note, streams } = this.dependencies;
     const known = this.stream;
     if (known !== undefined && random.chance(0.7)) {
       this.stream = undefined; // if it can't be continued, the next attempt begins another one
@@ -61,10 +61,10 @@ export class RecordedPublisher extends ArchiveApplication {
   }
 
   async #publishRounds(client: ArchiveClient, publication: Publication, stream: RecordedStream): Promise<void> {
-    const { random } = this.surroundings;
+    const { random } = this.dependencies;
     const { recordingId } = stream;
     const options = { timeoutMs: CONFIRMATION_TIMEOUT_MS };
-    for (let rounds = random.nextInt(ROUNDS_MAX); rounds >= 0 && !this.surroundings.isEnding; rounds--) {
+    for (let rounds = random.nextInt(ROUNDS_MAX); rounds >= 0 && !this.dependencies.isEnding; rounds--) {
       for (let count = random.nextInt(MESSAGES_PER_ROUND_MAX); count > 0; count--) {
         stream.onPublished(await this.#publish(publication, stream.textOf(stream.messageCount)));
       }
@@ -73,7 +73,7 @@ export class RecordedPublisher extends ArchiveApplication {
       }
       if (random.chance(0.2)) {
         stream.onDurable(await client.awaitDurable(recordingId, stream.endPosition, options));
-        this.surroundings.note('durable', `${stream.name} ${stream.endPosition}`);
+        this.dependencies.note('durable', `${stream.name} ${stream.endPosition}`);
       }
       await this.pause(random.nextInt(PAUSE_MAX_MS));
     }

@@ -39,7 +39,7 @@ export class RecordingReader extends ArchiveApplication {
   }
 
   protected override async work(client: ArchiveClient): Promise<boolean> {
-    const { random, streams } = this.surroundings;
+    const { random, streams } = this.dependencies;
     const { results } = this;
     const checkpoints = { load: async () => results.checkpoint, save: async () => undefined };
     const consumer = client.consume({ name: this.name, streamId: RECORDED_STREAM_ID, checkpoints });

@@ -40,7 +40,7 @@ interface PendingAdd {
 }
 
 /** The parts of the simulation that a client uses. */
-export interface ClientSurroundings {
+export interface ClientDependencies {
   readonly world: SimulatedWorld;
   /** The ledger for a publication or an image of this client. */
   ledgerOfPublication(node: ClientNode, publication: Publication): StreamLedger;
@@ -70,14 +70,14 @@ export class ClientNode {
   readonly awaited = new Set<Promise<unknown>>();
   /** Bytes of payload that its subscribers have compared. */
   checkedLength = 0;
-  readonly #surroundings: ClientSurroundings;
+  readonly #dependencies: ClientDependencies;
   #aeron: Aeron | undefined;
   #platform: SimulatedPlatform | undefined;
 
-  constructor(name: string, driver: DriverNode, surroundings: ClientSurroundings) {
+  constructor(name: string, driver: DriverNode, dependencies: ClientDependencies) {
     this.name = name;
     this.driver = driver;
-    this.#surroundings = surroundings;
+    this.#dependencies = dependencies;
   }
 
   /** The client of a live application. */
@@ -98,7 +98,7 @@ export class ClientNode {
   }
 
   connect(): void {
-    const platform = this.#surroundings.world.platform(this.driver.options.hostName);
+    const platform = this.#dependencies.world.platform(this.driver.options.hostName);
     this.#platform = platform;
     this.#aeron = Aeron.connectNow({
       aeronDirectoryName: this.driver.directory,
@@ -119,7 +119,7 @@ export class ClientNode {
     this.driverIncarnation = this.driver.incarnation;
     this.isKnown = false;
     this.isDoomed = false;
-    this.lastInvokedNs = this.#surroundings.world.nowNs;
+    this.lastInvokedNs = this.#dependencies.world.nowNs;
   }
 
   /** Runs one duty cycle of the client, and checks its pending requests. */
@@ -127,7 +127,7 @@ export class ClientNode {
     if (this.state !== 'live') {
       return 0;
     }
-    const { nowNs } = this.#surroundings.world;
+    const { nowNs } = this.#dependencies.world;
     this.lastInvokedNs = nowNs;
     const workCount = this.aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (this.aeron.isClosed) {
@@ -146,7 +146,7 @@ export class ClientNode {
   }
 
   asked(kind: PendingAdd['kind'], registrationId: number, refusal?: RegExp): void {
-    const { nowNs } = this.#surroundings.world;
+    const { nowNs } = this.#dependencies.world;
     this.pending.push({ kind, registrationId, refusal, sentNs: nowNs, waitsSinceNs: nowNs });
   }
 
@@ -158,7 +158,7 @@ export class ClientNode {
   /** @param isTooLong whether it exceeds the liveness timeout. */
   pause(durationNs: number, isTooLong: boolean): void {
     this.state = 'paused';
-    this.pausedUntilNs = this.#surroundings.world.nowNs + durationNs;
+    this.pausedUntilNs = this.#dependencies.world.nowNs + durationNs;
     if (isTooLong) {
       this.isDoomed = true;
       this.#countTimeout();
@@ -168,7 +168,7 @@ export class ClientNode {
 
   resume(): void {
     this.state = 'live';
-    const nowNs = this.#surroundings.world.nowNs;
+    const nowNs = this.#dependencies.world.nowNs;
     for (const each of this.pending) {
       each.waitsSinceNs = nowNs;
     }
@@ -264,7 +264,7 @@ export class ClientNode {
     const isGone = isAeronError(error, 'FILE_ACCESS') && /^failed to map log buffer: .*ENOENT/.test(error.message);
     const isExpected = isGone || (isEnd && (this.isDoomed || !this.isServed || this.driver.wasHeldUp));
     if (error instanceof InvariantViolation || !isExpected) {
-      this.#surroundings.onProblem(error);
+      this.#dependencies.onProblem(error);
     }
   }
 
@@ -272,7 +272,7 @@ export class ClientNode {
     const { registrationId } = image.subscription;
     const subscriber = this.subscribers.find((each) => each.registrationId === registrationId);
     expectThat(subscriber !== undefined, () => `image for an unknown subscription: ${image}`);
-    subscriber.onAvailable(image, this.#surroundings.ledgerOfImage(this, image));
+    subscriber.onAvailable(image, this.#dependencies.ledgerOfImage(this, image));
   }
 
   #onUnavailableImage(image: Image): void {
@@ -286,7 +286,7 @@ export class ClientNode {
       follower.onPolled(); // otherwise its position counter may belong to another stream now
     }
     const { ledger } = follower;
-    const isCut = ledger.isRevoked || this.#surroundings.world.nowNs <= ledger.coolDownUntilNs;
+    const isCut = ledger.isRevoked || this.#dependencies.world.nowNs <= ledger.coolDownUntilNs;
     if (subscriber.isClosing || this.aeron.isClosed || !subscriber.wishes.isTether || isCut) {
       return;
     }
@@ -320,7 +320,7 @@ export class ClientNode {
         return true; // the driver has deleted its files
       }
       if (error instanceof RegistrationError && error.errorCode === 'STORAGE_SPACE') {
-        const hasLostRoom = this.#surroundings.wasDiskFullSince(add.sentNs);
+        const hasLostRoom = this.#dependencies.wasDiskFullSince(add.sentNs);
         expectThat(hasLostRoom && add.kind !== 'subscription', () => `refused although there was room: ${error}`);
         return true;
       }
@@ -362,7 +362,7 @@ export class ClientNode {
     if (publication === null) {
       return false;
     }
-    const ledger = this.#surroundings.ledgerOfPublication(this, publication);
+    const ledger = this.#dependencies.ledgerOfPublication(this, publication);
     this.publishers.push(new Publisher(publication, isExclusive, ledger));
     return true;
   }

@@ -29,7 +29,7 @@ const PASSING_REFUSALS = [
 const TOLERATED_ERRORS = [/^failed to map log buffer: .*ENOENT/];
 
 /** The parts of the simulation that an application uses. */
-export interface ApplicationSurroundings {
+export interface ApplicationDependencies {
   readonly world: SimulatedWorld;
   ledger(key: string, facts: StreamFacts): StreamLedger;
   note(what: string): void;
@@ -47,15 +47,15 @@ export class Application {
   /** Checked bytes of payload of closed images. */
   checkedLength = 0;
   imageCount = 0;
-  readonly #surroundings: ApplicationSurroundings;
+  readonly #dependencies: ApplicationDependencies;
   #driverIncarnation = 0;
   #aeron: Aeron | undefined;
   #platform: SimulatedPlatform | undefined;
 
-  constructor(name: string, driver: DriverNode, surroundings: ApplicationSurroundings) {
+  constructor(name: string, driver: DriverNode, dependencies: ApplicationDependencies) {
     this.name = name;
     this.driver = driver;
-    this.#surroundings = surroundings;
+    this.#dependencies = dependencies;
   }
 
   get aeron(): Aeron {
@@ -73,7 +73,7 @@ export class Application {
   }
 
   start(): void {
-    const platform = this.#surroundings.world.platform(this.driver.options.hostName);
+    const platform = this.#dependencies.world.platform(this.driver.options.hostName);
     this.#platform = platform;
     this.#aeron = Aeron.connectNow({
       aeronDirectoryName: this.driver.directory,
@@ -92,7 +92,7 @@ export class Application {
     });
     this.state = 'live';
     this.#driverIncarnation = this.driver.incarnation;
-    this.lastInvokedNs = this.#surroundings.world.nowNs;
+    this.lastInvokedNs = this.#dependencies.world.nowNs;
   }
 
   /** Runs one duty cycle of the client, and requests what is missing. */
@@ -100,7 +100,7 @@ export class Application {
     if (this.state !== 'live') {
       return 0;
     }
-    this.lastInvokedNs = this.#surroundings.world.nowNs;
+    this.lastInvokedNs = this.#dependencies.world.nowNs;
     const workCount = this.aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (this.aeron.isClosed) {
       this.#onClientEnded();
@@ -120,7 +120,7 @@ export class Application {
 
   pause(durationNs: number): void {
     this.state = 'paused';
-    this.pausedUntilNs = this.#surroundings.world.nowNs + durationNs;
+    this.pausedUntilNs = this.#dependencies.world.nowNs + durationNs;
   }
 
   resume(): void {
@@ -172,7 +172,7 @@ export class Application {
 
   poll(end: SubscriptionEnd, way: Parameters<Subscriber['poll']>[0], limit: number): number {
     const { subscriber } = end;
-    if (subscriber === undefined || this.#surroundings.world.nowNs < end.asleepUntilNs) {
+    if (subscriber === undefined || this.#dependencies.world.nowNs < end.asleepUntilNs) {
       return 0;
     }
     const count = subscriber.poll(way, limit);
@@ -204,14 +204,14 @@ export class Application {
       this.#addDestinations(end, end.publisher.publication);
     } else if (end.registrationId !== undefined) {
       this.#settled(end, () => this.#openPublication(end, end.registrationId as number));
-    } else if (end.isWanted && this.#surroundings.world.nowNs >= end.retryNs) {
+    } else if (end.isWanted && this.#dependencies.world.nowNs >= end.retryNs) {
       const channel = wish.channel();
       if (channel !== undefined) {
         end.channel = channel;
         end.registrationId = wish.isExclusive
           ? this.aeron.asyncAddExclusivePublication(channel, wish.streamId)
           : this.aeron.asyncAddPublication(channel, wish.streamId);
-        this.#surroundings.note(`${this.name}: add publication ${channel} ${wish.streamId} id=${end.registrationId}`);
+        this.#dependencies.note(`${this.name}: add publication ${channel} ${wish.streamId} id=${end.registrationId}`);
       }
     }
   }
@@ -233,9 +233,9 @@ export class Application {
     if (publication !== null) {
       const { sessionId, streamId, initialTermId, termBufferLength: termLength, maxPayloadLength } = publication;
       const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
-      const ledger = this.#surroundings.ledger(streamKey(streamId, sessionId, initialTermId), facts);
+      const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), facts);
       end.publisher = new Publisher(publication, end.wish.isExclusive, ledger);
-      this.#surroundings.note(`${this.name}: open ${publication}`);
+      this.#dependencies.note(`${this.name}: open ${publication}`);
     }
   }
 
@@ -249,18 +249,18 @@ export class Application {
       this.#settled(end, () => {
         subscriber.subscription = this.aeron.getSubscription(subscriber.registrationId) ?? undefined;
       });
-    } else if (end.isWanted && this.#surroundings.world.nowNs >= end.retryNs) {
+    } else if (end.isWanted && this.#dependencies.world.nowNs >= end.retryNs) {
       end.registrationId = this.aeron.asyncAddSubscription(wish.channel, wish.streamId);
-      end.lastHeardNs = this.#surroundings.world.nowNs;
+      end.lastHeardNs = this.#dependencies.world.nowNs;
       end.subscriber = new Subscriber(end.registrationId, { ...wish, isRejoin: true });
-      this.#surroundings.note(
+      this.#dependencies.note(
         `${this.name}: add subscription ${wish.channel} ${wish.streamId} id=${end.registrationId}`,
       );
     }
   }
 
   #renewForlorn(end: SubscriptionEnd, { hasNoImages }: Subscription): void {
-    const { nowNs } = this.#surroundings.world;
+    const { nowNs } = this.#dependencies.world;
     end.lastHeardNs = hasNoImages ? end.lastHeardNs : nowNs;
     if (end.wish.renewAfterNs > 0 && nowNs - end.lastHeardNs > end.wish.renewAfterNs) {
       this.closeSubscription(end);
@@ -271,13 +271,13 @@ export class Application {
     end: PublicationEnd | SubscriptionEnd,
     resource: { addDestination(channel: string): Promise<number> },
   ): void {
-    const { nowNs } = this.#surroundings.world;
+    const { nowNs } = this.#dependencies.world;
     const { registrationId } = end;
     for (const destination of end.wish.destinations) {
       if (!end.destinations.has(destination) && nowNs >= end.retryNs) {
         end.destinations.add(destination);
         resource.addDestination(destination).catch((error: Error) => {
-          this.#surroundings.note(`${this.name}: ${error.message}`);
+          this.#dependencies.note(`${this.name}: ${error.message}`);
           if (end.registrationId === registrationId) {
             end.destinations.delete(destination);
             end.retryNs = nowNs + RETRY_NS;
@@ -298,9 +298,9 @@ export class Application {
       if (error instanceof InvariantViolation || !(isPassing || isGone)) {
         throw error;
       }
-      this.#surroundings.note(`${this.name}: refused ${error.message}`);
+      this.#dependencies.note(`${this.name}: refused ${error.message}`);
       end.forget();
-      end.retryNs = this.#surroundings.world.nowNs + RETRY_NS;
+      end.retryNs = this.#dependencies.world.nowNs + RETRY_NS;
     }
   }
 
@@ -369,7 +369,7 @@ export class Application {
       (isEnd && (!this.isServed || this.driver.wasHeldUp)) ||
       TOLERATED_ERRORS.some((words) => words.test(error.message));
     if (error instanceof InvariantViolation || !isExpected) {
-      this.#surroundings.onProblem(error);
+      this.#dependencies.onProblem(error);
     }
   }
 
@@ -387,10 +387,10 @@ export class Application {
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength, correlationId } = image;
     const { streamId } = end.wish;
     const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - HEADER_LENGTH };
-    const ledger = this.#surroundings.ledger(streamKey(streamId, sessionId, initialTermId), facts);
+    const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), facts);
     end.subscriber.onAvailable(image, ledger);
     this.imageCount++;
-    this.#surroundings.note(`${this.name}: image ${image}`);
+    this.#dependencies.note(`${this.name}: image ${image}`);
     const answer = end.route.respond?.(end, correlationId);
     if (answer !== undefined) {
       this.publications.push(new PublicationEnd(end.route, answer, { subscription: end, correlationId, sessionId }));
@@ -403,7 +403,7 @@ export class Application {
       return;
     }
     const follower = end.subscriber.onUnavailable(image);
-    this.#surroundings.note(`${this.name}: gone ${image}`);
+    this.#dependencies.note(`${this.name}: gone ${image}`);
     this.#endAnswers(end, ({ correlationId }) => correlationId === image.correlationId);
     if (this.aeron.isClosed) {
       return; // its position counter may belong to another stream now

@@ -28,13 +28,13 @@ export class UdpNode {
   isPaused = false;
   #isClientAbandoned = false;
 
-  constructor(parts: Pick<UdpNode, 'host' | 'driver' | 'aeron' | 'counters' | 'errors' | 'publicationErrors'>) {
-    this.host = parts.host;
-    this.driver = parts.driver;
-    this.aeron = parts.aeron;
-    this.counters = parts.counters;
-    this.errors = parts.errors;
-    this.publicationErrors = parts.publicationErrors;
+  constructor(dependencies: Pick<UdpNode, 'host' | 'driver' | 'aeron' | 'counters' | 'errors' | 'publicationErrors'>) {
+    this.host = dependencies.host;
+    this.driver = dependencies.driver;
+    this.aeron = dependencies.aeron;
+    this.counters = dependencies.counters;
+    this.errors = dependencies.errors;
+    this.publicationErrors = dependencies.publicationErrors;
   }
 
   pass(): void {

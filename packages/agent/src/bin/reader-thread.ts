@@ -16,8 +16,8 @@ if (port === null) {
   throw new Error('reader-thread is started by @aeron/agent');
 }
 const post = (answer: ReaderAnswer): void => port.postMessage(answer);
-const ports = { platform: nodePlatform(), print, post, load: loadModule };
-const thread = new ReaderThread(workerData as ReaderConfig, ports);
+const dependencies = { platform: nodePlatform(), print, post, load: loadModule };
+const thread = new ReaderThread(workerData as ReaderConfig, dependencies);
 port.on('message', (request: ReaderRequest) => thread.onRequest(request));
 post({ kind: 'ready' });
 thread.run(() => port.close());

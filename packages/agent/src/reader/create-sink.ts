@@ -18,7 +18,7 @@ import { ModernText } from '../text/modern-text.ts';
 import { exportOf, type LoadModule } from './load-extensions.ts';
 
 /** Passed to `createEventSink` of a user's module. */
-export interface EventSinkContext {
+export interface EventSinkDependencies {
   readonly config: AgentConfig;
   readonly catalogue: EventCatalogue;
   readonly platform: Platform;
@@ -26,7 +26,7 @@ export interface EventSinkContext {
   readonly format: LineFormat;
 }
 
-export interface SinkPorts {
+export interface SinkDependencies {
   readonly platform: Platform;
   readonly catalogue: EventCatalogue;
   readonly memory: EventMemory;
@@ -37,7 +37,10 @@ export interface SinkPorts {
   readonly load: LoadModule;
 }
 
-export function newLineFormat(config: AgentConfig, { catalogue, platform }: Pick<SinkPorts, 'catalogue' | 'platform'>) {
+export function newLineFormat(
+  config: AgentConfig,
+  { catalogue, platform }: Pick<SinkDependencies, 'catalogue' | 'platform'>,
+) {
   switch (config.eventLogStyle) {
     case '1.52':
       return new ClassicText(catalogue, config.eventLogRenderData);
@@ -52,44 +55,47 @@ export function newLineFormat(config: AgentConfig, { catalogue, platform }: Pick
  * @throws ConfigurationError for a module that can't be loaded or does not export `createEventSink`; Error when the log file can't be
  * opened.
  */
-export function createSink(config: AgentConfig, ports: SinkPorts): EventSink {
-  const format = newLineFormat(config, ports);
+export function createSink(config: AgentConfig, dependencies: SinkDependencies): EventSink {
+  const format = newLineFormat(config, dependencies);
   switch (readerOf(config.eventLogReader)) {
     case 'default':
-      return new LineSink(format, newOutput(config, format, ports), ports.platform.clock);
+      return new LineSink(format, newOutput(config, format, dependencies), dependencies.platform.clock);
     case 'collecting':
       return new CollectingSink();
     case 'counting':
       return new CountingSink();
     default:
-      return loadSink({ config, format, catalogue: ports.catalogue, platform: ports.platform }, ports.load);
+      return loadSink(
+        { config, format, catalogue: dependencies.catalogue, platform: dependencies.platform },
+        dependencies.load,
+      );
   }
 }
 
-function newOutput(config: AgentConfig, format: LineFormat, ports: SinkPorts): LineOutput {
-  const { platform, warn, onError } = ports;
+function newOutput(config: AgentConfig, format: LineFormat, dependencies: SinkDependencies): LineOutput {
+  const { platform, warn, onError } = dependencies;
   const firstLine = (): string =>
-    format.started(platform.clock.nanoTime(), dateTimeText(platform.clock.epochMs()), loggersText(ports));
+    format.started(platform.clock.nanoTime(), dateTimeText(platform.clock.epochMs()), loggersText(dependencies));
   const { eventLogFilename: path } = config;
   return path === undefined
-    ? new StreamOutput(ports.print, firstLine())
+    ? new StreamOutput(dependencies.print, firstLine())
     : new RollingFile({ files: platform.files, path, maxLength: fileMaxLength(config, warn), firstLine, onError });
 }
 
 /** The components that have enabled events, with their versions. */
-function loggersText({ catalogue, memory }: SinkPorts): string {
+function loggersText({ catalogue, memory }: SinkDependencies): string {
   return catalogue.tables
     .filter(({ typeCode, rows }) => Object.values(rows).some(({ id }) => hasEvent(memory.enabled(typeCode), id)))
     .map(({ context }) => `${context}: version=${VERSION} commit=${COMMIT}`)
     .join(', ');
 }
 
-function loadSink(context: EventSinkContext, load: LoadModule): EventSink {
+function loadSink(dependencies: EventSinkDependencies, load: LoadModule): EventSink {
   const property = 'aeron.event.log.reader.classname';
-  const { eventLogReader: specifier } = context.config;
+  const { eventLogReader: specifier } = dependencies.config;
   const create = exportOf(load, property, specifier, 'createEventSink');
   if (typeof create !== 'function') {
     throw new ConfigurationError(`module does not export the function createEventSink: ${property}=${specifier}`);
   }
-  return create(context) as EventSink;
+  return create(dependencies) as EventSink;
 }

@@ -22,7 +22,7 @@ const REST_MS = 1;
 const LONG_REST_MS = 100;
 const CONTROL_INTERVAL_NS = 50_000_000;
 
-export interface ReaderThreadPorts {
+export interface ReaderThreadDependencies {
   readonly platform: Platform;
   readonly print: (bytes: Uint8Array) => void;
   readonly post: (answer: ReaderAnswer) => void;
@@ -31,7 +31,7 @@ export interface ReaderThreadPorts {
 
 export class ReaderThread {
   readonly #memory: EventMemory;
-  readonly #ports: ReaderThreadPorts;
+  readonly #dependencies: ReaderThreadDependencies;
   readonly #config: AgentConfig;
   readonly #catalogue: EventCatalogue;
   readonly #sink: EventSink;
@@ -40,9 +40,9 @@ export class ReaderThread {
   #controlDeadlineNs = 0;
 
   /** @throws ConfigurationError for an invalid module; Error when the log file can't be opened. */
-  constructor(data: ReaderConfig, ports: ReaderThreadPorts) {
+  constructor(data: ReaderConfig, dependencies: ReaderThreadDependencies) {
     const { config } = data;
-    const { platform, post, load, print } = ports;
+    const { platform, post, load, print } = dependencies;
     const { clock, host } = platform;
     const memory = new EventMemory(data.memory);
     const catalogue = new EventCatalogue([...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)]);
@@ -50,7 +50,7 @@ export class ReaderThread {
     const onError = (error: Error): void => warn(error.message);
     const sink = createSink(config, { platform, catalogue, memory, print, warn, onError, load });
     this.#memory = memory;
-    this.#ports = ports;
+    this.#dependencies = dependencies;
     this.#config = config;
     this.#catalogue = catalogue;
     this.#sink = sink;
@@ -74,21 +74,21 @@ export class ReaderThread {
     if (this.#turn() === 0) {
       this.#memory.waitForWake(wakeCount, this.#isAnythingOn() ? REST_MS : LONG_REST_MS);
     }
-    this.#ports.platform.scheduler.soon(() => this.run(onEnd), true);
+    this.#dependencies.platform.scheduler.soon(() => this.run(onEnd), true);
   }
 
   onRequest(request: ReaderRequest): void {
     const { id } = request;
     try {
       this.#reader.drain();
-      this.#ports.post({ kind: 'answer', id, value: this.#execute(request) });
+      this.#dependencies.post({ kind: 'answer', id, value: this.#execute(request) });
     } catch (error) {
-      this.#ports.post({ kind: 'answer', id, problem: toError(error).message });
+      this.#dependencies.post({ kind: 'answer', id, problem: toError(error).message });
     }
   }
 
   #turn(): number {
-    const nowNs = this.#ports.platform.clock.nanoTime();
+    const nowNs = this.#dependencies.platform.clock.nanoTime();
     let workCount = this.#reader.doWork();
     if (nowNs >= this.#controlDeadlineNs || workCount === 0) {
       this.#controlDeadlineNs = nowNs + CONTROL_INTERVAL_NS;
@@ -119,7 +119,7 @@ export class ReaderThread {
         this.#collecting().isCollecting = request.isCollecting;
         return undefined;
       case 'write-to-file':
-        this.#ports.platform.files.write(request.path, Buffer.from(`${this.#lines().join('\n')}\n`));
+        this.#dependencies.platform.files.write(request.path, Buffer.from(`${this.#lines().join('\n')}\n`));
         return undefined;
       case 'lines':
         return this.#lines();
@@ -132,7 +132,7 @@ export class ReaderThread {
   }
 
   #lines(): string[] {
-    const format = newLineFormat(this.#config, { catalogue: this.#catalogue, platform: this.#ports.platform });
+    const format = newLineFormat(this.#config, { catalogue: this.#catalogue, platform: this.#dependencies.platform });
     const { title, events, missingCount } = this.#collecting();
     const missing = missingCount === 0 ? '' : ` missing=${missingCount}`;
     return [`${title}: events=${events.length}${missing}`, ...events.map((event) => format.line(event))];

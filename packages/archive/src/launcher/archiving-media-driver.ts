@@ -7,7 +7,7 @@
  */
 import type { MediaDriver, MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
-import type { ArchiveOptions, ArchiveWiring } from '../server/archive-options.ts';
+import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 
 /**
  * The reference's default is false. Without it a publication over UDP is not connected as long as only the archive
@@ -17,7 +17,7 @@ const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** Settings and code for each of the two, and what concerns both. */
 export interface ArchivingMediaDriverOptions
-  extends Pick<ArchiveWiring, 'errorHandler' | 'properties' | 'environment' | 'signal'> {
+  extends Pick<ArchiveDependencies, 'errorHandler' | 'properties' | 'environment' | 'signal'> {
   /** The options of `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
   readonly driver?: MediaDriverOptions;
   /** The options of `Archive.launch`. */

@@ -2,7 +2,7 @@
 /** Runs the syncs of all recordings of a recorder, also of those that have stopped, and reports their results. */
 import { toError } from '@aeron/core/internal';
 import type { RecordingDurableReply, SyncedRecording } from './recorder-commands.ts';
-import { RecordingSync, type SyncServices } from './recording-sync.ts';
+import { RecordingSync, type SyncDependencies } from './recording-sync.ts';
 
 /** Receives the results of the syncs. */
 export interface DurabilityListener {
@@ -12,12 +12,12 @@ export interface DurabilityListener {
 }
 
 export class DurablePositions {
-  readonly #services: SyncServices;
+  readonly #dependencies: SyncDependencies;
   readonly #listener: DurabilityListener;
   readonly #syncs = new Map<number, RecordingSync>();
 
-  constructor(services: SyncServices, listener: DurabilityListener) {
-    this.#services = services;
+  constructor(dependencies: SyncDependencies, listener: DurabilityListener) {
+    this.#dependencies = dependencies;
     this.#listener = listener;
   }
 
@@ -40,7 +40,7 @@ export class DurablePositions {
    * @param position a lower bound of the written position.
    */
   track(recording: SyncedRecording, position: number): RecordingSync {
-    const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#services, recording);
+    const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#dependencies, recording);
     this.#syncs.set(recording.recordingId, sync);
     sync.update(recording, position);
     return sync;

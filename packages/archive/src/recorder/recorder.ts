@@ -24,8 +24,8 @@ import type {
   RecordingWarning,
   StartRecordingCommand,
 } from './recorder-commands.ts';
-import { type RecordingServices, RecordingSession } from './recording-session.ts';
-import type { SyncServices } from './recording-sync.ts';
+import { type RecordingDependencies, RecordingSession } from './recording-session.ts';
+import type { SyncDependencies } from './recording-sync.ts';
 import { SpaceWatch } from './space-watch.ts';
 
 const COMMANDS_PER_CYCLE = 10;
@@ -45,9 +45,9 @@ const BUSY_CYCLE_NS = 500_000;
 const EMPTY_POLLS_MAX = 100;
 
 /** The dependencies that the recorder's thread provides. */
-export interface RecorderServices extends Omit<RecordingServices, 'store' | 'checksum' | 'copyBuffer'> {
-  readonly config: RecordingServices['config'] &
-    SyncServices['config'] &
+export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'checksum' | 'copyBuffer'> {
+  readonly config: RecordingDependencies['config'] &
+    SyncDependencies['config'] &
     Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
   /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
   readonly hasThreadToItself?: () => boolean;
@@ -61,10 +61,10 @@ export interface RecorderQueues {
 
 export class Recorder implements Agent {
   readonly roleName = 'archive-recorder';
-  readonly #services: RecordingServices;
+  readonly #dependencies: RecordingDependencies;
   readonly #queues: RecorderQueues;
   readonly #onError: ErrorHandler;
-  readonly #hasThreadToItself: RecorderServices['hasThreadToItself'];
+  readonly #hasThreadToItself: RecorderDependencies['hasThreadToItself'];
   readonly #durable: DurablePositions;
   readonly #space: SpaceWatch;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
@@ -74,21 +74,26 @@ export class Recorder implements Agent {
   #nextWatchNs = 0;
 
   /** @param onError takes errors that concern no client. */
-  constructor(services: RecorderServices, queues: RecorderQueues, onError: ErrorHandler) {
-    const { archiveDirectoryName, recordChecksum, fileIoMaxLength } = services.config;
-    const store = new SegmentStore(services.files, archiveDirectoryName);
+  constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
+    const { archiveDirectoryName, recordChecksum, fileIoMaxLength } = dependencies.config;
+    const store = new SegmentStore(dependencies.files, archiveDirectoryName);
     let buffer: AtomicBuffer | undefined;
     const copyBuffer = (): AtomicBuffer => {
       buffer ??= AtomicBuffer.allocate(fileIoMaxLength);
       return buffer;
     };
-    this.#services = { ...services, store, copyBuffer, checksum: recordChecksum && createChecksum(recordChecksum) };
+    this.#dependencies = {
+      ...dependencies,
+      store,
+      copyBuffer,
+      checksum: recordChecksum && createChecksum(recordChecksum),
+    };
     this.#queues = queues;
     this.#onError = onError;
-    this.#hasThreadToItself = services.hasThreadToItself;
-    this.#space = new SpaceWatch(services.files, services.config);
+    this.#hasThreadToItself = dependencies.hasThreadToItself;
+    this.#space = new SpaceWatch(dependencies.files, dependencies.config);
     this.#durable = new DurablePositions(
-      { store, config: services.config },
+      { store, config: dependencies.config },
       {
         onDurable: (reply) => queues.replies.send(reply),
         onSyncFailed: (recordingId, error) => this.#onSyncFailed(recordingId, error),
@@ -101,7 +106,7 @@ export class Recorder implements Agent {
   }
 
   get longestParkNs(): number {
-    return this.#durable.nextDeadlineNs - this.#services.clock.nanoTime();
+    return this.#durable.nextDeadlineNs - this.#dependencies.clock.nanoTime();
   }
 
   hasPendingWork(): boolean {
@@ -109,12 +114,12 @@ export class Recorder implements Agent {
       !this.#queues.commands.isEmpty ||
       !this.#durable.isIdle ||
       this.#sessions.length > 0 ||
-      this.#services.clock.nanoTime() >= this.#nextWatchNs
+      this.#dependencies.clock.nanoTime() >= this.#nextWatchNs
     );
   }
 
   doWork(): number {
-    const nowNs = this.#services.clock.nanoTime();
+    const nowNs = this.#dependencies.clock.nanoTime();
     this.#queues.replies.flush();
     let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
     workCount += this.#recordAll(nowNs);
@@ -165,8 +170,8 @@ export class Recorder implements Agent {
     const { recordingId, joinPosition } = command;
     const sync = this.#durable.track(command, joinPosition);
     try {
-      this.#sessions = [...this.#sessions, new RecordingSession(command, this.#services, sync)];
-      sync.onStarted(command, this.#services.clock.nanoTime());
+      this.#sessions = [...this.#sessions, new RecordingSession(command, this.#dependencies, sync)];
+      sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
         this.#durable.fail(sync, error); // clearing the tail syncs the file
@@ -224,9 +229,9 @@ export class Recorder implements Agent {
   #discardTail({ sync, position }: RecordingSession): void {
     try {
       if (sync.writtenPosition > position) {
-        this.#services.store.removeFollowing(sync.recording, position);
+        this.#dependencies.store.removeFollowing(sync.recording, position);
       }
-      this.#services.store.clearTail(sync.recording, position);
+      this.#dependencies.store.clearTail(sync.recording, position);
     } catch (error) {
       this.#durable.fail(sync, error); // clearing the tail syncs the file
     }
@@ -234,7 +239,7 @@ export class Recorder implements Agent {
 
   #end(session: RecordingSession): void {
     const { recordingId, position, failure: error } = session;
-    session.publishPosition(this.#services.clock.nanoTime());
+    session.publishPosition(this.#dependencies.clock.nanoTime());
     this.#sessions = this.#sessions.filter((other) => other !== session);
     this.#warnIfFull(error);
     this.#attempt(() => session.close());
@@ -260,7 +265,7 @@ export class Recorder implements Agent {
   }
 
   #watch(): void {
-    this.#services.fileIo?.publish();
+    this.#dependencies.fileIo?.publish();
     this.#watchSpace(this.#sessions.some((session) => session.isSpaceShort));
     for (const session of this.#sessions) {
       this.#attempt(() => {
@@ -279,7 +284,7 @@ export class Recorder implements Agent {
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
       this.#watchSpace(true);
-      this.#lastWatchNs = this.#services.clock.nanoTime();
+      this.#lastWatchNs = this.#dependencies.clock.nanoTime();
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
     }
   }

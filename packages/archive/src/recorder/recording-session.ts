@@ -22,8 +22,8 @@ import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
 import type { RecordingSync } from './recording-sync.ts';
-import { RecordingTopics, type TopicServices } from './recording-topics.ts';
-import { type SegmentServices, SegmentWriter } from './segment-writer.ts';
+import { RecordingTopics, type TopicDependencies } from './recording-topics.ts';
+import { type SegmentDependencies, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
@@ -31,7 +31,7 @@ const END_CHECK_INTERVAL_NS = 50_000;
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** The dependencies that all recordings share. */
-export interface RecordingServices extends SegmentServices, TopicServices {
+export interface RecordingDependencies extends SegmentDependencies, TopicDependencies {
   readonly mapper: FileMapper;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength'>;
@@ -45,7 +45,7 @@ export class RecordingSession {
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
   writtenNs = Number.NEGATIVE_INFINITY;
-  readonly #services: RecordingServices;
+  readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
   readonly #writer: SegmentWriter;
   readonly #topics: RecordingTopics;
@@ -56,24 +56,28 @@ export class RecordingSession {
   #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
-  constructor(command: StartRecordingCommand, services: RecordingServices, sync: RecordingSync) {
+  constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync) {
     const { joinPosition, segmentFileLength } = command;
     this.sync = sync;
     this.awaitsSync = command.syncLevel > 0;
     this.#publishedPosition = joinPosition;
-    this.#services = services;
-    this.#subscriberPosition = new GuardedCounter(services.counters, command.subscriberPosition);
-    this.#recordingPosition = new GuardedCounter(services.counters, command.recordingPosition);
-    this.#log = LogBuffers.map(services.mapper, command.logFile, services.wakeFile ? 'read-write' : 'read-only');
+    this.#dependencies = dependencies;
+    this.#subscriberPosition = new GuardedCounter(dependencies.counters, command.subscriberPosition);
+    this.#recordingPosition = new GuardedCounter(dependencies.counters, command.recordingPosition);
+    this.#log = LogBuffers.map(
+      dependencies.mapper,
+      command.logFile,
+      dependencies.wakeFile ? 'read-write' : 'read-only',
+    );
     try {
       const termBufferLength = this.#log.termLength;
       checkSegmentLength(segmentFileLength, termBufferLength);
-      this.#writer = new SegmentWriter(services, command, joinPosition, command.protection?.epoch);
+      this.#writer = new SegmentWriter(dependencies, command, joinPosition, command.protection?.epoch);
     } catch (error) {
       this.#log.close();
       throw error;
     }
-    this.#topics = new RecordingTopics(services, this.#log.metadata, command.recordingPosition.counterId);
+    this.#topics = new RecordingTopics(dependencies, this.#log.metadata, command.recordingPosition.counterId);
   }
 
   get recordingId(): number {
@@ -105,7 +109,7 @@ export class RecordingSession {
     const { termLength, terms } = this.#log;
     const termBuffer = terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const offset = computeTermOffsetFromPosition(position, termLength);
-    const length = scanTermBlock(termBuffer, offset, offset + this.#services.config.fileIoMaxLength) - offset;
+    const length = scanTermBlock(termBuffer, offset, offset + this.#dependencies.config.fileIoMaxLength) - offset;
     if (length === 0) {
       if (nowNs >= this.#nextEndCheckNs) {
         this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
@@ -113,7 +117,7 @@ export class RecordingSession {
       }
       return 0;
     }
-    const { clock, fileIo } = this.#services;
+    const { clock, fileIo } = this.#dependencies;
     const writtenLength = isPaddingFrame(termBuffer, offset) ? DATA_HEADER_BLOCK_LENGTH : length;
     const startNs = clock.nanoTime();
     writer.append(termBuffer, offset, length);

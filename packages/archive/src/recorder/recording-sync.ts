@@ -21,7 +21,7 @@ import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 /** The shortest interval between two updates of the catalog while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
 
-export interface SyncServices {
+export interface SyncDependencies {
   readonly store: SegmentStore;
   readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncLength'>;
 }
@@ -36,7 +36,7 @@ export class RecordingSync {
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
   isStopped = true;
-  readonly #services: SyncServices;
+  readonly #dependencies: SyncDependencies;
   #syncLevel = 0;
   #confirmation: ConfirmationWriter | undefined;
   #confirmationSync: FileSync | undefined;
@@ -53,8 +53,8 @@ export class RecordingSync {
   /** The directory entries of all segments before this position are on the disk. */
   #namedEnd = 0;
 
-  constructor(services: SyncServices, recording: SyncedRecording) {
-    this.#services = services;
+  constructor(dependencies: SyncDependencies, recording: SyncedRecording) {
+    this.#dependencies = dependencies;
     this.recording = recording;
     this.durablePosition = recording.durablePosition;
     this.#syncedPosition = recording.durablePosition;
@@ -92,7 +92,7 @@ export class RecordingSync {
   }
 
   onStarted({ syncLevel, protection }: SyncPolicy, nowNs: number): void {
-    const { files, directory } = this.#services.store;
+    const { files, directory } = this.#dependencies.store;
     this.#confirmation =
       protection && new ConfirmationWriter(files, commitFilePath(directory, this.recording.recordingId), protection);
     this.#syncLevel = syncLevel;
@@ -106,7 +106,7 @@ export class RecordingSync {
     if (this.#syncLevel === 0) {
       this.#confirmation = undefined; // the recording may be purged before its last sync ends
     }
-    if (this.#syncLevel > 0 || this.#services.config.fileSyncIntervalNs > 0) {
+    if (this.#syncLevel > 0 || this.#dependencies.config.fileSyncIntervalNs > 0) {
       this.request();
     }
   }
@@ -136,7 +136,7 @@ export class RecordingSync {
 
   /** Blocks until all is durable. Nobody will learn whether a running sync fails, so its data is written again. */
   finishNow(): void {
-    this.#services.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
+    this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
     this.#confirmationEnd = this.writtenPosition;
     this.#confirmation?.store(this.writtenPosition);
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
@@ -157,12 +157,12 @@ export class RecordingSync {
   }
 
   #scheduleNext(nowNs: number): void {
-    this.#nextStartNs = nowNs + (this.#services.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
+    this.#nextStartNs = nowNs + (this.#dependencies.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
   }
 
   #isDue(nowNs: number): boolean {
     const length = this.writtenPosition - Math.max(this.#syncedPosition, this.#target);
-    const { fileSyncLength = Number.MAX_VALUE } = this.#services.config;
+    const { fileSyncLength = Number.MAX_VALUE } = this.#dependencies.config;
     if (length > 0 && (this.#syncLevel > 0 || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
       this.request();
       this.#scheduleNext(nowNs);
@@ -171,7 +171,7 @@ export class RecordingSync {
   }
 
   #startSync(): number {
-    const { store } = this.#services;
+    const { store } = this.#dependencies;
     const { recordingId, segmentFileLength } = this.recording;
     const basePosition = segmentBasePosition(this.recording, this.#syncedPosition);
     this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);

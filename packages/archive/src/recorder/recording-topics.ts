@@ -11,7 +11,7 @@ import {
   type WatchSet,
 } from '@aeron/core/internal';
 
-export interface TopicServices {
+export interface TopicDependencies {
   readonly counters: CountersReader;
   readonly wakeFile?: WakeFile | undefined;
   readonly watches?: WatchSet | undefined;
@@ -24,7 +24,7 @@ export class RecordingTopics {
   readonly #stepLength: number;
   readonly #data: Watch | undefined;
 
-  constructor({ counters, wakeFile, watches }: TopicServices, metadata: AtomicBuffer, recordingPositionId: number) {
+  constructor({ counters, wakeFile, watches }: TopicDependencies, metadata: AtomicBuffer, recordingPositionId: number) {
     this.recorded = announcedCounterTopic(wakeFile, counters, recordingPositionId);
     this.#consumed = logTopic(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);

@@ -17,7 +17,7 @@ import { clearTail, hasDataAfter } from '../storage/segment-tail.ts';
 import { NextSegment } from './next-segment.ts';
 
 /** The dependencies that all writers share. */
-export interface SegmentServices {
+export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
@@ -28,7 +28,7 @@ export interface SegmentServices {
 }
 
 export class SegmentWriter {
-  readonly #services: SegmentServices;
+  readonly #dependencies: SegmentDependencies;
   readonly #recording: RecordingGeometry;
   readonly #epoch: number | undefined;
   #file: OpenFile;
@@ -43,9 +43,9 @@ export class SegmentWriter {
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
    * is missing; or what the file system reports.
    */
-  constructor(services: SegmentServices, recording: RecordingGeometry, position: number, epoch?: number) {
+  constructor(dependencies: SegmentDependencies, recording: RecordingGeometry, position: number, epoch?: number) {
     this.#epoch = epoch;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#recording = recording;
     this.#position = position;
     this.#basePosition = segmentBasePosition(recording, position);
@@ -99,15 +99,15 @@ export class SegmentWriter {
    * open. The copy is synced, because a part of it may already count as durable.
    */
   restoreSegment(): void {
-    this.#services.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
+    this.#dependencies.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
     const file = this.#create(this.#basePosition);
     try {
       copyRange(this.#file, file, 0, this.#position - this.#basePosition);
       file.syncData();
-      this.#services.files.syncDirectory(this.#services.store.directory);
+      this.#dependencies.files.syncDirectory(this.#dependencies.store.directory);
     } catch (error) {
       file.close();
-      this.#services.files.deleteFile(this.segmentFile); // or the next attempt would find it
+      this.#dependencies.files.deleteFile(this.segmentFile); // or the next attempt would find it
       throw error;
     }
     this.#file.close();
@@ -122,12 +122,12 @@ export class SegmentWriter {
   #write(segmentOffset: number, termBuffer: AtomicBuffer, offset: number, blockLength: number): void {
     const isPadding = isPaddingFrame(termBuffer, offset);
     const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : blockLength;
-    const checksum = isPadding ? undefined : this.#services.checksum;
+    const checksum = isPadding ? undefined : this.#dependencies.checksum;
     if (checksum === undefined && this.#epoch === undefined) {
       this.#file.write(segmentOffset, termBuffer.bytes, offset, length);
       return;
     }
-    const buffer = this.#services.copyBuffer();
+    const buffer = this.#dependencies.copyBuffer();
     buffer.putBytes(0, termBuffer, offset, length);
     if (checksum !== undefined) {
       storePayloadChecksums(checksum, buffer, length);
@@ -138,7 +138,7 @@ export class SegmentWriter {
   }
 
   #prepareNext(length: number): void {
-    const { files, clock } = this.#services;
+    const { files, clock } = this.#dependencies;
     this.#next ??= new NextSegment(files, clock, this.#pathOf(this.#basePosition + this.#recording.segmentFileLength));
     this.#next.reserve(length, this.#recording.segmentFileLength);
   }
@@ -157,7 +157,7 @@ export class SegmentWriter {
   }
 
   #openFirst(): OpenFile {
-    const { files } = this.#services;
+    const { files } = this.#dependencies;
     const path = this.#pathOf(this.#basePosition);
     const offset = this.#position - this.#basePosition;
     const isNew = this.#position === this.#recording.startPosition;
@@ -180,19 +180,19 @@ export class SegmentWriter {
 
   #create(basePosition: number): OpenFile {
     const path = this.#pathOf(basePosition);
-    const file = this.#services.files.open(path, 'create');
+    const file = this.#dependencies.files.open(path, 'create');
     try {
       file.truncate(this.#recording.segmentFileLength);
     } catch (error) {
       file.close();
-      this.#services.files.deleteFile(path);
+      this.#dependencies.files.deleteFile(path);
       throw error;
     }
     return file;
   }
 
   #pathOf(basePosition: number): string {
-    return this.#services.store.pathOf(this.#recording.recordingId, basePosition);
+    return this.#dependencies.store.pathOf(this.#recording.recordingId, basePosition);
   }
 }
 

@@ -16,7 +16,7 @@ import {
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter, type Topic, type Watch } from '@aeron/core/internal';
-import type { ReplayServices } from './replay-services.ts';
+import type { ReplayDependencies } from './replay-dependencies.ts';
 
 /** @source aeron-client/ExclusivePublication */
 export class ReplayPublication {
@@ -27,7 +27,7 @@ export class ReplayPublication {
   readonly #windowWatch: Watch | undefined;
 
   /** @throws AeronError if the log can't be mapped or is not a publication's. */
-  constructor({ mapper, counters, wakeFile, watches }: ReplayServices, logFile: string, limitId: number) {
+  constructor({ mapper, counters, wakeFile, watches }: ReplayDependencies, logFile: string, limitId: number) {
     this.#limit = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);

@@ -29,8 +29,8 @@ import { verifyFrames } from '../storage/verify-frames.ts';
 import { enclosingFrame, isFrameOf } from './frame-search.ts';
 import { FreshPages } from './fresh-pages.ts';
 import { rewriteFrames } from './replay-block.ts';
+import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplayPublication } from './replay-publication.ts';
-import type { ReplayServices } from './replay-services.ts';
 import type { EpochBegunCommand, RecordingEndedCommand, StartReplayCommand } from './replayer-commands.ts';
 
 const FIRST_WORD_LENGTH = 4;
@@ -42,7 +42,7 @@ export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';
 export class ReplaySession {
   readonly replaySessionId: bigint;
   readonly #command: StartReplayCommand;
-  readonly #services: ReplayServices;
+  readonly #dependencies: ReplayDependencies;
   readonly #publication: ReplayPublication;
   readonly #freshPages: FreshPages;
   readonly #reader: SegmentReader;
@@ -64,11 +64,11 @@ export class ReplaySession {
   #failure: ArchiveFailure | undefined;
 
   /** @throws AeronError if the publication's log can't be mapped or does not fit the recording. */
-  constructor(command: StartReplayCommand, services: ReplayServices) {
-    const { files, config, counters, clock } = services;
+  constructor(command: StartReplayCommand, dependencies: ReplayDependencies) {
+    const { files, config, counters, clock } = dependencies;
     this.replaySessionId = command.replaySessionId;
     this.#command = command;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#position = command.replayPosition;
     this.#replayLimit = command.replayLimit;
     if (typeof command.readLimit === 'number') {
@@ -82,10 +82,12 @@ export class ReplaySession {
     this.#reader = new SegmentReader(this.#store, command);
     this.#verifier = command.spans && new FrameVerifier(command, command.spans);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
-    this.#publication = openPublication(command, services);
+    this.#publication = openPublication(command, dependencies);
     this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
     if (typeof command.readLimit === 'object') {
-      this.#limitWatch = services.watches?.add(counterTopic(services.wakeFile, counters, command.readLimit.counterId));
+      this.#limitWatch = dependencies.watches?.add(
+        counterTopic(dependencies.wakeFile, counters, command.readLimit.counterId),
+      );
     }
   }
 
@@ -191,7 +193,7 @@ export class ReplaySession {
 
   /** Sends a padding frame, or the data frames that one read yields. */
   #send(): number {
-    const { header } = this.#services;
+    const { header } = this.#dependencies;
     const position = this.#position;
     const length = this.#readableLength();
     this.#publication.prepareBlock();
@@ -234,7 +236,7 @@ export class ReplaySession {
    * @param frameLength of the first frame, whose header was read.
    */
   #sendBlock(frameLength: number, length: number): number {
-    const { header, checksum, clock, fileIo } = this.#services;
+    const { header, checksum, clock, fileIo } = this.#dependencies;
     const { termBuffer } = this.#publication;
     const position = this.#position;
     const offset = computeTermOffsetFromPosition(position, termBuffer.capacity);
@@ -288,7 +290,7 @@ export class ReplaySession {
 
   /** Reads the header of the frame at the position; zeros if there is none. */
   #readHeader(): void {
-    const { header } = this.#services;
+    const { header } = this.#dependencies;
     header.setMemory(0, DATA_HEADER_BLOCK_LENGTH, 0);
     this.#reader.read(this.#position, header.bytes, 0, DATA_HEADER_BLOCK_LENGTH);
   }
@@ -296,7 +298,7 @@ export class ReplaySession {
   /** Whether a frame of this recording starts at the position. */
   #isFrameHere(): boolean {
     this.#readHeader();
-    return isFrameOf(this.#command, this.#position, this.#services.header, 0);
+    return isFrameOf(this.#command, this.#position, this.#dependencies.header, 0);
   }
 
   #refusePosition(): number {
@@ -328,7 +330,7 @@ export class ReplaySession {
   }
 
   #awaitWindow(): number {
-    const { clock, config } = this.#services;
+    const { clock, config } = this.#dependencies;
     const { replayStallTimeoutNs = Number.POSITIVE_INFINITY } = config;
     const nowNs = clock.nanoTime();
     this.#stallDeadlineNs ??= nowNs + replayStallTimeoutNs;
@@ -337,7 +339,7 @@ export class ReplaySession {
   }
 
   #awaitUntilDeadline(problem: string): number {
-    return this.#services.clock.nanoTime() < this.#deadlineNs ? 0 : this.#fail(problem);
+    return this.#dependencies.clock.nanoTime() < this.#deadlineNs ? 0 : this.#fail(problem);
   }
 
   #fail(problem: string, code: ArchiveFailure['code'] = 'GENERIC'): number {
@@ -350,9 +352,9 @@ export class ReplaySession {
   }
 }
 
-function openPublication(command: StartReplayCommand, services: ReplayServices): ReplayPublication {
+function openPublication(command: StartReplayCommand, dependencies: ReplayDependencies): ReplayPublication {
   const { logFile, publicationLimitId, replayPosition, termBufferLength } = command;
-  const publication = new ReplayPublication(services, logFile, publicationLimitId);
+  const publication = new ReplayPublication(dependencies, logFile, publicationLimitId);
   if (publication.termLength !== termBufferLength || publication.position !== replayPosition) {
     const { termLength, position } = publication;
     publication.close();

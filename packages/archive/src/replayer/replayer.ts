@@ -16,15 +16,15 @@ import {
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import type { ReplayServices } from './replay-services.ts';
+import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';
 
 const COMMANDS_PER_CYCLE = 10;
 
 /** The dependencies that the replayer's thread provides. */
-export interface ReplayerServices extends Omit<ReplayServices, 'header' | 'checksum'> {
-  readonly config: ReplayServices['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
+export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header' | 'checksum'> {
+  readonly config: ReplayDependencies['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
 }
 
 /** The queues between the replayer and the conductor. */
@@ -35,17 +35,17 @@ export interface ReplayerQueues {
 
 export class Replayer implements Agent {
   readonly roleName = 'archive-replayer';
-  readonly #services: ReplayServices;
+  readonly #dependencies: ReplayDependencies;
   readonly #queues: ReplayerQueues;
   readonly #onError: ErrorHandler;
   readonly #sessions = new Map<bigint, ReplaySession>();
   readonly #onCommand = (command: ReplayerCommand): void => this.#execute(command);
 
   /** @param onError takes errors that concern no client. */
-  constructor(services: ReplayerServices, queues: ReplayerQueues, onError: ErrorHandler) {
-    const { replayChecksum } = services.config;
-    this.#services = {
-      ...services,
+  constructor(dependencies: ReplayerDependencies, queues: ReplayerQueues, onError: ErrorHandler) {
+    const { replayChecksum } = dependencies.config;
+    this.#dependencies = {
+      ...dependencies,
       header: AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH),
       checksum: replayChecksum && createChecksum(replayChecksum),
     };
@@ -76,7 +76,7 @@ export class Replayer implements Agent {
     for (const session of this.#sessions.values()) {
       workCount += this.#replay(session);
     }
-    this.#services.fileIo?.publish();
+    this.#dependencies.fileIo?.publish();
     return workCount;
   }
 
@@ -104,7 +104,7 @@ export class Replayer implements Agent {
   #start(command: StartReplayCommand): void {
     const { replaySessionId, replayPosition: position } = command;
     try {
-      this.#sessions.set(replaySessionId, new ReplaySession(command, this.#services));
+      this.#sessions.set(replaySessionId, new ReplaySession(command, this.#dependencies));
     } catch (error) {
       const failure = { code: 'GENERIC', message: toError(error).message } as const;
       this.#queues.replies.send({

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `Archive.launch`: the settings, and the options that are code. */
 
-import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
-import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
+import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client';
+import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from './config/archive-config.ts';
 import type { ArchiveHooks } from './threads/archive-setup.ts';
 import { archiveThreadModule } from './threads/thread-modules.ts';
 
 /** The options that are code, not data. */
-export interface ArchiveWiring extends ServerWiring {
+export interface ArchiveDependencies extends ServerDependencies {
   /**
    * Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log.
    */
@@ -31,24 +31,28 @@ export interface ArchiveWiring extends ServerWiring {
    */
   readonly authorisationService?: AuthorisationService;
   /** The invoker of a media driver in the same thread that is also in INVOKER mode. Needs INVOKER mode. */
-  readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];
+  readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Access to the operating system; by default through Node. Needs `callingThread` or INVOKER mode. */
   readonly platform?: Platform;
 }
 
 /** All options of an archive. */
-export type ArchiveOptions = ArchiveSettingsOptions & ArchiveWiring;
+export type ArchiveOptions = ArchiveSettingsOptions & ArchiveDependencies;
 
 /** The resolved options. */
 export interface ArchivePlan {
   readonly config: ArchiveConfig;
   readonly platform: Platform;
   readonly hooks: ArchiveHooks;
-  readonly wiring: ArchiveWiring;
+  readonly dependencies: ArchiveDependencies;
 }
 
 /** The options that are code, which can't be sent to another thread. */
-const LOCAL_WIRING = ['authenticator', 'authorisationService', 'platform'] as const satisfies (keyof ArchiveWiring)[];
+const LOCAL_DEPENDENCIES = [
+  'authenticator',
+  'authorisationService',
+  'platform',
+] as const satisfies (keyof ArchiveDependencies)[];
 
 /** @throws ConfigurationError, which names all invalid settings. */
 export function planArchive(options: ArchiveOptions): ArchivePlan {
@@ -71,33 +75,33 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   const config = resolveArchiveConfig(sources, platform);
   refuseUnfit(config, options);
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
-  const wiring = hasThreads ? options : withoutThreads(config, options, notice);
-  return { config, platform, hooks: { onError, notice }, wiring };
+  const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
+  return { config, platform, hooks: { onError, notice }, dependencies };
 }
 
 function withoutThreads(
   { threadingMode }: ArchiveConfig,
-  wiring: ArchiveWiring,
+  dependencies: ArchiveDependencies,
   notice: ArchiveHooks['notice'],
-): ArchiveWiring {
+): ArchiveDependencies {
   const reason = 'a bundle lacks the modules of its threads: mark @aeron/archive as external to get them';
   if (threadingMode === 'DEDICATED') {
     throw new ConfigurationError(`the archive can't have threadingMode=DEDICATED, because ${reason}`);
   }
-  if (threadingMode === 'INVOKER' || wiring.callingThread !== undefined) {
-    return wiring;
+  if (threadingMode === 'INVOKER' || dependencies.callingThread !== undefined) {
+    return dependencies;
   }
   notice(`WARNING: the archive runs in this event loop, because ${reason}`);
-  return { ...wiring, callingThread: 'guest' };
+  return { ...dependencies, callingThread: 'guest' };
 }
 
-function refuseUnfit({ threadingMode }: ArchiveConfig, wiring: ArchiveWiring): void {
-  const unfit = LOCAL_WIRING.find((name) => wiring[name] !== undefined);
-  if (unfit !== undefined && threadingMode !== 'INVOKER' && wiring.callingThread === undefined) {
+function refuseUnfit({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
+  const unfit = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
+  if (unfit !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
     throw new ConfigurationError(`${unfit} can't be passed to the archive's thread: ${advice}`);
   }
-  if (wiring.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
+  if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);
   }
 }

@@ -48,8 +48,8 @@ export class Archive implements AsyncDisposable {
    * if the directory has an incompatible version; errors of the file system.
    */
   static async launch(options: ArchiveOptions = {}): Promise<Archive> {
-    const { config, platform, hooks, wiring } = planArchive(options);
-    const { authenticator, authorisationService, driverAgentInvoker, signal, callingThread } = wiring;
+    const { config, platform, hooks, dependencies } = planArchive(options);
+    const { authenticator, authorisationService, driverAgentInvoker, signal, callingThread } = dependencies;
     signal?.throwIfAborted();
     const security = await loadSecurity(config);
     const setup = {

@@ -20,7 +20,7 @@ const MARK_FILES_PREFIX = 'archive-mark.';
 export interface ArchiveStorage {
   readonly catalog: Catalog;
   readonly store: SegmentStore;
-  /** See `ArchiveServices`. */
+  /** See `ConductorDependencies`. */
   readonly nameWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   /** Recordings that needed a repair. */
@@ -58,9 +58,9 @@ export function openStorage(
     const store = new SegmentStore(files, archiveDirectoryName);
     const commitFiles = restoreCatalog(catalog, store, notice);
     const pendingChanges = new PendingChanges(files, archiveDirectoryName);
-    const services = { files, archiveDirectory: archiveDirectoryName, catalog };
+    const dependencies = { files, archiveDirectory: archiveDirectoryName, catalog };
     for (const change of pendingChanges.takeUnfinished(notice)) {
-      notice(finished(() => finishChange(change, services)));
+      notice(finished(() => finishChange(change, dependencies)));
     }
     pendingChanges.forgetUnfinished();
     for (const { recordingId, offset, reason } of catalog.problems) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operations of an archive for its clients, grouped by subject. `request-table.ts` calls them. */
-import type { ArchiveServices } from './archive-services.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { Integrity } from './integrity/integrity.ts';
 import { Listings } from './listing/listings.ts';
 import { DurableWaits } from './recording/durable-waits.ts';
@@ -12,7 +12,7 @@ import { Deletions } from './segments/deletions.ts';
 import { Segments } from './segments/segments.ts';
 
 export interface ServerOperations {
-  readonly services: ArchiveServices;
+  readonly dependencies: ConductorDependencies;
   readonly recordings: Recordings;
   readonly durableWaits: DurableWaits;
   readonly integrity: Integrity;
@@ -23,21 +23,21 @@ export interface ServerOperations {
   readonly segments: Segments;
 }
 
-export function createOperations(services: ArchiveServices): ServerOperations {
-  const { platform, config } = services;
-  const deletions = new Deletions(services);
-  const recordings = new Recordings(services, deletions);
-  const integrity = new Integrity(services, recordings);
-  const replays = new Replays(services, recordings, integrity);
+export function createOperations(dependencies: ConductorDependencies): ServerOperations {
+  const { platform, config } = dependencies;
+  const deletions = new Deletions(dependencies);
+  const recordings = new Recordings(dependencies, deletions);
+  const integrity = new Integrity(dependencies, recordings);
+  const replays = new Replays(dependencies, recordings, integrity);
   return Object.freeze({
-    services,
+    dependencies,
     recordings,
-    durableWaits: new DurableWaits(services, recordings),
+    durableWaits: new DurableWaits(dependencies, recordings),
     integrity,
     replays,
     replayTokens: new ReplayTokens(platform, config.connectTimeoutNs),
-    replications: new Replications(services, recordings),
-    listings: new Listings(services, recordings),
-    segments: new Segments(services, { recordings, replays, deletions }),
+    replications: new Replications(dependencies, recordings),
+    listings: new Listings(dependencies, recordings),
+    segments: new Segments(dependencies, { recordings, replays, deletions }),
   });
 }

@@ -64,7 +64,7 @@ const NOTHING_YET = {
 /** The fields of a recording that may change. */
 export type RecordingChanges = Partial<Omit<RecordingDescriptor, 'recordingId'>>;
 
-export interface CatalogServices {
+export interface CatalogDependencies {
   readonly files: Files;
   /** Protects each description, if given. */
   readonly checksum?: Checksum | undefined;
@@ -94,7 +94,7 @@ export class Catalog {
    *
    * @throws ArchiveError if an incompatible version wrote it; or what the file system reports.
    */
-  constructor(config: CatalogConfig, { files, checksum, bootId, onResize, isOwnVersion = false }: CatalogServices) {
+  constructor(config: CatalogConfig, { files, checksum, bootId, onResize, isOwnVersion = false }: CatalogDependencies) {
     this.commitRecords = new CommitRecords(files, config.archiveDirectoryName);
     this.#checksum = checksum;
     this.#boot = bootTag(bootId);

@@ -50,7 +50,7 @@ export interface RecordingRepair {
   readonly loss: string | undefined;
 }
 
-export interface RecoveryServices {
+export interface RecoveryDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'epochMs'>;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'recordChecksum'>;
@@ -67,16 +67,16 @@ export interface RecoveryServices {
  * @returns the recordings that changed.
  * @throws Error of the file system, for the directory or the catalog.
  */
-export function recoverRecordings(catalog: Catalog, services: RecoveryServices): readonly RecordingRepair[] {
-  const { archiveDirectoryName } = services.config;
-  const names = services.files.list(archiveDirectoryName);
+export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDependencies): readonly RecordingRepair[] {
+  const { archiveDirectoryName } = dependencies.config;
+  const names = dependencies.files.list(archiveDirectoryName);
   for (const name of names.filter((each) => each.endsWith(PREPARED_SEGMENT_SUFFIX))) {
-    services.files.deleteFile(`${archiveDirectoryName}/${name}`); // never held any data
+    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // never held any data
   }
   const segments = listSegments(names);
   // A catalog that was not synced may have forgotten recordings whose files are there.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
-  const recovery = new Recovery(catalog, services);
+  const recovery = new Recovery(catalog, dependencies);
   const repairs: RecordingRepair[] = [];
   for (const descriptor of catalog.matching()) {
     const repair = recovery.repair(descriptor, segments.get(descriptor.recordingId) ?? []);
@@ -90,18 +90,18 @@ export function recoverRecordings(catalog: Catalog, services: RecoveryServices):
 
 class Recovery {
   readonly #catalog: Catalog;
-  readonly #services: RecoveryServices;
+  readonly #dependencies: RecoveryDependencies;
   readonly #store: SegmentStore;
   readonly #boot: number;
   readonly #buffer = createFrameBuffer();
   readonly #checksum: Checksum | undefined;
 
-  constructor(catalog: Catalog, services: RecoveryServices) {
-    const { recordChecksum } = services.config;
+  constructor(catalog: Catalog, dependencies: RecoveryDependencies) {
+    const { recordChecksum } = dependencies.config;
     this.#catalog = catalog;
-    this.#services = services;
-    this.#store = new SegmentStore(services.files, services.config.archiveDirectoryName);
-    this.#boot = bootTag(services.bootId);
+    this.#dependencies = dependencies;
+    this.#store = new SegmentStore(dependencies.files, dependencies.config.archiveDirectoryName);
+    this.#boot = bootTag(dependencies.bootId);
     this.#checksum = recordChecksum && createChecksum(recordChecksum);
   }
 
@@ -118,7 +118,7 @@ class Recovery {
       const record = this.#catalog.commitRecords.get(descriptor.recordingId);
       return record === undefined ? this.#repair(descriptor, segments) : this.#repairProtected(record, segments);
     } catch (error) {
-      if (this.#services.isStrict) {
+      if (this.#dependencies.isStrict) {
         throw error;
       }
       if (attemptCount > 1) {
@@ -147,7 +147,7 @@ class Recovery {
     const isDurable = this.#syncTail(descriptor, mark, stopPosition);
     const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
-      const stopTimestamp = this.#services.clock.epochMs();
+      const stopTimestamp = this.#dependencies.clock.epochMs();
       this.#catalog.update(recordingId, { stopPosition, stopTimestamp });
     }
     if (isDurable) {
@@ -175,7 +175,7 @@ class Recovery {
     const { descriptor } = record;
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
-    const found = this.#services.commitFiles?.get(recordingId);
+    const found = this.#dependencies.commitFiles?.get(recordingId);
     const current = { ...record, durablePosition };
     completeTail(this.#store, descriptor, found);
     const { stopPosition, damage } = findProtectedEnd(this.#store, current, {
@@ -205,7 +205,7 @@ class Recovery {
   #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedEnd): void {
     const stop = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
-      stopTimestamp: this.#services.clock.epochMs(),
+      stopTimestamp: this.#dependencies.clock.epochMs(),
     };
     const stopped = { ...record, descriptor: { ...record.descriptor, ...stop }, durablePosition: stopPosition };
     if (damage === undefined) {
@@ -221,7 +221,7 @@ class Recovery {
 
   /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
   #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
-    if (this.#services.isStrict && (damage !== undefined || position < stopPosition)) {
+    if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
       const facts = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
       throw new ArchiveError('GENERIC', `recording is damaged: ${facts}. ${advice}`);
@@ -229,7 +229,7 @@ class Recovery {
   }
 
   #findEnd(descriptor: RecordingDescriptor, from: number, mayLackBlocks: boolean): IntactEnd {
-    const { files, config } = this.#services;
+    const { files, config } = this.#dependencies;
     const position = Math.max(descriptor.startPosition, from);
     const frame = new FrameCursor(files, config.archiveDirectoryName, descriptor, position, this.#buffer);
     try {
@@ -246,7 +246,7 @@ class Recovery {
    * @returns whether there was anything.
    */
   #removeRemains(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
-    const { files } = this.#services;
+    const { files } = this.#dependencies;
     const lastBase = segmentBasePosition(descriptor, position);
     let hadRemains = false;
     for (const base of segments.filter((each) => each >= lastBase)) {

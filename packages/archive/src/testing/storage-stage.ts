@@ -2,9 +2,9 @@
 /** For tests: recorder and replayer over one archive directory, in one thread, with their counters and queues. */
 import { AgentOutbox, AtomicBuffer, CountersManager, type Platform, ThreadLocalQueue } from '@aeron/core/internal';
 import type { CounterReference } from '../recorder/guarded-counter.ts';
-import { Recorder, type RecorderServices } from '../recorder/recorder.ts';
+import { Recorder, type RecorderDependencies } from '../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../recorder/recorder-commands.ts';
-import { Replayer, type ReplayerServices } from '../replayer/replayer.ts';
+import { Replayer, type ReplayerDependencies } from '../replayer/replayer.ts';
 import type { ReplayerCommand, ReplayerReply } from '../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { newTestCounter, TestStream, type TestStreamOptions } from './test-stream.ts';
@@ -13,7 +13,9 @@ const COUNTERS = 256;
 const FILE_IO_MAX_LENGTH = 64 * 1024;
 const CONNECT_TIMEOUT_NS = 5_000_000_000;
 
-export type StageOptions = Partial<RecorderServices['config'] & ReplayerServices['config'] & { fileSyncLevel: number }>;
+export type StageOptions = Partial<
+  RecorderDependencies['config'] & ReplayerDependencies['config'] & { fileSyncLevel: number }
+>;
 
 /** The catalog's facts about a recording. */
 export type TestRecording = Pick<

@@ -12,7 +12,7 @@ import { toError } from '@aeron/core/internal';
 import type {
   AvailableCounterHandler,
   ClientConfig,
-  ClientWiring,
+  ClientDependencies,
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
 } from '../config/client-options.ts';
@@ -43,17 +43,17 @@ export class Callbacks {
   readonly closeHandlers = new HandlerList<() => void>();
   readonly diagnostics: ClientDiagnostics;
   readonly #events: EventEmitter<AeronEvents>;
-  readonly #wiring: ClientWiring;
+  readonly #dependencies: ClientDependencies;
   readonly #print: (error: unknown) => void;
   readonly #queue: (() => void)[] = [];
   #isFlushing = false;
 
   /** @param events the emitter that the application listens to. */
   constructor(config: ClientConfig, clientId: number, events: EventEmitter<AeronEvents>) {
-    const { wiring, settings, platform, aeronDirectory } = config;
+    const { dependencies, settings, platform, aeronDirectory } = config;
     const identity = { clientId, clientName: settings.clientName, aeronDirectory };
     this.#events = events;
-    this.#wiring = wiring;
+    this.#dependencies = dependencies;
     this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) => this.#queue.push(publish));
     this.#print = PRINTERS[settings.fallbackLogger];
   }
@@ -62,7 +62,7 @@ export class Callbacks {
   reportError(thrown: unknown): void {
     const error = toError(thrown);
     this.diagnostics.onError(error);
-    const { errorHandler } = this.#wiring;
+    const { errorHandler } = this.#dependencies;
     try {
       errorHandler?.(error);
     } catch (failure) {
@@ -76,7 +76,7 @@ export class Callbacks {
 
   /** Takes what a fragment handler has thrown. Throws if the application's handler throws. */
   readonly onSubscriberError = (error: Error): void => {
-    const { subscriberErrorHandler } = this.#wiring;
+    const { subscriberErrorHandler } = this.#dependencies;
     if (subscriberErrorHandler === undefined) {
       this.reportError(error);
     } else {
@@ -108,7 +108,7 @@ export class Callbacks {
 
   onPublicationError(frame: Parameters<PublicationErrorFrameHandler>[0]): void {
     try {
-      this.#wiring.publicationErrorFrameHandler?.(frame);
+      this.#dependencies.publicationErrorFrameHandler?.(frame);
     } catch (error) {
       this.reportError(error);
     }
@@ -141,7 +141,7 @@ export class Callbacks {
   }
 
   readonly #onListenerError = (error: unknown): void => {
-    const { errorHandler } = this.#wiring;
+    const { errorHandler } = this.#dependencies;
     if (errorHandler === undefined) {
       this.#print(error);
       return;

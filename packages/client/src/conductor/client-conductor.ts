@@ -9,7 +9,7 @@
  *      └── driver gone, client timed out, messages lost ──► terminating ──┘ with the next duty cycle
  * ```
  *
- * The conductor is also the record of services that the classes around it share: `proxy`, `counters`, `callbacks`, and so on.
+ * The conductor is also the record of dependencies that the classes around it share: `proxy`, `counters`, `callbacks`, and so on.
  *
  * All of this runs in one thread. Resources are closed before their memory is unmapped, and the memory lingers in between.
  *
@@ -36,7 +36,7 @@ import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
-import type { ConductorParts } from './conductor-parts.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { DriverCommands } from './driver-commands.ts';
 import { DriverEventsAdapter } from './driver-events-adapter.ts';
 import { DriverEventsHandler } from './driver-events-handler.ts';
@@ -51,7 +51,7 @@ import { ResourcePort } from './resource-port.ts';
 /** A client that closes because of an error unmaps its memory this much later, so that other code can notice. */
 const TERMINATION_LINGER_MS = 16;
 
-export class ClientConductor implements Agent, ConductorParts {
+export class ClientConductor implements Agent, ConductorDependencies {
   readonly roleName = 'aeron-client';
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
@@ -90,9 +90,13 @@ export class ClientConductor implements Agent, ConductorParts {
     wake: () => void,
   ) {
     this.config = config;
-    const { platform, wiring } = config;
+    const { platform, dependencies } = config;
     const wakeFile = WakeFile.open(platform, config.aeronDirectory);
-    this.poller = new Poller(platform, wakeFile, wiring.useConductorAgentInvoker ? threadWatches(platform) : undefined);
+    this.poller = new Poller(
+      platform,
+      wakeFile,
+      dependencies.useConductorAgentInvoker ? threadWatches(platform) : undefined,
+    );
     this.#eventsWatch = this.poller.watch(namedTopic(wakeFile, 'events'), 'optional');
     this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
@@ -276,7 +280,7 @@ export class ClientConductor implements Agent, ConductorParts {
   }
 
   #addConfiguredHandlers(): void {
-    const { availableCounterHandler, unavailableCounterHandler, closeHandler } = this.config.wiring;
+    const { availableCounterHandler, unavailableCounterHandler, closeHandler } = this.config.dependencies;
     const { callbacks, proxy } = this;
     if (availableCounterHandler !== undefined) {
       callbacks.availableCounterHandlers.add(proxy.nextCorrelationId(), availableCounterHandler);

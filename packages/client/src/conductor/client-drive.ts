@@ -25,7 +25,7 @@ export interface ClientDrive {
 
 /** Starts the agent as the options say. */
 export function startDrive(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler): ClientDrive {
-  return config.wiring.useConductorAgentInvoker === true
+  return config.dependencies.useConductorAgentInvoker === true
     ? new InvokerDrive(agent, config, errorHandler)
     : new LoopDrive(agent, config, errorHandler);
 }
@@ -42,7 +42,7 @@ class LoopDrive implements ClientDrive {
   constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
     this.#agent = agent;
     this.#awaiting = config.awaitingIdleStrategy;
-    this.#holdsProcess = config.wiring.keepProcessAlive === true;
+    this.#holdsProcess = config.dependencies.keepProcessAlive === true;
     this.#events = agent.poller.newInterest().watches;
     this.#events.add(namedTopic(agent.poller.file, 'events'), 'standing', () => this.#runner.wake());
     const idleStrategy: IdleStrategy = {
@@ -75,9 +75,9 @@ class LoopDrive implements ClientDrive {
   }
 
   /** Sleeps until the driver has an event, unless the application has chosen a strategy or the driver wakes nobody. */
-  #idle({ idleStrategy, wiring, platform }: ClientConfig, workCount: number): number {
+  #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
     const strategy = this.#strategy(idleStrategy);
-    const isChosen = strategy === wiring.idleStrategy || strategy === wiring.awaitingIdleStrategy;
+    const isChosen = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
     if (workCount > 0 || isChosen || !this.#agent.poller.canBeWoken) {
       return strategy.idle(workCount);
     }
@@ -137,7 +137,7 @@ class InvokerDrive implements ClientDrive {
 
   #run(): void {
     this.#handle = undefined;
-    const { driverAgentInvoker } = this.#config.wiring;
+    const { driverAgentInvoker } = this.#config.dependencies;
     const workCount = (driverAgentInvoker?.invoke() ?? 0) + this.invoker.invoke();
     if (!this.#agent.commands.isAwaited || this.invoker.isClosed) {
       return;

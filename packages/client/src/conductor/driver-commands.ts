@@ -59,7 +59,7 @@ interface Waiter {
 }
 
 /** The parts of the conductor that commands use. */
-interface CommandServices {
+interface CommandDependencies {
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
   readonly callbacks: Callbacks;
@@ -67,13 +67,13 @@ interface CommandServices {
 }
 
 export class DriverCommands {
-  readonly #conductor: CommandServices;
+  readonly #conductor: CommandDependencies;
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
 
   /** @param wake runs the next duty cycle soon. */
-  constructor(conductor: CommandServices, wake: () => void) {
+  constructor(conductor: CommandDependencies, wake: () => void) {
     this.#conductor = conductor;
     this.#wake = wake;
   }

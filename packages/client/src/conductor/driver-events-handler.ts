@@ -13,17 +13,17 @@ import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters } from '../publication/publication.ts';
 import { ImageOf } from '../subscription/image.ts';
 import { type Image, Subscription } from '../subscription/subscription.ts';
-import type { ConductorParts } from './conductor-parts.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
 import type { EventHandlers } from './driver-events-adapter.ts';
 import { BLOCKED_ADVICE } from './liveness.ts';
 import type { ResourcePort } from './resource-port.ts';
 
 export class DriverEventsHandler implements EventHandlers {
-  readonly #conductor: ConductorParts;
+  readonly #conductor: ConductorDependencies;
   readonly #port: ResourcePort;
 
-  constructor(conductor: ConductorParts, port: ResourcePort) {
+  constructor(conductor: ConductorDependencies, port: ResourcePort) {
     this.#conductor = conductor;
     this.#port = port;
   }

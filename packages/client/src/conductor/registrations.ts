@@ -12,7 +12,7 @@ import {
   Subscription,
   type UnavailableImageHandler,
 } from '../subscription/subscription.ts';
-import type { ConductorParts } from './conductor-parts.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';
@@ -25,10 +25,10 @@ export interface ImageHandlers {
 }
 
 export class Registrations {
-  readonly #conductor: ConductorParts;
+  readonly #conductor: ConductorDependencies;
   readonly #port: ResourcePort;
 
-  constructor(conductor: ConductorParts, port: ResourcePort) {
+  constructor(conductor: ConductorDependencies, port: ResourcePort) {
     this.#conductor = conductor;
     this.#port = port;
   }
@@ -44,8 +44,8 @@ export class Registrations {
       channel,
       streamId,
       registrationId,
-      availableImageHandler: chosen(handlers.availableImageHandler, config.wiring.availableImageHandler),
-      unavailableImageHandler: chosen(handlers.unavailableImageHandler, config.wiring.unavailableImageHandler),
+      availableImageHandler: chosen(handlers.availableImageHandler, config.dependencies.availableImageHandler),
+      unavailableImageHandler: chosen(handlers.unavailableImageHandler, config.dependencies.unavailableImageHandler),
     });
     resources.set(registrationId, subscription);
   }

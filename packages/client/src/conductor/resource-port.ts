@@ -9,7 +9,7 @@ import type { Publication, PublicationPort } from '../publication/publication.ts
 import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
 import type { Poller } from '../waiting/poller.ts';
 import { checkChannel, idOf } from './arguments.ts';
-import type { ConductorParts } from './conductor-parts.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { DestinationChange, WaitOptions } from './ports.ts';
 
 const MAX_REASON_LENGTH = 1023;
@@ -21,13 +21,13 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
   readonly scheduler: Scheduler;
   readonly poller: Poller;
   readonly isInvoked: boolean;
-  readonly #conductor: ConductorParts;
+  readonly #conductor: ConductorDependencies;
 
-  constructor(conductor: ConductorParts) {
+  constructor(conductor: ConductorDependencies) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
     this.poller = conductor.poller;
-    this.isInvoked = conductor.config.wiring.useConductorAgentInvoker === true;
+    this.isInvoked = conductor.config.dependencies.useConductorAgentInvoker === true;
     this.#conductor = conductor;
   }
 

@@ -50,7 +50,7 @@ describe('client options', () => {
   it('accept a driver invoker only in invoker mode', () => {
     const driverAgentInvoker = { invoke: () => 0 };
     expect(() => resolve({ driverAgentInvoker })).toThrow('useConductorAgentInvoker=true');
-    expect(resolve({ driverAgentInvoker, useConductorAgentInvoker: true }).wiring).toMatchObject({
+    expect(resolve({ driverAgentInvoker, useConductorAgentInvoker: true }).dependencies).toMatchObject({
       driverAgentInvoker,
     });
   });

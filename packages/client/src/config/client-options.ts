@@ -33,7 +33,7 @@ export type UnavailableCounterHandler = (counters: CountersReader, registrationI
 export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => void;
 
 /** Options that are functions or objects, and so can't come from the environment. */
-export interface ClientWiring {
+export interface ClientDependencies {
   /**
    * Receives errors that do not occur during a call of the application. By default they are printed to standard error. Unlike the
    * reference, the client never ends the process, not even when the driver is gone.
@@ -72,12 +72,12 @@ export interface ClientWiring {
 }
 
 /** All options of `Aeron.connect` and `Aeron.connectNow`. */
-export type AeronOptions = SettingsOptions<typeof clientSettings> & ClientWiring;
+export type AeronOptions = SettingsOptions<typeof clientSettings> & ClientDependencies;
 
 /** The resolved options of a client, frozen. */
 export interface ClientConfig {
   readonly settings: ClientSettings;
-  readonly wiring: ClientWiring;
+  readonly dependencies: ClientDependencies;
   readonly platform: Platform;
   /** Absolute path of the driver's directory. */
   readonly aeronDirectory: string;
@@ -88,7 +88,7 @@ export interface ClientConfig {
 /** Ten polls in a row, then one per turn of the event loop, then one per millisecond. */
 const AWAITING_BACKOFF = { maxSpins: 10, maxYields: 100, minParkPeriodNs: 1_000_000, maxParkPeriodNs: 1_000_000 };
 
-const WIRING_KEYS = [
+const DEPENDENCY_KEYS = [
   'errorHandler',
   'subscriberErrorHandler',
   'availableImageHandler',
@@ -105,7 +105,7 @@ const WIRING_KEYS = [
   'signal',
   'properties',
   'platform',
-] as const satisfies readonly (keyof ClientWiring)[];
+] as const satisfies readonly (keyof ClientDependencies)[];
 
 /**
  * Resolves and validates the options.
@@ -113,22 +113,22 @@ const WIRING_KEYS = [
  * @throws ConfigurationError with all invalid settings.
  */
 export function resolveClientOptions(options: AeronOptions): ClientConfig {
-  const { settings: data, wiring } = splitOptions(options, WIRING_KEYS);
-  const platform = wiring.platform ?? nodePlatform();
+  const { settings: data, dependencies } = splitOptions(options, DEPENDENCY_KEYS);
+  const platform = dependencies.platform ?? nodePlatform();
   const settings = resolveSettings(clientSettings, {
     options: data,
     environment: platform.host.environment,
-    ...(wiring.properties === undefined ? {} : { properties: wiring.properties }),
+    ...(dependencies.properties === undefined ? {} : { properties: dependencies.properties }),
   });
-  if (wiring.driverAgentInvoker !== undefined && wiring.useConductorAgentInvoker !== true) {
+  if (dependencies.driverAgentInvoker !== undefined && dependencies.useConductorAgentInvoker !== true) {
     throw new ConfigurationError('driverAgentInvoker needs useConductorAgentInvoker=true');
   }
   return Object.freeze({
     settings,
-    wiring: Object.freeze(wiring),
+    dependencies: Object.freeze(dependencies),
     platform,
     aeronDirectory: platform.files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(platform.host)),
-    idleStrategy: wiring.idleStrategy ?? new FixedIdleStrategy('sleep-ns', settings.idleSleepDurationNs),
-    awaitingIdleStrategy: wiring.awaitingIdleStrategy ?? new BackoffIdleStrategy(AWAITING_BACKOFF),
+    idleStrategy: dependencies.idleStrategy ?? new FixedIdleStrategy('sleep-ns', settings.idleSleepDurationNs),
+    awaitingIdleStrategy: dependencies.awaitingIdleStrategy ?? new BackoffIdleStrategy(AWAITING_BACKOFF),
   });
 }

@@ -44,10 +44,10 @@ interface Refusal {
  * @source aeron-client/Aeron.Context
  */
 export async function connectToDriver(config: ClientConfig): Promise<DriverConnection> {
-  const { platform, settings, wiring } = config;
+  const { platform, settings, dependencies } = config;
   const deadlineNs = platform.clock.nanoTime() + settings.driverTimeoutMs * NS_PER_MS;
   for (;;) {
-    wiring.signal?.throwIfAborted();
+    dependencies.signal?.throwIfAborted();
     const found = tryConnect(config);
     if (!('reason' in found)) {
       return found;
@@ -55,7 +55,7 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
     if (platform.clock.nanoTime() > deadlineNs) {
       throw finalError(found.reason, config);
     }
-    await delay(platform.scheduler, found.delayMs, wiring.signal);
+    await delay(platform.scheduler, found.delayMs, dependencies.signal);
   }
 }
 

@@ -14,7 +14,7 @@ export function failClosed(service: AuthorisationService, onError: ErrorHandler)
   };
 }
 
-export interface AuthenticationContext {
+export interface AuthenticationDependencies {
   readonly authenticator: Authenticator;
   readonly platform: { readonly clock: { epochMs(): number } };
   readonly onError: ErrorHandler;
@@ -26,7 +26,7 @@ export interface AuthenticationContext {
  * authenticator is not asked for a decision before that answer.
  */
 export class Authentication {
-  readonly #context: AuthenticationContext;
+  readonly #dependencies: AuthenticationDependencies;
   readonly #session: SessionProxy;
   /** The authenticator gets this in place of the session. */
   readonly #proxy: SessionProxy;
@@ -36,8 +36,8 @@ export class Authentication {
   #isAwaitingResponse = false;
   #pendingCallCount = 0;
 
-  constructor(context: AuthenticationContext, session: SessionProxy) {
-    this.#context = context;
+  constructor(dependencies: AuthenticationDependencies, session: SessionProxy) {
+    this.#dependencies = dependencies;
     this.#session = session;
     this.#proxy = {
       sessionId: session.sessionId,
@@ -90,7 +90,7 @@ export class Authentication {
   }
 
   #call(method: keyof Authenticator, ...given: [SessionProxy] | [number, Uint8Array]): void {
-    const { authenticator, platform } = this.#context;
+    const { authenticator, platform } = this.#dependencies;
     try {
       const result: unknown = Reflect.apply(authenticator[method], authenticator, [...given, platform.clock.epochMs()]);
       if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function') {
@@ -133,6 +133,6 @@ export class Authentication {
 
   #fail(error: unknown): void {
     this.#isRefused = true;
-    this.#context.onError(toError(error));
+    this.#dependencies.onError(toError(error));
   }
 }

@@ -27,10 +27,10 @@ import { RecordingLog } from '../files/recording-log.ts';
 import { clusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { BackupAgent } from './backup-agent.ts';
-import { type BackupContext, CLUSTER_BACKUP_STATES, type ClusterBackupState } from './backup-context.ts';
+import { type BackupDependencies, CLUSTER_BACKUP_STATES, type ClusterBackupState } from './backup-dependencies.ts';
 import type { BackupPlan } from './backup-options.ts';
 
-export function assembleBackup(plan: BackupPlan, emit: BackupContext['emit']): Promise<Server> {
+export function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
   const { config, notice, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
   const facts = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
@@ -76,18 +76,22 @@ export function assembleBackup(plan: BackupPlan, emit: BackupContext['emit']): P
 }
 
 async function createAgent(
-  parts: Omit<BackupContext, 'counters' | 'enter' | 'subscription'>,
+  dependencies: Omit<BackupDependencies, 'counters' | 'enter' | 'subscription'>,
   markFile: MarkFile,
 ): Promise<BackupAgent> {
-  const { aeron, config, emit, platform } = parts;
+  const { aeron, config, emit, platform } = dependencies;
   const counters = {
-    state: await addCounter(aeron, parts, 'BACKUP_STATE'),
-    logPosition: await addCounter(aeron, parts, 'BACKUP_LIVE_LOG_POSITION'),
-    queryDeadline: await addCounter(aeron, parts, 'BACKUP_QUERY_DEADLINE'),
-    snapshots: await addCounter(aeron, parts, 'BACKUP_SNAPSHOTS_RETRIEVED'),
+    state: await addCounter(aeron, dependencies, 'BACKUP_STATE'),
+    logPosition: await addCounter(aeron, dependencies, 'BACKUP_LIVE_LOG_POSITION'),
+    queryDeadline: await addCounter(aeron, dependencies, 'BACKUP_QUERY_DEADLINE'),
+    snapshots: await addCounter(aeron, dependencies, 'BACKUP_SNAPSHOTS_RETRIEVED'),
   };
   const subscription = await aeron.addSubscription(config.consensusChannel, config.consensusStreamId);
-  const archiveConfig = resolveArchiveClientOptions({ errorHandler: parts.onError, ...parts.localOptions, aeron });
+  const archiveConfig = resolveArchiveClientOptions({
+    errorHandler: dependencies.onError,
+    ...dependencies.localOptions,
+    aeron,
+  });
   const connecting = new AsyncConnect(aeron, archiveConfig);
   const archive = await pollUntil(aeron, archiveConfig, () => connecting.poll());
   const protecting = polling(archive, protectRecordings(archive));
@@ -105,9 +109,9 @@ async function createAgent(
     }
     emit('state', newState);
   };
-  writeHeader(parts, markFile, archiveConfig.settings.controlRequestStreamId);
+  writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  return new BackupAgent({ ...parts, counters, enter, subscription }, archive, () =>
+  return new BackupAgent({ ...dependencies, counters, enter, subscription }, archive, () =>
     markFile.updateActivity(platform.clock.epochMs()),
   );
 }

@@ -7,14 +7,14 @@
 import { ArchiveError } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError, isAeronError, toError } from '@aeron/core/internal';
-import type { BackupContext } from './backup-context.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
 import { BackupRound } from './backup-round.ts';
 
 const HEARTBEAT_INTERVAL_NS = 1_000_000_000;
 
 export class BackupAgent implements Agent {
   readonly roleName = 'cluster-backup';
-  readonly #context: BackupContext;
+  readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #heartbeat: () => void;
   #round: BackupRound | undefined;
@@ -22,14 +22,14 @@ export class BackupAgent implements Agent {
   #roundAtNs = 0;
   #heartbeatAtNs = 0;
 
-  constructor(context: BackupContext, archive: ArchiveSession, heartbeat: () => void) {
-    this.#context = context;
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession, heartbeat: () => void) {
+    this.#dependencies = dependencies;
     this.#archive = archive;
     this.#heartbeat = heartbeat;
   }
 
   doWork(): number {
-    const { aeron, platform } = this.#context;
+    const { aeron, platform } = this.#dependencies;
     const nowNs = platform.clock.nanoTime();
     const workCount = (aeron.conductorAgentInvoker?.invoke() ?? 0) + this.#archive.poll();
     if (aeron.isClosed || this.#archive.state !== 'CONNECTED') {
@@ -41,7 +41,7 @@ export class BackupAgent implements Agent {
     }
     try {
       if (nowNs >= this.#roundAtNs) {
-        this.#round ??= new BackupRound(this.#context, this.#archive, this.#nextEndpoints());
+        this.#round ??= new BackupRound(this.#dependencies, this.#archive, this.#nextEndpoints());
         this.#round.poll();
       }
     } catch (error) {
@@ -51,20 +51,20 @@ export class BackupAgent implements Agent {
   }
 
   onClose(): void {
-    this.#context.enter('CLOSED');
+    this.#dependencies.enter('CLOSED');
     this.#round?.close();
     this.#archive.close();
   }
 
   /** Each round begins with another member, so that one which answers but can't deliver does not block the backup. */
   #nextEndpoints(): string[] {
-    const endpoints = this.#context.config.clusterConsensusEndpoints;
+    const endpoints = this.#dependencies.config.clusterConsensusEndpoints;
     const first = this.#roundCount++ % endpoints.length;
     return [...endpoints.slice(first), ...endpoints.slice(0, first)];
   }
 
   #reset(error: Error, nowNs: number): void {
-    const { config, emit, enter, onError } = this.#context;
+    const { config, emit, enter, onError } = this.#dependencies;
     if (isDiskFailure(error)) {
       throw new AgentTerminationError(`the backup can't write: ${error.message}`, { cause: error });
     }

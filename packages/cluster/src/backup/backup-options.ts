@@ -3,7 +3,7 @@
 import type { ArchiveClientOptions } from '@aeron/archive';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
-import type { ServerWiring } from '@aeron/core';
+import type { ServerDependencies } from '@aeron/core';
 import {
   ConfigurationError,
   type ErrorHandler,
@@ -17,7 +17,7 @@ const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
 
 /** The options of a backup that are code, not data. */
-export interface ClusterBackupWiring extends Omit<ServerWiring, 'environment' | 'signal'> {
+export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'environment' | 'signal'> {
   /** Options for the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
   /**
@@ -30,7 +30,7 @@ export interface ClusterBackupWiring extends Omit<ServerWiring, 'environment' | 
 }
 
 /** All options of a backup. */
-export type ClusterBackupOptions = SettingsOptions<typeof clusterBackupSettings> & ClusterBackupWiring;
+export type ClusterBackupOptions = SettingsOptions<typeof clusterBackupSettings> & ClusterBackupDependencies;
 
 export type BackupPlan = Readonly<ReturnType<typeof planBackup>>;
 

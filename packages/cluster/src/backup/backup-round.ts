@@ -14,7 +14,7 @@ import { snapshotSets } from '../files/snapshot-sets.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
 import { copySnapshots } from '../recordings/copy-snapshots.ts';
 import { PendingCopies } from '../recordings/pending-copies.ts';
-import type { BackupContext } from './backup-context.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
 import { findSource } from './find-source.ts';
 import { LiveLog } from './live-log.ts';
@@ -25,7 +25,7 @@ const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
 
 export class BackupRound {
-  readonly #context: BackupContext;
+  readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #log: LiveLog;
   readonly #pendingCopies: PendingCopies;
@@ -33,11 +33,11 @@ export class BackupRound {
   #sourceArchive: ArchiveSession | undefined;
 
   /** @param endpoints in the order in which to try them. */
-  constructor(context: BackupContext, archive: ArchiveSession, endpoints: readonly string[]) {
-    this.#context = context;
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
+    this.#dependencies = dependencies;
     this.#archive = archive;
-    this.#log = new LiveLog(context, archive);
-    this.#pendingCopies = new PendingCopies(context, archive);
+    this.#log = new LiveLog(dependencies, archive);
+    this.#pendingCopies = new PendingCopies(dependencies, archive);
     this.#task = this.#run(endpoints);
   }
 
@@ -55,29 +55,29 @@ export class BackupRound {
   }
 
   *#run(endpoints: readonly string[]): Task<void> {
-    const context = this.#context;
-    const { endpoint, member, response: first } = yield* findSource(context, endpoints);
+    const dependencies = this.#dependencies;
+    const { endpoint, member, response: first } = yield* findSource(dependencies, endpoints);
     const source = { archive: yield* this.#connect(member), recordingId: first.logRecordingId };
     const position = yield* this.#startPosition(source, first);
     let recordingId: number | undefined;
     let response = first;
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
-      const entryCount = context.recordingLog.entries.length;
+      const entryCount = dependencies.recordingLog.entries.length;
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* this.#pendingCopies.sweep();
-      const problem = `timed out waiting for the log: catchupChannel=${context.config.catchupChannel}`;
+      const problem = `timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
       recordingId ??= yield* within(
-        context.platform.clock,
-        context.config.progressTimeoutNs,
+        dependencies.platform.clock,
+        dependencies.config.progressTimeoutNs,
         problem,
         this.#log.start(source, position, response.commitPositionCounterId),
       );
       this.#storeTerms(recordingId, response);
-      if (context.recordingLog.entries.length !== entryCount) {
-        context.emit('recordingLogUpdated', context.recordingLog.entries);
+      if (dependencies.recordingLog.entries.length !== entryCount) {
+        dependencies.emit('recordingLogUpdated', dependencies.recordingLog.entries);
       }
       yield* this.#follow(source);
-      ({ response } = yield* findSource(context, [endpoint]));
+      ({ response } = yield* findSource(dependencies, [endpoint]));
     }
     throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`, {
       category: 'WARN',
@@ -85,7 +85,7 @@ export class BackupRound {
   }
 
   *#connect({ archiveEndpoint, archiveResponseEndpoint }: ClusterMember): Task<ArchiveSession> {
-    const { aeron, onError, sourceOptions } = this.#context;
+    const { aeron, onError, sourceOptions } = this.#dependencies;
     const config = resolveArchiveClientOptions({ errorHandler: onError, ...sourceOptions, aeron });
     const response = ChannelUri.parse(config.channels.response);
     if (archiveResponseEndpoint !== '') {
@@ -108,13 +108,13 @@ export class BackupRound {
   *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {
     const { recordingId } = this.#log;
     if (recordingId !== undefined) {
-      return yield* resumePosition(this.#context, { archive: this.#archive, recordingId }, source);
+      return yield* resumePosition(this.#dependencies, { archive: this.#archive, recordingId }, source);
     }
-    return this.#context.config.initialReplayStart === 'LATEST_SNAPSHOT' ? snapshots[0]?.logPosition : undefined;
+    return this.#dependencies.config.initialReplayStart === 'LATEST_SNAPSHOT' ? snapshots[0]?.logPosition : undefined;
   }
 
   *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
-    const { config, counters, enter, recordingLog } = this.#context;
+    const { config, counters, enter, recordingLog } = this.#dependencies;
     const position = snapshots[0]?.logPosition;
     if (
       position === undefined ||
@@ -143,7 +143,7 @@ export class BackupRound {
 
   /** A response names only two terms. `restore` reads all others from the log. */
   #storeTerms(recordingId: number, response: BackupResponseFields): void {
-    const { enter, recordingLog } = this.#context;
+    const { enter, recordingLog } = this.#dependencies;
     enter('UPDATE_RECORDING_LOG');
     const last = {
       leadershipTermId: response.lastLeadershipTermId,
@@ -163,7 +163,7 @@ export class BackupRound {
       emit,
       enter,
       platform: { clock },
-    } = this.#context;
+    } = this.#dependencies;
     const isDue = (): boolean => clock.epochMs() >= counters.queryDeadline.get();
     enter('BACKING_UP');
     yield* this.#catchUp(source);
@@ -176,7 +176,7 @@ export class BackupRound {
   }
 
   *#catchUp(source: RecordedLog): Task<void> {
-    const { config, counters, platform } = this.#context;
+    const { config, counters, platform } = this.#dependencies;
     const goal = yield* recordedPosition(source.archive, source.recordingId);
     const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'the copy of the log has stalled:');
     while (counters.logPosition.get() < goal) {

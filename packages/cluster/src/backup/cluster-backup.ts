@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { type RunningServer, runServer, threadPlatform } from '@aeron/core/internal';
 import { assembleBackup } from './assemble-backup.ts';
-import type { ClusterBackupEvents, ClusterBackupState } from './backup-context.ts';
+import type { ClusterBackupEvents, ClusterBackupState } from './backup-dependencies.ts';
 import { type ClusterBackupOptions, planBackup } from './backup-options.ts';
 
 /**

@@ -4,7 +4,7 @@
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
-import type { BackupContext } from './backup-context.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
 import { queryBackup } from './query-backup.ts';
 
@@ -16,15 +16,15 @@ export interface BackupSource {
 }
 
 /** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
-export function* findSource(context: BackupContext, endpoints: readonly string[]): Task<BackupSource> {
-  const { config, counters, platform } = context;
+export function* findSource(dependencies: BackupDependencies, endpoints: readonly string[]): Task<BackupSource> {
+  const { config, counters, platform } = dependencies;
   const problems: string[] = [];
   // Read before the query, so that a deadline that a tool sets later causes another query.
   counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
-  context.enter('BACKUP_QUERY');
+  dependencies.enter('BACKUP_QUERY');
   for (const endpoint of endpoints) {
     try {
-      return yield* ask(context, endpoint);
+      return yield* ask(dependencies, endpoint);
     } catch (error) {
       problems.push(toError(error).message);
     }
@@ -32,10 +32,10 @@ export function* findSource(context: BackupContext, endpoints: readonly string[]
   throw new AeronError('CLUSTER', `no member serves the backup: ${problems.join('; ')}`, { category: 'WARN' });
 }
 
-function* ask(context: BackupContext, endpoint: string): Task<BackupSource> {
-  const { config, subscription } = context;
+function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSource> {
+  const { config, subscription } = dependencies;
   const response = yield* queryBackup({
-    ...context,
+    ...dependencies,
     channel: withEndpoint(config.consensusChannel, endpoint),
     streamId: config.consensusStreamId,
     responseChannel: yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort()),
@@ -53,6 +53,6 @@ function* ask(context: BackupContext, endpoint: string): Task<BackupSource> {
       `the member has another role: endpoint=${endpoint} role=${role} sourceType=${config.sourceType}`,
     );
   }
-  context.emit('response', memberId, leaderMemberId, clusterMembers);
+  dependencies.emit('response', memberId, leaderMemberId, clusterMembers);
   return { endpoint, member, response };
 }

@@ -10,13 +10,13 @@ import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
 import { Recording } from '../recordings/recording.ts';
-import type { BackupContext } from './backup-context.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
 import type { RecordedLog } from './resume-position.ts';
 
 export class LiveLog {
   /** The id in the local archive. Undefined until the first copy has begun. */
   recordingId: number | undefined;
-  readonly #context: BackupContext;
+  readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #undo: (() => void)[] = [];
   #recording: Recording | undefined;
@@ -27,15 +27,15 @@ export class LiveLog {
     },
   };
 
-  constructor(context: BackupContext, archive: ArchiveSession) {
-    this.#context = context;
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession) {
+    this.#dependencies = dependencies;
     this.#archive = archive;
-    this.recordingId = context.recordingLog.terms.at(-1)?.recordingId;
+    this.recordingId = dependencies.recordingLog.terms.at(-1)?.recordingId;
   }
 
   /** @param position undefined for the start of the source. @returns the local recording id. */
   *start(source: RecordedLog, position: number | undefined, commitCounterId: number): Task<number> {
-    const { aeron, config, enter, platform } = this.#context;
+    const { aeron, config, enter, platform } = this.#dependencies;
     // A new session id keeps the data of earlier replays out, also those of an earlier process.
     const sessionId = (platform.clock.epochMs() + aeron.nextCorrelationId()) | 0;
     enter('LIVE_LOG_RECORD');
@@ -55,7 +55,7 @@ export class LiveLog {
 
   /** Reports the progress. @throws AeronError if the copy has ended. */
   poll(): void {
-    const { counters, emit } = this.#context;
+    const { counters, emit } = this.#dependencies;
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -85,7 +85,7 @@ export class LiveLog {
    * @returns the channel to replay to.
    */
   *#record(sessionId: number): Task<{ readonly channel: string; readonly recording: Recording }> {
-    const { aeron, config, platform } = this.#context;
+    const { aeron, config, platform } = this.#dependencies;
     const { recordingId } = this;
     const uri = ChannelUri.parse(config.catchupChannel);
     const hasFreePort = uri.get('endpoint')?.endsWith(':0') === true;

@@ -9,7 +9,7 @@ import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type AtomicBuffer, type Task, watchProgress, within } from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
-import type { BackupContext } from './backup-context.ts';
+import type { BackupDependencies } from './backup-dependencies.ts';
 
 const FRAGMENT_LIMIT = 1000;
 const FNV_PRIME = 0x01000193;
@@ -22,8 +22,12 @@ export interface RecordedLog {
 }
 
 /** @throws AeronError if the source does not continue the copy. */
-export function* resumePosition(context: BackupContext, copy: RecordedLog, source: RecordedLog): Task<number> {
-  const { config, platform } = context;
+export function* resumePosition(
+  dependencies: BackupDependencies,
+  copy: RecordedLog,
+  source: RecordedLog,
+): Task<number> {
+  const { config, platform } = dependencies;
   const { archive, recordingId } = copy;
   const end = yield* within(
     platform.clock,
@@ -52,7 +56,8 @@ export function* resumePosition(context: BackupContext, copy: RecordedLog, sourc
   const range = { position, length: end - position };
   if (
     position < end &&
-    (yield* hash(context, copy, 'aeron:ipc', range)) !== (yield* hash(context, source, config.catchupChannel, range))
+    (yield* hash(dependencies, copy, 'aeron:ipc', range)) !==
+      (yield* hash(dependencies, source, config.catchupChannel, range))
   ) {
     throw new AeronError('CLUSTER', `the logs of the member and the backup differ: ${facts}; ${ADVICE}`);
   }
@@ -68,7 +73,7 @@ function* describe({ archive, recordingId }: RecordedLog): Task<RecordingDescrip
 }
 
 function* hash(
-  { config, platform }: BackupContext,
+  { config, platform }: BackupDependencies,
   { archive, recordingId }: RecordedLog,
   replayChannel: string,
   params: { readonly position: number; readonly length: number },

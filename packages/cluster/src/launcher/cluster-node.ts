@@ -53,7 +53,7 @@ export interface ClusterNodeOptions {
  * @throws what the parts throw.
  */
 export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
-  const node = new NodeParts(options);
+  const node = new NodeLauncher(options);
   const parts = await startParts(node.starts());
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
@@ -65,7 +65,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   return { closed, close: () => closing ?? node.transferLeadership().then(close) };
 }
 
-class NodeParts {
+class NodeLauncher {
   readonly #options: ClusterNodeOptions;
   readonly #sources: NodeSources;
   readonly #platform: ThreadPlatform;

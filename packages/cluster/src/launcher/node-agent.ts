@@ -15,7 +15,7 @@ import type { AgentInvoker, Clock, Files, WatchSet } from '@aeron/core/internal'
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
 
-interface Ports {
+interface NodeAgentDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly files: Pick<Files, 'pendingSyncCount'>;
   readonly watches: Pick<WatchSet, 'changeCount' | 'isArmed'>;
@@ -25,7 +25,7 @@ export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
   /** The parts await promises while they start. */
   needsEventLoop = true;
-  readonly #ports: Ports;
+  readonly #dependencies: NodeAgentDependencies;
   #driver: AgentInvoker | undefined;
   #archive: AgentInvoker | undefined;
   #module: AgentInvoker | undefined;
@@ -34,8 +34,8 @@ export class NodeAgent implements Agent {
   /** Archive and module are not skipped after this time. */
   #turnDueNs = 0;
 
-  constructor(ports: Ports) {
-    this.#ports = ports;
+  constructor(dependencies: NodeAgentDependencies) {
+    this.#dependencies = dependencies;
   }
 
   addDriver(invoker: AgentInvoker): void {
@@ -76,7 +76,7 @@ export class NodeAgent implements Agent {
   }
 
   doWork(): number {
-    const { clock, files, watches } = this.#ports;
+    const { clock, files, watches } = this.#dependencies;
     const driverWorkCount = this.#driver?.invoke() ?? 0;
     const nowNs = clock.nanoTime();
     const { changeCount } = watches;

@@ -28,7 +28,7 @@ import { RuleEvents } from './events/rule-events.ts';
 import { extensionControl } from './extension/extension-control.ts';
 import { LeaderWork } from './leader-work.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
-import type { LogContext } from './log/log-context.ts';
+import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogDestinations } from './log/log-destinations.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
@@ -36,7 +36,7 @@ import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { MemberProgresses } from './members/member-progress.ts';
-import type { ModuleServices } from './module-services.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
 import { NodeControl } from './node-control.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { DivergenceGuard } from './services/divergence-guard.ts';
@@ -54,8 +54,8 @@ const TICK_INTERVAL_NS = 1_000_000;
 const LONGEST_CYCLE_NS = 250_000_000;
 const TICK: Input = { type: 'tick' };
 
-export interface MemberParts {
-  readonly services: ModuleServices;
+export interface MemberDependencies {
+  readonly shared: ModuleDependencies;
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
@@ -69,9 +69,9 @@ export interface MemberParts {
 export class ActiveMember {
   readonly view: ConsensusView;
   readonly maintenance: Maintenance;
-  readonly #parts: MemberParts;
+  readonly #dependencies: MemberDependencies;
   readonly #started: StartedMember;
-  readonly #context: LogContext;
+  readonly #logDependencies: LogDependencies;
   readonly #actions: EffectActions;
   readonly #watch: LogWatch;
   readonly #links: MemberLinks;
@@ -94,13 +94,13 @@ export class ActiveMember {
   readonly #commitTopic: Topic;
   readonly #awakeClock: AwakeClock;
 
-  constructor(parts: MemberParts, started: StartedMember) {
-    const { services, state, serviceLink, serviceAcks, progresses } = parts;
-    const { config, platform, counters } = services;
+  constructor(dependencies: MemberDependencies, started: StartedMember) {
+    const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
+    const { config, platform, counters } = shared;
     const { archive, recording, recovered } = started;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#started = started;
-    const { poller, countersReader } = services.aeron;
+    const { poller, countersReader } = shared.aeron;
     this.#commitTopic = announcedCounterTopic(poller.file, countersReader, counters.commitPosition.id);
     this.#nowNs = platform.clock.nanoTime();
     this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
@@ -109,11 +109,11 @@ export class ActiveMember {
     const submit = (input: Input): void => void this.submit(input);
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();
-    const entries = logEntryHandlers({ ...services, state, view: this.view, nowMs, submit });
+    const entries = logEntryHandlers({ ...shared, state, view: this.view, nowMs, submit });
     const onRest = (logPosition: number): void => state.onRestLogged(logPosition);
     const onCatchupFailed = (memberId: number): void => submit({ type: 'catchupReplayFailed', memberId });
-    this.#context = {
-      ...services,
+    this.#logDependencies = {
+      ...shared,
       archive,
       recording,
       isLogSynced: started.syncLevel !== 0,
@@ -127,14 +127,14 @@ export class ActiveMember {
         subscription: undefined,
         destinations: new LogDestinations(platform.clock),
       },
-      reader: new ModuleLogReader(entries, onRest, config.logFragmentLimit, services.extension?.onLogFragment),
-      catchupReplays: new CatchupReplays(services, archive, onCatchupFailed),
+      reader: new ModuleLogReader(entries, onRest, config.logFragmentLimit, shared.extension?.onLogFragment),
+      catchupReplays: new CatchupReplays(shared, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
-    this.#events = new RuleEvents(this.#context, this.view);
-    this.#watch = new LogWatch(this.#context, recovered.commitPosition);
+    this.#events = new RuleEvents(this.#logDependencies, this.view);
+    this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition);
     this.#links = started.links;
-    this.maintenance = new Maintenance(this.#context, this.view, started);
+    this.maintenance = new Maintenance(this.#logDependencies, this.view, started);
     const onMessage = (message: MemberMessage): void => {
       this.#events.onMessage(message);
       progresses.onMessage(message, this.#nowNs);
@@ -142,16 +142,16 @@ export class ActiveMember {
       submit(message);
     };
     this.#toggle = new ControlToggle(counters.controlToggle);
-    const { authenticator, authorisationService } = parts;
-    const sessionContext = { ...services, view: this.view, state, publisher, authenticator, authorisationService };
+    const { authenticator, authorisationService } = dependencies;
+    const sessionDependencies = { ...shared, view: this.view, state, publisher, authenticator, authorisationService };
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
     const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
-    this.#queries = new Queries(sessionContext, { links: this.#links, serviceLink, hasReferencePeer });
-    this.#clients = new ClientSide(sessionContext, this.#queries, trySnapshot);
-    this.#snapshotSchedule = new SnapshotSchedule(services, this.view, trySnapshot);
-    this.#divergence = new DivergenceGuard(services, {
+    this.#queries = new Queries(sessionDependencies, { links: this.#links, serviceLink, hasReferencePeer });
+    this.#clients = new ClientSide(sessionDependencies, this.#queries, trySnapshot);
+    this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
+    this.#divergence = new DivergenceGuard(shared, {
       view: this.view,
-      digests: parts.digests,
+      digests: dependencies.digests,
       links: this.#links,
       hasReferencePeer,
       trySnapshot,
@@ -161,21 +161,21 @@ export class ActiveMember {
         }
       },
       transferLeadership: () =>
-        this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: services.onError }),
+        this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: shared.onError }),
     });
-    this.#backups = new BackupRequests(sessionContext);
-    this.#inbox = new MemberInbox(parts.consensusSubscription, config, services.onError, onMessage, {
+    this.#backups = new BackupRequests(sessionDependencies);
+    this.#inbox = new MemberInbox(dependencies.consensusSubscription, config, shared.onError, onMessage, {
       ...this.#backups.handlers,
       ReadHeartbeat: (message) => this.#queries.onHeartbeat(message),
       ReadHeartbeatAck: (message) => this.#queries.onHeartbeatAck(message),
       ServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'ServiceDigest' }),
       NoServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'NoServiceDigest' }),
     });
-    this.#leaderWork = new LeaderWork(sessionContext);
-    this.#reserve = new StorageReserve(services, () => this.#toggle.tryRequest('SNAPSHOT'));
-    this.#status = new StatusDisplay(services, this.view);
-    this.#nodeControl = new NodeControl(services, archive);
-    this.#actions = new EffectActions(this.#context, {
+    this.#leaderWork = new LeaderWork(sessionDependencies);
+    this.#reserve = new StorageReserve(shared, () => this.#toggle.tryRequest('SNAPSHOT'));
+    this.#status = new StatusDisplay(shared, this.view);
+    this.#nodeControl = new NodeControl(shared, archive);
+    this.#actions = new EffectActions(this.#logDependencies, {
       state,
       links: this.#links,
       clients: this.#clients,
@@ -185,7 +185,7 @@ export class ActiveMember {
       maintenance: this.maintenance,
       divergence: this.#divergence,
     });
-    services.extension?.start(extensionControl(sessionContext, this.#clients));
+    shared.extension?.start(extensionControl(sessionDependencies, this.#clients));
   }
 
   /** Whether all work but heartbeats and timers wakes the thread, and no timer is about to expire. */
@@ -193,7 +193,7 @@ export class ActiveMember {
     const { electionState, moduleState } = this.view;
     return (
       electionState === 'CLOSED' &&
-      this.#context.extension === undefined &&
+      this.#logDependencies.extension === undefined &&
       this.maintenance.isIdle &&
       this.#actions.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
@@ -205,17 +205,17 @@ export class ActiveMember {
 
   /** The time until the leader has to append a timer, or to send a commit position. */
   get longestParkNs(): number {
-    const { timers } = this.#parts.state;
+    const { timers } = this.#dependencies.state;
     const { longestParkNs } = this.#links;
     return this.view.isAppending && timers.size > 0
-      ? Math.min(longestParkNs, this.#context.clusterClock.nsUntil(timers.earliestDeadline))
+      ? Math.min(longestParkNs, this.#logDependencies.clusterClock.nsUntil(timers.earliestDeadline))
       : longestParkNs;
   }
 
   /** One duty cycle. @returns the work count. */
   work(nowNs: number): number {
     this.#nowNs = nowNs;
-    const { archive, reader, serviceLink } = this.#context;
+    const { archive, reader, serviceLink } = this.#logDependencies;
     let workCount = archive.poll() + this.#inbox.poll() + serviceLink.poll() + this.#pollTasks();
     if (this.view.isAppending) {
       workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#pollClients(nowNs);
@@ -234,14 +234,14 @@ export class ActiveMember {
     }
     this.#clients.sendPendingEvents();
     this.#divergence.sendDigests(nowNs);
-    workCount += this.#context.extension?.work(nowNs, this.view, this.#context.submit) ?? 0;
-    publishCommitPosition(this.#context, this.view, this.#commitTopic);
+    workCount += this.#logDependencies.extension?.work(nowNs, this.view, this.#logDependencies.submit) ?? 0;
+    publishCommitPosition(this.#logDependencies, this.view, this.#commitTopic);
     return workCount + this.#queries.poll(nowNs) + this.#links.sendDue(nowNs);
   }
 
   /** The work that is needed only every few milliseconds. */
   slowWork(nowNs: number): void {
-    const { archive } = this.#context;
+    const { archive } = this.#logDependencies;
     if (archive.state !== 'CONNECTED') {
       throw new AgentTerminationError('the archive of this member is gone');
     }
@@ -250,11 +250,11 @@ export class ActiveMember {
     this.#snapshotSchedule.poll(nowNs);
     this.maintenance.poll(nowNs);
     this.#backups.poll(nowNs);
-    this.#parts.state.onCommit(this.view.commitPosition);
+    this.#dependencies.state.onCommit(this.view.commitPosition);
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
       this.#started.serviceWatch.check();
     }
-    const { publication } = this.#context.streams;
+    const { publication } = this.#logDependencies.streams;
     if (this.view.isAppending && publication !== undefined) {
       this.#started.serviceProgress?.check(nowNs, publication, this.view.commitPosition);
     }
@@ -271,16 +271,16 @@ export class ActiveMember {
     }
     this.#reserve.poll(nowNs);
     if (this.#reserve.isReached) {
-      this.#parts.state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
+      this.#dependencies.state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
     }
     if (this.view.isAppending) {
       this.#clients.pollSessions(nowNs);
     }
-    this.#context.extension?.slowWork(nowNs);
+    this.#logDependencies.extension?.slowWork(nowNs);
     this.submit(this.#watch.status(nowNs, this.#reserve.isReached));
     this.#status.showStates();
     this.#status.showProblem();
-    this.#status.showSessionCount(this.#parts.state.sessions.size);
+    this.#status.showSessionCount(this.#dependencies.state.sessions.size);
   }
 
   /**
@@ -301,7 +301,7 @@ export class ActiveMember {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
-          this.#context.extension?.onEffect(effect);
+          this.#logDependencies.extension?.onEffect(effect);
           this.#actions.carryOut(effect);
           effectCount++;
         }
@@ -316,7 +316,7 @@ export class ActiveMember {
 
   /** Ends the member and its services without notifying the cluster. */
   close(): void {
-    const { archive, catchupReplays, serviceLink, streams } = this.#context;
+    const { archive, catchupReplays, serviceLink, streams } = this.#logDependencies;
     const logPosition = this.view.commitPosition;
     serviceLink.send('ServiceTerminationPosition', { logPosition, ackRequired: false });
     this.#actions.close();
@@ -327,7 +327,7 @@ export class ActiveMember {
     streams.subscription?.close();
     this.#links.close();
     archive.close();
-    this.#context.extension?.close();
+    this.#logDependencies.extension?.close();
   }
 
   #pollClients(nowNs: number): number {
@@ -335,7 +335,7 @@ export class ActiveMember {
   }
 
   #pollTasks(): number {
-    const { serviceAcks } = this.#context;
+    const { serviceAcks } = this.#logDependencies;
     const result = this.#actions.poll();
     if (result !== undefined) {
       this.submit(result);
@@ -352,7 +352,7 @@ export class ActiveMember {
   #rollBack(commitPosition: number): void {
     this.#toggle.deactivate();
     this.#clients.close();
-    this.#parts.state.rollBack(commitPosition);
+    this.#dependencies.state.rollBack(commitPosition);
   }
 }
 

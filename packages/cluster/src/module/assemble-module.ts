@@ -120,7 +120,7 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
   const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
   const events = findEvents(clusterEvents, platform);
   const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
-  const services = {
+  const shared = {
     config,
     platform,
     aeron,
@@ -144,8 +144,8 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
     controlResponseStreamId: config.clusterId * STREAMS_PER_CLUSTER + RESPONSE_STREAM_BASE,
     clientName: `consensus-module clusterId=${config.clusterId} memberId=${config.clusterMemberId}`,
   });
-  const parts = {
-    services,
+  const dependencies = {
+    shared,
     state: new ReplicatedState(config),
     serviceLink,
     serviceAcks: new ServiceAcks(config.serviceCount),
@@ -160,7 +160,7 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
-    agent: new ConsensusModuleAgent(parts, markFile, archiveConfig),
+    agent: new ConsensusModuleAgent(dependencies, markFile, archiveConfig),
     dormantParkPeriodNs: longestParkNs(config),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,

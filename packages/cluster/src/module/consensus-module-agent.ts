@@ -9,7 +9,7 @@ import type { ArchiveClientConfig } from '@aeron/archive';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
-import { ActiveMember, type MemberParts } from './active-member.ts';
+import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import { Operator } from './operating/operator.ts';
 import { pauseAfterDivergence } from './services/divergence-guard.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';
@@ -25,7 +25,7 @@ const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 export class ConsensusModuleAgent implements Agent {
   readonly roleName: string;
   readonly operator = new Operator(() => this.#member?.maintenance);
-  readonly #parts: MemberParts;
+  readonly #dependencies: MemberDependencies;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
   #starting: Task<StartedMember> | undefined;
@@ -37,23 +37,23 @@ export class ConsensusModuleAgent implements Agent {
   #maxCycleNs = 0;
   #markFileAtNs = 0;
 
-  constructor(parts: MemberParts, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
-    const { agentRoleName, clusterId, clusterMemberId } = parts.services.config;
+  constructor(dependencies: MemberDependencies, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
+    const { agentRoleName, clusterId, clusterMemberId } = dependencies.shared.config;
     this.roleName = agentRoleName ?? `consensus-module-${clusterId}-${clusterMemberId}`;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#markFile = markFile;
     this.#archiveConfig = archiveConfig;
-    const { services, state, serviceLink, serviceAcks, progresses } = parts;
-    const { config, platform } = services;
+    const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
+    const { config, platform } = shared;
     const view = () => this.#member?.view;
     const handlers = serviceRequestHandlers({
       config,
       platform,
-      events: services.events,
+      events: shared.events,
       state,
       serviceLink,
       serviceAcks,
-      digests: parts.digests,
+      digests: dependencies.digests,
       progresses,
       view,
     });
@@ -74,10 +74,10 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   doWork(): number {
-    const nowNs = this.#parts.services.platform.clock.nanoTime();
+    const nowNs = this.#dependencies.shared.platform.clock.nanoTime();
     let workCount = 0;
     this.#measureCycle(nowNs);
-    const { aeron } = this.#parts.services;
+    const { aeron } = this.#dependencies.shared;
     if (aeron.hasDriverEvents) {
       this.#alertUntilNs = nowNs + ALERT_NS;
       workCount += this.#invokeClient();
@@ -100,15 +100,15 @@ export class ConsensusModuleAgent implements Agent {
     this.#lastCycleNs = nowNs;
     if (durationNs > this.#maxCycleNs) {
       this.#maxCycleNs = durationNs;
-      this.#parts.services.counters.maxCycleTime.set(durationNs);
+      this.#dependencies.shared.counters.maxCycleTime.set(durationNs);
     }
-    if (durationNs > this.#parts.services.config.cycleThresholdNs) {
-      this.#parts.services.counters.cycleTimeThresholdExceeded.increment();
+    if (durationNs > this.#dependencies.shared.config.cycleThresholdNs) {
+      this.#dependencies.shared.counters.cycleTimeThresholdExceeded.increment();
     }
   }
 
   #invokeClient(): number {
-    const { aeron } = this.#parts.services;
+    const { aeron } = this.#dependencies.shared;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       throw new AgentTerminationError('the media driver of this member is gone');
@@ -119,7 +119,7 @@ export class ConsensusModuleAgent implements Agent {
   #slowWork(nowNs: number): number {
     this.#lastSlowWorkNs = nowNs;
     this.#hasRested = false;
-    const { events, platform } = this.#parts.services;
+    const { events, platform } = this.#dependencies.shared;
     events.refresh();
     const workCount = this.#invokeClient();
     if (nowNs >= this.#markFileAtNs) {
@@ -132,14 +132,14 @@ export class ConsensusModuleAgent implements Agent {
 
   /** Runs the start task. A member that can't start ends. */
   #start(): number {
-    const { services, serviceLink } = this.#parts;
+    const { shared, serviceLink } = this.#dependencies;
     this.#starting ??= this.#newStart();
     const workCount = serviceLink.poll();
-    services.aeron.conductorAgentInvoker?.invoke();
+    shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#starting.next();
       if (done === true) {
-        this.#member = new ActiveMember(this.#parts, value);
+        this.#member = new ActiveMember(this.#dependencies, value);
       }
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {
@@ -151,8 +151,10 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   *#newStart(): Task<StartedMember> {
-    yield* pauseAfterDivergence(this.#parts.services);
-    const connecting = new AsyncConnect(this.#parts.services.aeron, this.#archiveConfig);
-    return yield* startMember(this.#parts.services, this.#parts, (): ArchiveSession | undefined => connecting.poll());
+    yield* pauseAfterDivergence(this.#dependencies.shared);
+    const connecting = new AsyncConnect(this.#dependencies.shared.aeron, this.#archiveConfig);
+    return yield* startMember(this.#dependencies.shared, this.#dependencies, (): ArchiveSession | undefined =>
+      connecting.poll(),
+    );
   }
 }

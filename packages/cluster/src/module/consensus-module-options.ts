@@ -8,7 +8,7 @@ import {
   DENY_ALL,
 } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import {
@@ -20,7 +20,7 @@ import { consoleText } from '../console-text.ts';
 import type { ConsensusModuleExtension } from './extension/consensus-module-extension.ts';
 
 /** The options that are code, not data. */
-export interface ConsensusModuleWiring extends ServerWiring {
+export interface ConsensusModuleDependencies extends ServerDependencies {
   /**
    * The module runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
    * blocks the loop, or as `invoked`: then nothing runs until the application calls `module.invoker.invoke()`.
@@ -37,7 +37,7 @@ export interface ConsensusModuleWiring extends ServerWiring {
 }
 
 /** All options of a consensus module. */
-export type ConsensusModuleOptions = ConsensusModuleSettingsOptions & ConsensusModuleWiring;
+export type ConsensusModuleOptions = ConsensusModuleSettingsOptions & ConsensusModuleDependencies;
 
 /** The resolved options. */
 export interface ConsensusModulePlan {

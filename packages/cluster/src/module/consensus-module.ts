@@ -79,8 +79,8 @@ export class ConsensusModule implements AsyncDisposable {
    * Transfers leadership to another member, and waits until this member follows it.
    *
    * @returns the id of the new leader. It differs from `to` if another member wins the election.
-   * @throws AeronError CLUSTER if the member does not lead or finds no transferee; TIMEOUT after `leadershipTransferTimeoutNs`;
-   * CLOSED.
+   * @throws AeronError CLUSTER if the member does not lead or finds no transferee; TIMEOUT after
+   * `leadershipTransferTimeoutNs`; CLOSED.
    */
   transferLeadership({ to = -1 }: TransferLeadershipOptions = {}): Promise<number> {
     return this.#operator.transferLeadership(to);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Input } from '../consensus/inputs.ts';
 import { EffectActions, type EffectTargets } from './effect-actions.ts';
-import type { LogContext } from './log/log-context.ts';
+import type { LogDependencies } from './log/log-dependencies.ts';
 
 it('a snapshot ends although the member joins the live log meanwhile', () => {
   const inputs: Input[] = [];
   const errors: string[] = [];
-  const context = {
+  const dependencies = {
     recordingLog: { terms: [] },
     platform: { clock: { nanoTime: () => 0 } },
     streams: {},
@@ -14,7 +14,7 @@ it('a snapshot ends although the member joins the live log meanwhile', () => {
     onError: ({ message }: Error) => errors.push(message),
   };
   const targets = { state: { sessions: { refresh: () => undefined } } };
-  const actions = new EffectActions(context as unknown as LogContext, targets as unknown as EffectTargets);
+  const actions = new EffectActions(dependencies as unknown as LogDependencies, targets as unknown as EffectTargets);
   actions.carryOut({
     type: 'takeSnapshot',
     isLast: false,

@@ -17,7 +17,7 @@ import type { MemberMessage } from '../consensus/messages.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ControlToggle } from './control-toggle.ts';
 import { catchupDestination, liveDestination } from './log/log-channels.ts';
-import type { LogContext } from './log/log-context.ts';
+import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogOperations } from './log/log-operations.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { NodeControl } from './node-control.ts';
@@ -42,16 +42,16 @@ export interface EffectTargets {
 }
 
 export class EffectActions {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   readonly #targets: EffectTargets;
   readonly #operations: LogOperations;
   /** The tasks that run beside a log operation. None of them cancels another. */
   readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminate', Task<void>>();
 
-  constructor(context: LogContext, targets: EffectTargets) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, targets: EffectTargets) {
+    this.#dependencies = dependencies;
     this.#targets = targets;
-    this.#operations = new LogOperations(context);
+    this.#operations = new LogOperations(dependencies);
   }
 
   get isIdle(): boolean {
@@ -76,7 +76,7 @@ export class EffectActions {
   }
 
   carryOut(effect: Effect): void {
-    const { catchupReplays, config, memberFiles, platform, recording, serviceLink, streams } = this.#context;
+    const { catchupReplays, config, memberFiles, platform, recording, serviceLink, streams } = this.#dependencies;
     const { links, status, toggle } = this.#targets;
     switch (effect.type) {
       case 'send':
@@ -87,7 +87,7 @@ export class EffectActions {
         break;
       case 'storeTerm': {
         const { leadershipTermId, termBaseLogPosition } = effect;
-        const { clusterClock, recordingLog } = this.#context;
+        const { clusterClock, recordingLog } = this.#dependencies;
         const { recordingId } = recording;
         const timestamp = termTimestamp(clusterClock.time(), recordingLog.terms.at(-1)?.timestamp);
         recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
@@ -156,20 +156,20 @@ export class EffectActions {
     if (message.type !== 'NewLeadershipTerm') {
       return message;
     }
-    const { clusterClock, config, recording } = this.#context;
+    const { clusterClock, config, recording } = this.#dependencies;
     const { recordingId: leaderRecordingId } = recording;
     return { ...message, leaderRecordingId, timestamp: clusterClock.time(), appVersion: config.appVersion };
   }
 
   #onElectionCompleted({ role, isStartup }: ElectionCompleted): void {
-    const { platform } = this.#context;
+    const { platform } = this.#dependencies;
     const { clients, nodeControl, toggle } = this.#targets;
     const isLeader = role === 'LEADER';
     clients.open({ isLeader, isStartup, nowNs: platform.clock.nanoTime() });
     nodeControl.activate();
     this.#targets.maintenance.onElectionCompleted();
     if (isLeader) {
-      repairServiceMessages(this.#context, this.#targets.state);
+      repairServiceMessages(this.#dependencies, this.#targets.state);
       toggle.reset();
     }
   }
@@ -179,7 +179,7 @@ export class EffectActions {
    * each restart. The log has the same entries, and stays until then.
    */
   #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
-    const { isLogSynced, onError, recordingLog } = this.#context;
+    const { isLogSynced, onError, recordingLog } = this.#dependencies;
     if (!isLogSynced) {
       recordingLog.removeSnapshotsAfter(commonPosition);
     }
@@ -187,7 +187,7 @@ export class EffectActions {
   }
 
   #appendAction({ action, flags, leadershipTermId }: AppendClusterAction): void {
-    const { clusterClock, publisher, submit } = this.#context;
+    const { clusterClock, publisher, submit } = this.#dependencies;
     const logPosition = publisher.appendAction({ action, flags, leadershipTermId, timestamp: clusterClock.time() });
     if (logPosition !== undefined) {
       submit({ type: 'clusterActionLogged', logPosition, action, flags, leadershipTermId });
@@ -195,7 +195,7 @@ export class EffectActions {
   }
 
   *#addLiveLog(): Task<void> {
-    const { config, onError, streams, submit } = this.#context;
+    const { config, onError, streams, submit } = this.#dependencies;
     try {
       if (streams.subscription !== undefined) {
         yield* streams.destinations.open(streams.subscription, liveDestination(config));
@@ -208,11 +208,11 @@ export class EffectActions {
   }
 
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
-    const { onError, submit } = this.#context;
+    const { onError, submit } = this.#dependencies;
     const { toggle } = this.#targets;
     let isInBackground = false;
     try {
-      yield* takeSnapshotSet(this.#context, this.#targets, effect, () => {
+      yield* takeSnapshotSet(this.#dependencies, this.#targets, effect, () => {
         if (!effect.isLast && !isInBackground) {
           isInBackground = true;
           toggle.hold();
@@ -236,7 +236,7 @@ export class EffectActions {
   }
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {
-    const { recording, recordingLog } = this.#context;
+    const { recording, recordingLog } = this.#dependencies;
     this.#targets.clients.close();
     yield* recording.stop();
     recordingLog.commitLogPosition(leadershipTermId, logPosition);

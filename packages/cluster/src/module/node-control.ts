@@ -7,7 +7,7 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { type Task, toError } from '@aeron/core/internal';
 import { fetchStandbySnapshots } from './backup/fetch-standby-snapshots.ts';
-import type { ModuleServices } from './module-services.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
 import { validateSnapshots } from './snapshots/validate-snapshots.ts';
 
 const NEUTRAL = 1;
@@ -18,23 +18,23 @@ const VALIDATE_RECORDING_LOG = 3;
 export const NODE_TOGGLE = { INACTIVE: 0, NEUTRAL, REPLICATE_STANDBY_SNAPSHOT, VALIDATE_RECORDING_LOG };
 
 export class NodeControl {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
   #task: Task<void> | undefined;
 
-  constructor(services: ModuleServices, archive: ArchiveSession) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, archive: ArchiveSession) {
+    this.#dependencies = dependencies;
     this.#archive = archive;
   }
 
   /** An election has ended: requests are taken from now on. */
   activate(): void {
-    this.#services.counters.nodeControlToggle.set(NEUTRAL);
+    this.#dependencies.counters.nodeControlToggle.set(NEUTRAL);
   }
 
   /** Call it every few milliseconds while the module is active. */
   poll(): void {
-    const { counters, onError } = this.#services;
+    const { counters, onError } = this.#dependencies;
     try {
       if (this.#task?.next().done === true) {
         this.#task = undefined;
@@ -50,9 +50,9 @@ export class NodeControl {
     }
     counters.nodeControlToggle.set(NEUTRAL);
     if (requested === VALIDATE_RECORDING_LOG) {
-      this.#task = validateSnapshots(this.#services, this.#archive);
+      this.#task = validateSnapshots(this.#dependencies, this.#archive);
     } else if (requested === REPLICATE_STANDBY_SNAPSHOT) {
-      this.#task = fetchStandbySnapshots(this.#services, this.#archive);
+      this.#task = fetchStandbySnapshots(this.#dependencies, this.#archive);
     }
   }
 }

@@ -4,27 +4,27 @@ import { AeronError } from '@aeron/core';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../consensus/effects.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
-import type { ModuleServices } from './module-services.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
 
 /** Fractions of the session limit. The leader warns at the first, and can warn again after falling below the second. */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
 
 export class StatusDisplay {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   #snapshotStartNs = 0;
   #catchupPosition: number | undefined;
   #hasWarnedOfSessions = false;
 
-  constructor(services: ModuleServices, view: ConsensusView) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, view: ConsensusView) {
+    this.#dependencies = dependencies;
     this.#view = view;
-    services.counters.electionCount.increment(); // a member starts with an election
+    dependencies.counters.electionCount.increment(); // a member starts with an election
   }
 
   showStates(): void {
-    const { counters } = this.#services;
+    const { counters } = this.#dependencies;
     counters.role.set(ROLES[this.#view.role]);
     counters.leadershipTermId.set(this.#view.leadershipTermId);
     this.#showCatchup();
@@ -33,14 +33,14 @@ export class StatusDisplay {
   showProblem(): void {
     const { problem } = this.#view;
     if (problem === undefined) {
-      this.#services.readiness.clear('consensus');
+      this.#dependencies.readiness.clear('consensus');
     } else {
-      this.#services.readiness.report('consensus', problem);
+      this.#dependencies.readiness.report('consensus', problem);
     }
   }
 
   showSessionCount(sessionCount: number): void {
-    const { config, counters, onError } = this.#services;
+    const { config, counters, onError } = this.#dependencies;
     const share = sessionCount / config.maxConcurrentSessions;
     counters.openSessions.set(sessionCount);
     this.#hasWarnedOfSessions &&= share >= RELAXED;
@@ -52,7 +52,7 @@ export class StatusDisplay {
   }
 
   #showCatchup(): void {
-    const { catchupDistance, catchupLength } = this.#services.counters;
+    const { catchupDistance, catchupLength } = this.#dependencies.counters;
     const { electionState, recordedPosition, leaderPosition } = this.#view;
     if (leaderPosition !== undefined) {
       catchupDistance.set(Math.max(0, leaderPosition - recordedPosition));
@@ -64,7 +64,7 @@ export class StatusDisplay {
   }
 
   onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {
-    const { config, counters, notice, onError } = this.#services;
+    const { config, counters, notice, onError } = this.#dependencies;
     this.showStates();
     if (effect.type === 'electionStarted') {
       counters.electionCount.increment();

@@ -4,7 +4,7 @@
  * left is for elections, and for the snapshot that lets the log be purged.
  */
 import { AeronError } from '@aeron/core/internal';
-import type { ModuleServices } from './module-services.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
 /** The member warns when the free space is less than this many reserves. */
@@ -13,7 +13,7 @@ const WARNING_FACTOR = 2;
 export class StorageReserve {
   /** While true, a leader appends no messages and no timers. */
   isReached = false;
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   #checkAtNs = Number.NEGATIVE_INFINITY;
 
   readonly #trySnapshot: () => boolean;
@@ -21,13 +21,13 @@ export class StorageReserve {
   #wantsSnapshot = false;
 
   /** @param trySnapshot returns false if the member does not lead, or is busy. */
-  constructor(services: ModuleServices, trySnapshot: () => boolean) {
+  constructor(dependencies: ModuleDependencies, trySnapshot: () => boolean) {
     this.#trySnapshot = trySnapshot;
-    this.#services = services;
+    this.#dependencies = dependencies;
   }
 
   poll(nowNs: number): void {
-    const { config, platform, onError, notice } = this.#services;
+    const { config, platform, onError, notice } = this.#dependencies;
     if (config.storageReserveLength === 0 || nowNs < this.#checkAtNs) {
       return;
     }

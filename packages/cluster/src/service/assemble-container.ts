@@ -136,7 +136,7 @@ async function assemble(
     onError,
   });
   const entries = new LogEntries({ service, link, callbacks, state, tap, sessions, config, onError });
-  const parts = {
+  const dependencies = {
     aeron,
     clock: platform.clock,
     config,
@@ -162,7 +162,7 @@ async function assemble(
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
     failures,
-    agent: new ServiceAgent(parts, markFile),
+    agent: new ServiceAgent(dependencies, markFile),
     dormantParkPeriodNs: DORMANT_PARK_PERIOD_NS,
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,

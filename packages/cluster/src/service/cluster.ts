@@ -46,7 +46,7 @@ export class Cluster {
   constructor(
     aeron: Aeron,
     context: ServiceContext,
-    parts: {
+    dependencies: {
       readonly state: LogState;
       readonly callbacks: ServiceCallbacks;
       readonly link: ModuleLink;
@@ -57,11 +57,11 @@ export class Cluster {
     this.aeron = aeron;
     this.serviceId = context.config.serviceId;
     this.context = context;
-    this.#state = parts.state;
-    this.#callbacks = parts.callbacks;
-    this.#link = parts.link;
-    this.#sessions = parts.sessions;
-    this.#tap = parts.tap;
+    this.#state = dependencies.state;
+    this.#callbacks = dependencies.callbacks;
+    this.#link = dependencies.link;
+    this.#sessions = dependencies.sessions;
+    this.#tap = dependencies.tap;
   }
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */

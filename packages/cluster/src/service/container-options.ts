@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusteredServiceContainer.launch`: the settings, and the options that are code. */
-import type { ClientWiring } from '@aeron/client';
-import { ConfigurationError, type ErrorHandler, type ServerWiring } from '@aeron/core';
+import type { ClientDependencies } from '@aeron/client';
+import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
 import { consoleText } from '../console-text.ts';
@@ -16,7 +16,7 @@ import { importService } from './import-service.ts';
 import type { ServiceObserver } from './observe/service-observer.ts';
 
 /** The options that are code, not data. */
-export interface ContainerWiring extends ServerWiring {
+export interface ContainerDependencies extends ServerDependencies {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
   /**
@@ -25,13 +25,13 @@ export interface ContainerWiring extends ServerWiring {
    */
   readonly callingThread?: ThreadUse | 'invoked';
   /** The invoker of a media driver in the same thread that is in INVOKER mode. */
-  readonly driverAgentInvoker?: ClientWiring['driverAgentInvoker'];
+  readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
 }
 
 /** All options of a service container. */
-export type ContainerOptions = ContainerSettingsOptions & ContainerWiring;
+export type ContainerOptions = ContainerSettingsOptions & ContainerDependencies;
 
 /** The resolved options. */
 export interface ContainerPlan {
@@ -44,7 +44,7 @@ export interface ContainerPlan {
   readonly onError: ErrorHandler;
   readonly notice: (text: string) => void;
   readonly callingThread: ThreadUse | 'invoked';
-  readonly driverAgentInvoker: ClientWiring['driverAgentInvoker'];
+  readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
   readonly signal: AbortSignal | undefined;
 }
 

@@ -8,7 +8,7 @@ import { ControlledAction, ControlledFragmentAssembler, type Subscription } from
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { ModuleLink } from './module-link.ts';
-import { answerQuery, type QueryParts } from './service-queries.ts';
+import { answerQuery, type QueryDependencies } from './service-queries.ts';
 
 const FRAGMENT_LIMIT = 50;
 
@@ -26,13 +26,13 @@ export class ModuleRequests {
   #isAttached = false;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(subscription: Subscription, link: ModuleLink, parts: QueryParts) {
-    const { state } = parts;
+  constructor(subscription: Subscription, link: ModuleLink, dependencies: QueryDependencies) {
+    const { state } = dependencies;
     this.#subscription = subscription;
     let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionQuery: (query) => {
-        action = answerQuery(parts, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+        action = answerQuery(dependencies, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {

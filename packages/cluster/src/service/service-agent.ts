@@ -11,8 +11,8 @@ import {
   type ReadableCounter,
 } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task, toError } from '@aeron/core/internal';
+import type { ServiceDependencies } from './service-dependencies.ts';
 import { ServiceLife } from './service-life.ts';
-import type { ServiceParts } from './service-parts.ts';
 
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
@@ -23,7 +23,7 @@ export const DORMANT_PARK_PERIOD_NS = 250_000_000;
 
 export class ServiceAgent implements Agent {
   readonly roleName: string;
-  readonly #parts: ServiceParts;
+  readonly #dependencies: ServiceDependencies;
   readonly #markFile: MarkFile;
   readonly #life: ServiceLife;
   readonly #task: Task<never>;
@@ -33,17 +33,17 @@ export class ServiceAgent implements Agent {
   /** The step that the task is waiting in. */
   #step = '';
 
-  constructor(parts: ServiceParts, markFile: MarkFile) {
-    this.roleName = parts.config.serviceName;
-    this.#parts = parts;
+  constructor(dependencies: ServiceDependencies, markFile: MarkFile) {
+    this.roleName = dependencies.config.serviceName;
+    this.#dependencies = dependencies;
     this.#markFile = markFile;
-    this.#life = new ServiceLife(parts);
+    this.#life = new ServiceLife(dependencies);
     this.#task = this.#life.run();
   }
 
   /** Whether all further work comes from the consensus module. */
   get isDormant(): boolean {
-    const { service, sessions, link } = this.#parts;
+    const { service, sessions, link } = this.#dependencies;
     const isWaiting = this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
     return isWaiting && link.isFlushed && !sessions.isBusy && service.doBackgroundWork === undefined;
   }
@@ -58,24 +58,24 @@ export class ServiceAgent implements Agent {
   }
 
   onResume(): void {
-    this.#parts.cycleTracker.update(this.#parts.clock.nanoTime());
+    this.#dependencies.cycleTracker.update(this.#dependencies.clock.nanoTime());
   }
 
   /** @throws AgentTerminationError for any error of the container. */
   doWork(): number {
-    const { clock, link, sessions, tap, cycleTracker } = this.#parts;
+    const { clock, link, sessions, tap, cycleTracker } = this.#dependencies;
     const nowNs = clock.nanoTime();
     cycleTracker.measureAndUpdate(nowNs);
     try {
       this.#life.workCount = 0;
-      let workCount = nowNs >= this.#nextTickNs || this.#parts.aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
-      workCount += this.#parts.requests.poll() + link.flush();
+      let workCount = nowNs >= this.#nextTickNs || this.#dependencies.aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
+      workCount += this.#dependencies.requests.poll() + link.flush();
       this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
       tap.digests?.poll(nowNs);
       link.hold.poll(nowNs);
-      this.#parts.entries.versions.poll(nowNs, this.#parts.readiness);
+      this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
       return workCount;
     } catch (error) {
       throw isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error));
@@ -86,7 +86,7 @@ export class ServiceAgent implements Agent {
     this.#task.return(undefined as never);
     this.#life.snapshots.close();
     this.#life.terminate();
-    const { sessions, link, requests, aeron } = this.#parts;
+    const { sessions, link, requests, aeron } = this.#dependencies;
     if (!aeron.isClosed) {
       sessions.disconnectAll();
       link.close();
@@ -95,7 +95,7 @@ export class ServiceAgent implements Agent {
   }
 
   #doBackgroundWork(nowNs: number): number {
-    const { service, callbacks } = this.#parts;
+    const { service, callbacks } = this.#dependencies;
     if (service.doBackgroundWork === undefined || !this.#life.hasStarted || nowNs < this.#backgroundAtNs) {
       return 0;
     }
@@ -107,7 +107,7 @@ export class ServiceAgent implements Agent {
   }
 
   #tick(nowNs: number): number {
-    const { aeron, clock } = this.#parts;
+    const { aeron, clock } = this.#dependencies;
     this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {

@@ -28,7 +28,7 @@ import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-co
 import type { SnapshotMessages } from './clustered-service.ts';
 import { CLUSTER_ROLES, type ClusterRole } from './log-state.ts';
 import type { JoinRequest } from './module-requests.ts';
-import type { ServiceParts } from './service-parts.ts';
+import type { ServiceDependencies } from './service-dependencies.ts';
 import { loadSnapshot } from './snapshot/load-snapshot.ts';
 import { ServiceSnapshots } from './snapshot/service-snapshots.ts';
 
@@ -55,20 +55,20 @@ export class ServiceLife {
   /** Whether `onStart` has succeeded. */
   hasStarted = false;
   readonly snapshots: ServiceSnapshots;
-  readonly #parts: ServiceParts;
+  readonly #dependencies: ServiceDependencies;
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
   #isStandby = false;
   #hasTerminated = false;
 
-  constructor(parts: ServiceParts) {
-    this.#parts = parts;
-    this.snapshots = new ServiceSnapshots(parts);
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
+    this.snapshots = new ServiceSnapshots(dependencies);
   }
 
   /** @throws AgentTerminationError at the end. */
   *run(): Task<never> {
-    const { aeron, config, requests } = this.#parts;
+    const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
     const find = (name: 'RECOVERY_STATE' | 'COMMIT_POSITION') => () =>
       allocated(findClusterCounter(counters, name, config.clusterId));
@@ -95,7 +95,7 @@ export class ServiceLife {
 
   /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
   *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryFacts): Task<void> {
-    const { aeron, config, state, link, archiveConfig } = this.#parts;
+    const { aeron, config, state, link, archiveConfig } = this.#dependencies;
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
     try {
@@ -111,7 +111,7 @@ export class ServiceLife {
       failure = toError(error);
     }
     link.postPosition(logPosition);
-    if (this.#parts.service.onQuery !== undefined) {
+    if (this.#dependencies.service.onQuery !== undefined) {
       link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId });
     }
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
@@ -122,14 +122,14 @@ export class ServiceLife {
   }
 
   *#load(archive: ArchiveSession, recordingId: number): Task<void> {
-    const { state, sessions, config } = this.#parts;
+    const { state, sessions, config } = this.#dependencies;
     const snapshot = yield* loadSnapshot(archive, { ...config, recordingId });
     try {
       for (const session of snapshot.sessions) {
         sessions.add(session);
       }
       state.timeUnit = snapshot.timeUnit;
-      this.#parts.entries.versions.logVersion = snapshot.appVersion;
+      this.#dependencies.entries.versions.logVersion = snapshot.appVersion;
       yield* this.#start(snapshot.messages);
       snapshot.checkRead();
     } finally {
@@ -138,7 +138,7 @@ export class ServiceLife {
   }
 
   *#start(snapshot: SnapshotMessages | undefined): Task<void> {
-    const { service, callbacks, cluster, tap } = this.#parts;
+    const { service, callbacks, cluster, tap } = this.#dependencies;
     tap.onStart();
     const started = callbacks.run('onStart', () => service.onStart?.(cluster, snapshot));
     if (started instanceof Promise) {
@@ -152,7 +152,7 @@ export class ServiceLife {
 
   /** @returns undefined if the log can't be joined now, or the module has asked for another one meanwhile. */
   *#join(request: JoinRequest): Task<JoinedLog | undefined> {
-    const { aeron, clock, config, requests, onError } = this.#parts;
+    const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isOld = (): boolean => requests.join !== request;
     const channel = new ChannelUriStringBuilder(request.logChannel).alias(`log-sc-${config.serviceId}`).build();
     const pending = addSubscription(aeron, channel, request.logStreamId, NO_HANDLERS);
@@ -193,7 +193,7 @@ export class ServiceLife {
 
   /** Applies all entries before the start of this log. */
   *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
-    const { state, aeron, archiveConfig } = this.#parts;
+    const { state, aeron, archiveConfig } = this.#dependencies;
     if (joinPosition !== logPosition || joinPosition < state.logPosition) {
       const facts = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
       throw new AgentTerminationError(`the log does not continue at the position of the service: ${facts}`);
@@ -204,7 +204,7 @@ export class ServiceLife {
   }
 
   *#catchUp(archive: ArchiveSession, toPosition: number): Task<void> {
-    const { state, config } = this.#parts;
+    const { state, config } = this.#dependencies;
     const facts = `servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
       throw new AgentTerminationError(`the service is behind, and the recording of the log is unknown: ${facts}`);
@@ -231,7 +231,7 @@ export class ServiceLife {
   }
 
   #onJoined({ request, image }: JoinedLog): void {
-    const { aeron, config, state, link, requests, sessions, onMember } = this.#parts;
+    const { aeron, config, state, link, requests, sessions, onMember } = this.#dependencies;
     const { countersReader: counters } = aeron;
     requests.join = undefined;
     link.maxLogMessageLength = computeMaxMessageLength(image.termBufferLength);
@@ -257,7 +257,7 @@ export class ServiceLife {
 
   /** Reads the log until it has ended, or up to where the next one begins. */
   *#read({ request, image, subscription }: JoinedLog): Task<void> {
-    const { requests, state, sessions } = this.#parts;
+    const { requests, state, sessions } = this.#dependencies;
     try {
       for (;;) {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
@@ -283,12 +283,14 @@ export class ServiceLife {
     }
     // The local archive has the entries that a lost leader no longer sends.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
-    return this.#parts.requests.join !== undefined && isBehind && this.#parts.link.isFlushed && image.lag === 0;
+    return (
+      this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0
+    );
   }
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
-    const { reader, entries, link } = this.#parts;
+    const { reader, entries, link } = this.#dependencies;
     if (!link.isFlushed) {
       return 1; // there is more, but not now
     }
@@ -309,7 +311,7 @@ export class ServiceLife {
 
   /** Carries out the consensus module's request for a position, once the service has reached it. */
   *#serveRequests(): Task<void> {
-    const { requests, state, link } = this.#parts;
+    const { requests, state, link } = this.#dependencies;
     const { termination, ackPosition } = requests;
     if (ackPosition !== undefined && state.logPosition >= ackPosition) {
       requests.ackPosition = undefined;
@@ -329,7 +331,7 @@ export class ServiceLife {
 
   /** Tells the service, once, that the node ends. */
   terminate(): void {
-    const { service, callbacks, cluster, onError } = this.#parts;
+    const { service, callbacks, cluster, onError } = this.#dependencies;
     if (!this.#hasTerminated) {
       this.#hasTerminated = true;
       try {
@@ -341,7 +343,7 @@ export class ServiceLife {
   }
 
   #enterRole(role: ClusterRole): void {
-    const { state, service, callbacks } = this.#parts;
+    const { state, service, callbacks } = this.#dependencies;
     if (state.role !== role) {
       state.role = role;
       callbacks.attempt('onRoleChange', () => service.onRoleChange?.(role));

@@ -4,9 +4,9 @@
  * answers.
  */
 import type { SessionQueryFlyweight } from '@aeron/codecs/cluster';
-import type { LogEntriesParts } from './log/log-entries.ts';
+import type { LogEntriesDependencies } from './log/log-entries.ts';
 
-export type QueryParts = Pick<LogEntriesParts, 'service' | 'callbacks' | 'sessions' | 'state'>;
+export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'sessions' | 'state'>;
 
 /**
  * The position of a query is committed, so a leading service reaches it without another message of the module.
@@ -14,7 +14,7 @@ export type QueryParts = Pick<LogEntriesParts, 'service' | 'callbacks' | 'sessio
  * @returns false if the query has to wait for that.
  */
 export function answerQuery(
-  { service, callbacks, sessions, state }: QueryParts,
+  { service, callbacks, sessions, state }: QueryDependencies,
   query: SessionQueryFlyweight,
 ): boolean {
   if (state.role !== 'LEADER') {

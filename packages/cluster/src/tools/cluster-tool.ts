@@ -10,7 +10,7 @@ import { type ClusterToolCall, fail } from './tool-call.ts';
 import { clusterToolSettings } from './tool-settings.ts';
 
 /** The options of a {@link ClusterTool} that are code, not data. */
-export interface ClusterToolWiring {
+export interface ClusterToolDependencies {
   /** Takes the output of commands. By default it goes to standard output. */
   readonly print?: (line: string) => void;
   /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
@@ -22,7 +22,7 @@ export interface ClusterToolWiring {
 }
 
 /** All options of a {@link ClusterTool}. */
-export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolWiring;
+export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
 
 export function usageText(): string {
   return `Usage: cluster-tool <cluster-dir> <command> [options]\n\n${commandHelp()}\n\nOptions: cluster-tool --help`;

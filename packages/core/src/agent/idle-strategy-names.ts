@@ -19,7 +19,7 @@ import {
 } from './idle-strategy.ts';
 
 /** What some strategies need besides their name. */
-export interface IdleStrategyContext {
+export interface IdleStrategyDependencies {
   /** A duration for `sleep-ns` and `sleep-ms`, `spins-yields-minPark-maxPark` for `backoff`. */
   readonly initArgs?: string | undefined;
   /** The counter that `controllable` follows. */
@@ -35,7 +35,7 @@ export interface IdleStrategyContext {
 
 interface Row {
   readonly otherNames: readonly string[];
-  create(alias: string, context: IdleStrategyContext): IdleStrategy;
+  create(alias: string, dependencies: IdleStrategyDependencies): IdleStrategy;
 }
 
 const DEFAULT_SLEEP_NS = 1_000;
@@ -56,15 +56,15 @@ const STRATEGIES: Readonly<Record<string, Row>> = {
   },
   'sleep-ns': {
     otherNames: ['org.agrona.concurrent.SleepingIdleStrategy', 'aeron_idle_strategy_sleeping', 'sleeping'],
-    create: (alias, context) => new FixedIdleStrategy(alias, sleepNs(alias, context, DEFAULT_SLEEP_NS)),
+    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_SLEEP_NS)),
   },
   'sleep-ms': {
     otherNames: ['org.agrona.concurrent.SleepingMillisIdleStrategy'],
-    create: (alias, context) => new FixedIdleStrategy(alias, sleepNs(alias, context, DEFAULT_SLEEP_MS_IN_NS)),
+    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_SLEEP_MS_IN_NS)),
   },
   backoff: {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],
-    create: (_alias, context) => createBackoff(context.initArgs),
+    create: (_alias, dependencies) => createBackoff(dependencies.initArgs),
   },
   // The runner of a thread does the sleeping: see threads/wake-idle.ts. Arguments ask for the plain backoff.
   wake: {
@@ -74,7 +74,7 @@ const STRATEGIES: Readonly<Record<string, Row>> = {
   },
   controllable: {
     otherNames: ['org.agrona.concurrent.ControllableIdleStrategy'],
-    create: (_alias, context) => createControllable(context),
+    create: (_alias, dependencies) => createControllable(dependencies),
   },
 };
 
@@ -87,7 +87,7 @@ export function idleStrategyAlias(name: string): string | undefined {
 }
 
 /** @throws ConfigurationError for an unknown name or malformed init arguments. */
-export function createIdleStrategy(name: string, context: IdleStrategyContext = {}): IdleStrategy {
+export function createIdleStrategy(name: string, dependencies: IdleStrategyDependencies = {}): IdleStrategy {
   const alias = idleStrategyAlias(name);
   const row = alias === undefined ? undefined : STRATEGIES[alias];
   if (alias === undefined || row === undefined) {
@@ -95,11 +95,11 @@ export function createIdleStrategy(name: string, context: IdleStrategyContext = 
       `unknown idle strategy: name=${name} (expected one of ${IDLE_STRATEGY_ALIASES.join(', ')})`,
     );
   }
-  return row.create(alias, context);
+  return row.create(alias, dependencies);
 }
 
-function sleepNs(alias: string, context: IdleStrategyContext, defaultNs: number): number {
-  const { initArgs } = context;
+function sleepNs(alias: string, dependencies: IdleStrategyDependencies, defaultNs: number): number {
+  const { initArgs } = dependencies;
   return initArgs === undefined || initArgs === '' ? defaultNs : Math.max(1, durationNs(alias, initArgs));
 }
 
@@ -129,12 +129,12 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
   });
 }
 
-function createControllable(context: IdleStrategyContext): IdleStrategy {
-  if (context.controllableStatus === undefined) {
+function createControllable(dependencies: IdleStrategyDependencies): IdleStrategy {
+  if (dependencies.controllableStatus === undefined) {
     throw new ConfigurationError('idle strategy controllable needs a status counter');
   }
-  context.controllableStatus.set(ControllableIdle.PARK);
-  return new ControllableIdleStrategy(context.controllableStatus);
+  dependencies.controllableStatus.set(ControllableIdle.PARK);
+  return new ControllableIdleStrategy(dependencies.controllableStatus);
 }
 
 function durationNs(alias: string, text: string): number {

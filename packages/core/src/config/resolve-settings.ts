@@ -60,17 +60,17 @@ export function resolveSettings<T extends SettingsTable>(
   return config;
 }
 
-/** Separates the options that are code (wiring) from the settings. Wiring that is undefined is left out. */
-export function splitOptions<T extends object, K extends keyof T>(options: T, wiringKeys: readonly K[]) {
+/** Separates the dependencies, which are code, from the settings. Undefined dependencies are left out. */
+export function splitOptions<T extends object, K extends keyof T>(options: T, dependencyKeys: readonly K[]) {
   const settings = { ...options };
-  const wiring = {} as Pick<T, K>;
-  for (const key of wiringKeys) {
+  const dependencies = {} as Pick<T, K>;
+  for (const key of dependencyKeys) {
     if (options[key] !== undefined) {
-      wiring[key] = options[key];
+      dependencies[key] = options[key];
     }
     delete settings[key];
   }
-  return { settings: settings as Omit<T, K>, wiring };
+  return { settings: settings as Omit<T, K>, dependencies };
 }
 
 interface Found {

@@ -4,7 +4,7 @@
 import { NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import type { AddSubscriptionRequest, DestinationRequest } from './commands/requests.ts';
 import { resultOf, type Steps } from './commands/steps.ts';
-import type { ConductorServices } from './conductor-services.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { findMultiDestinationSubscription } from './registry/multi-destination-subscription.ts';
 import { SubscriptionLink, type SubscriptionLinkFields } from './registry/subscription-link.ts';
 import { parseChannel } from './rules/parse-channel.ts';
@@ -15,29 +15,33 @@ import { linkStreams } from './streams/link-subscriptions.ts';
 type Request = AddSubscriptionRequest | DestinationRequest;
 
 /** @source aeron-driver/DriverConductor (onAddIpcSubscription, onAddRcvIpcDestination) */
-export function addIpcLink(request: Request, services: ConductorServices): undefined {
-  linkStreams(addLink(request, { kind: 'ipc' }, services), services.ipcPublications.items, services);
+export function addIpcLink(request: Request, dependencies: ConductorDependencies): undefined {
+  linkStreams(addLink(request, { kind: 'ipc' }, dependencies), dependencies.ipcPublications.items, dependencies);
 }
 
 /** @source aeron-driver/DriverConductor (AddSpySubscriptionCommand, AddRcvSpyDestinationCommand) */
-export function* addSpyLink(request: Request, services: ConductorServices): Steps {
-  const spiedChannel = yield* resultOf(services.natives.resolveChannel(request.channel, false));
-  linkStreams(addLink(request, { kind: 'spy', spiedChannel }, services), services.networkPublications.items, services);
+export function* addSpyLink(request: Request, dependencies: ConductorDependencies): Steps {
+  const spiedChannel = yield* resultOf(dependencies.natives.resolveChannel(request.channel, false));
+  linkStreams(
+    addLink(request, { kind: 'spy', spiedChannel }, dependencies),
+    dependencies.networkPublications.items,
+    dependencies,
+  );
 }
 
 /** Also answers the command, because the client must know the subscription before its images. */
 function addLink(
   request: Request,
   medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): SubscriptionLink {
   const { correlationId, channel } = request;
-  const { clients, clientProxy, config, events, subscriptionLinks } = services;
+  const { clients, clientProxy, config, events, subscriptionLinks } = dependencies;
   const params = subscriptionParams(parseChannel(channel, medium.kind === 'ipc' ? 'ipc' : 'udp'), config);
   const isDestination = 'registrationId' in request;
   const registrationId = isDestination ? request.registrationId : correlationId;
   const { streamId, client } = isDestination
-    ? findMultiDestinationSubscription(registrationId, services)
+    ? findMultiDestinationSubscription(registrationId, dependencies)
     : { streamId: request.streamId, client: clients.getOrAdd(request.clientId) };
   const link = new SubscriptionLink({ ...medium, registrationId, streamId, channel, client, params }, events);
   subscriptionLinks.add(link);

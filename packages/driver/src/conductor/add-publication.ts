@@ -4,7 +4,7 @@
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import type { AddPublicationRequest } from './commands/requests.ts';
-import type { ConductorServices } from './conductor-services.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { refuseChannel } from './control-protocol-error.ts';
 import { PublicationLink } from './registry/publication-link.ts';
 import { type PublicationParams, publicationParams, type SharedPublication } from './rules/publication-params.ts';
@@ -22,7 +22,7 @@ export function readPublicationParams(
   uri: ChannelUri,
   streamId: number,
   medium: StreamList<Publication>,
-  { config, ipcPublications, networkPublications }: ConductorServices,
+  { config, ipcPublications, networkPublications }: ConductorDependencies,
   settings = config,
 ): PublicationParams {
   return publicationParams(uri, settings, {
@@ -68,14 +68,14 @@ export function newSession(
   { streamId, channel }: AddPublicationRequest,
   params: PublicationParams,
   canonicalChannel: string,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): Session {
-  const { sessionIds } = services;
+  const { sessionIds } = dependencies;
   const sessionId = params.sessionId ?? sessionIds.nextAvailable(streamId, canonicalChannel);
   if (sessionIds.isActive(sessionId, streamId, canonicalChannel)) {
     refuseChannel(channel, `existing publication has clashing sessionId=${sessionId} for streamId=${streamId}`);
   }
-  const initialTermId = services.randomInt32();
+  const initialTermId = dependencies.randomInt32();
   return { sessionId, start: params.position ?? { initialTermId, termId: initialTermId, termOffset: 0 } };
 }
 
@@ -83,7 +83,7 @@ export function newSession(
 export function linkPublication(
   { correlationId, clientId, streamId, isExclusive }: AddPublicationRequest,
   publication: Publication,
-  { clients, clientProxy, publicationLinks }: ConductorServices,
+  { clients, clientProxy, publicationLinks }: ConductorDependencies,
 ): void {
   publicationLinks.add(new PublicationLink(correlationId, clients.getOrAdd(clientId), publication));
   clientProxy.send(isExclusive ? 'ON_EXCLUSIVE_PUBLICATION_READY' : 'ON_PUBLICATION_READY', {

@@ -20,7 +20,7 @@ import { hasAgentThreads } from '../config/thread-settings.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { BlockedCommandsCheck } from './blocked-commands-check.ts';
 import { CommandRunner } from './commands/command-runner.ts';
-import { ConductorServices } from './conductor-services.ts';
+import { ConductorDependencies } from './conductor-dependencies.ts';
 import { AgentEvents } from './network/agent-events.ts';
 
 const EPOCH_UPDATE_INTERVAL_NS = 1_000_000;
@@ -29,7 +29,7 @@ const THREAD_CHECK_INTERVAL_NS = 100_000_000;
 
 export class DriverConductor implements Agent {
   readonly roleName: string;
-  readonly #services: ConductorServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #clock: Clock;
   readonly #commands: CommandRunner;
   readonly #agentEvents: AgentEvents;
@@ -48,17 +48,17 @@ export class DriverConductor implements Agent {
   #epochUpdateDeadlineNs = 0;
 
   constructor(resources: DriverResources, queues: DriverQueues) {
-    const services = new ConductorServices(resources, queues);
-    const { config, clock, natives, sender, receiver, ipcPublications, networkPublications, images } = services;
+    const dependencies = new ConductorDependencies(resources, queues);
+    const { config, clock, natives, sender, receiver, ipcPublications, networkPublications, images } = dependencies;
     this.roleName = config.threadNaming === 'new' ? 'aeron-md-cnd' : 'driver-conductor';
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#clock = resources.platform.clock;
-    this.#commands = new CommandRunner(services);
-    this.#agentEvents = new AgentEvents(queues, services);
+    this.#commands = new CommandRunner(dependencies);
+    this.#agentEvents = new AgentEvents(queues, dependencies);
     const threadsFile = hasAgentThreads(config) ? resources.wakeFile : undefined;
     this.#senderTopic = namedTopic(threadsFile, 'sender');
     this.#receiverTopic = namedTopic(threadsFile, 'receiver');
-    services.watches?.add(namedTopic(resources.wakeFile, 'conductor'), 'optional');
+    dependencies.watches?.add(namedTopic(resources.wakeFile, 'conductor'), 'optional');
     this.#stages = [
       () => this.#commands.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
@@ -67,13 +67,13 @@ export class DriverConductor implements Agent {
     ];
     // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
     const ticked = [
-      services.clients,
-      services.publicationLinks,
+      dependencies.clients,
+      dependencies.publicationLinks,
       networkPublications,
-      services.subscriptionLinks,
+      dependencies.subscriptionLinks,
       images,
       ipcPublications,
-      services.counterLinks,
+      dependencies.counterLinks,
     ];
     this.#tickStages = [
       ...ticked.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
@@ -84,18 +84,18 @@ export class DriverConductor implements Agent {
   }
 
   get isDormant(): boolean {
-    const { networkPublications, images, ipcPublications, nextTickNs, clock, config } = this.#services;
+    const { networkPublications, images, ipcPublications, nextTickNs, clock, config } = this.#dependencies;
     const needsPolling = networkPublications.needsPolling || images.needsPolling || ipcPublications.needsPolling;
-    const isTickNear = this.#services.isTickEarly && nextTickNs - clock.now.ns < config.dormantParkPeriodNs;
+    const isTickNear = this.#dependencies.isTickEarly && nextTickNs - clock.now.ns < config.dormantParkPeriodNs;
     return !needsPolling && !isTickNear && !this.#hasCommands();
   }
 
   hasPendingWork(): boolean {
-    return this.#hasCommands() || this.#clock.nanoTime() > this.#services.nextTickNs;
+    return this.#hasCommands() || this.#clock.nanoTime() > this.#dependencies.nextTickNs;
   }
 
   #hasCommands(): boolean {
-    const { resources, natives, sender, receiver } = this.#services;
+    const { resources, natives, sender, receiver } = this.#dependencies;
     const { toDriver } = resources;
     return (
       toDriver.producerPosition !== toDriver.consumerPosition ||
@@ -109,7 +109,7 @@ export class DriverConductor implements Agent {
 
   onResume(): void {
     this.#hasSlept = true;
-    this.#services.resources.conductorDutyCycle.update(this.#clock.nanoTime());
+    this.#dependencies.resources.conductorDutyCycle.update(this.#clock.nanoTime());
   }
 
   /** Starts the timers again, because this can be long after construction. */
@@ -123,12 +123,12 @@ export class DriverConductor implements Agent {
     let workCount = 0;
     if (this.#hasSlept && this.hasPendingWork()) {
       // Commands and timers use the positions of the streams, such as for a subscriber that joins.
-      workCount += this.#services.ipcPublications.track(now);
+      workCount += this.#dependencies.ipcPublications.track(now);
     }
     this.#hasSlept = false;
-    if (now.ns > this.#services.nextTickNs || this.#haveClientsEnded(now)) {
-      this.#services.nextTickNs = now.ns + this.#services.config.timerIntervalNs;
-      this.#services.isTickEarly = false;
+    if (now.ns > this.#dependencies.nextTickNs || this.#haveClientsEnded(now)) {
+      this.#dependencies.nextTickNs = now.ns + this.#dependencies.config.timerIntervalNs;
+      this.#dependencies.isTickEarly = false;
       this.#onTick(now.ns);
       workCount++;
     }
@@ -145,7 +145,8 @@ export class DriverConductor implements Agent {
 
   /** The other agents have closed already. */
   onClose(): void {
-    const { natives, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } = this.#services;
+    const { natives, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
+      this.#dependencies;
     this.#commands.close();
     natives.close();
     this.#agentEvents.close();
@@ -157,7 +158,7 @@ export class DriverConductor implements Agent {
   }
 
   #trackStreams(now: CycleTime): number {
-    const { images, networkPublications } = this.#services;
+    const { images, networkPublications } = this.#dependencies;
     const imageWorkCount = images.track(now);
     if (imageWorkCount > 0 || images.needsPolling) {
       this.#receiverTopic.signal();
@@ -171,7 +172,7 @@ export class DriverConductor implements Agent {
 
   /** Many streams are left alone while none has signalled, and no command or tick can have changed them. */
   #trackIpc(now: CycleTime): number {
-    const { ipcPublications, watches } = this.#services;
+    const { ipcPublications, watches } = this.#dependencies;
     if (watches !== undefined && ipcPublications.items.length > FEW_STREAMS) {
       const { changeCount } = watches;
       if (changeCount === this.#changeCount && watches.isArmed && !this.#hasWorked && !ipcPublications.needsPolling) {
@@ -183,17 +184,17 @@ export class DriverConductor implements Agent {
   }
 
   #startTimers(): BlockedCommandsCheck {
-    const { config, clock, resources } = this.#services;
+    const { config, clock, resources } = this.#dependencies;
     const nowNs = this.#clock.nanoTime();
     clock.updateNanoTime(nowNs);
     clock.updateEpochMs(this.#clock.epochMs());
-    this.#services.nextTickNs = nowNs + config.timerIntervalNs;
+    this.#dependencies.nextTickNs = nowNs + config.timerIntervalNs;
     this.#epochUpdateDeadlineNs = nowNs + EPOCH_UPDATE_INTERVAL_NS;
     return new BlockedCommandsCheck(resources.toDriver, config.clientLivenessTimeoutNs, nowNs);
   }
 
   #updateClock(): CycleTime {
-    const { clock, events, resources } = this.#services;
+    const { clock, events, resources } = this.#dependencies;
     const now = clock.startCycle(this.#clock, resources.conductorDutyCycle);
     events.refresh();
     if (now.ns > this.#epochUpdateDeadlineNs) {
@@ -208,17 +209,17 @@ export class DriverConductor implements Agent {
     if (now.ns <= this.#threadCheckDeadlineNs) {
       return false;
     }
-    const { toDriver } = this.#services.resources;
+    const { toDriver } = this.#dependencies.resources;
     if (toDriver.producerPosition !== toDriver.consumerPosition || this.#commands.isBusy) {
       return false;
     }
     this.#threadCheckDeadlineNs = now.ns + THREAD_CHECK_INTERVAL_NS;
-    return this.#services.clients.checkThreads();
+    return this.#dependencies.clients.checkThreads();
   }
 
   #onTick(nowNs: number): void {
-    const nowMs = this.#services.clock.epochMs();
-    this.#services.resources.toDriver.putConsumerHeartbeatTimeMs(nowMs);
+    const nowMs = this.#dependencies.clock.epochMs();
+    this.#dependencies.resources.toDriver.putConsumerHeartbeatTimeMs(nowMs);
     for (const stage of this.#tickStages) {
       try {
         stage(nowNs, nowMs);
@@ -230,7 +231,7 @@ export class DriverConductor implements Agent {
 
   #checkBlockedCommands(nowNs: number): void {
     if (this.#blockedCommands.unblockIfStuck(nowNs)) {
-      this.#services.increment('UNBLOCKED_COMMANDS');
+      this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
   }
 
@@ -238,6 +239,6 @@ export class DriverConductor implements Agent {
     if (isAeronError(error, 'TERMINATED')) {
       throw error;
     }
-    this.#services.onError(toError(error));
+    this.#dependencies.onError(toError(error));
   }
 }

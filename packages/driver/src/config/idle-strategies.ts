@@ -3,7 +3,7 @@
 import {
   createIdleStrategy,
   type IdleStrategy,
-  type IdleStrategyContext,
+  type IdleStrategyDependencies,
   type SettingsConfig,
   type SettingsRule,
 } from '@aeron/core/internal';
@@ -27,7 +27,7 @@ const NAMES = {
 export function threadIdleStrategy(
   thread: DriverThread,
   config: ThreadConfig,
-  controllableStatus: IdleStrategyContext['controllableStatus'],
+  controllableStatus: IdleStrategyDependencies['controllableStatus'],
 ): IdleStrategy {
   const name = NAMES[thread];
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });

@@ -9,7 +9,7 @@ import { DefaultNameResolver, NAME_LOOKUP_TIMEOUT_NS } from '../naming/default-n
 import type { NameResolver } from '../naming/name-resolver.ts';
 import { isWildcardAddress } from './ip-addresses.ts';
 import type { UdpChannel } from './udp-channel.ts';
-import { type UdpChannelContext, UdpChannelResolution } from './udp-channel-resolution.ts';
+import { type UdpChannelDependencies, UdpChannelResolution } from './udp-channel-resolution.ts';
 
 const LIMIT_NS = 1e9;
 
@@ -18,15 +18,15 @@ function newWorld() {
   const platform = world.platform('host', {});
   const resolver = new DefaultNameResolver(platform);
   let unique = 0;
-  const context: UdpChannelContext = {
+  const dependencies: UdpChannelDependencies = {
     resolver,
     hostResolver: resolver,
     interfaces: () => platform.datagrams.interfaces(),
     multicastTtl: 0,
     nextUniqueNumber: () => unique++,
   };
-  const resolve = (uri: string, isDestination = false, changes: Partial<UdpChannelContext> = {}): UdpChannel => {
-    const resolution = new UdpChannelResolution(uri, isDestination, { ...context, ...changes });
+  const resolve = (uri: string, isDestination = false, changes: Partial<UdpChannelDependencies> = {}): UdpChannel => {
+    const resolution = new UdpChannelResolution(uri, isDestination, { ...dependencies, ...changes });
     let step = resolution.step();
     world.runUntil(() => {
       step = resolution.step();
@@ -37,7 +37,7 @@ function newWorld() {
     }
     return step;
   };
-  return { world, platform, context, resolve };
+  return { world, platform, dependencies, resolve };
 }
 
 function refusalOf(work: () => unknown): AeronError {
@@ -238,12 +238,12 @@ describe('a UDP channel', () => {
   });
 
   it('accepts names that a resolver replaces with an endpoint', () => {
-    const { resolve, context } = newWorld();
+    const { resolve, dependencies } = newWorld();
     const resolver: NameResolver = {
       name: 'table',
       lookup: (name) =>
         ({ ENDPOINT: '192.168.1.1:40124', GROUP: '224.0.1.1:40124', CONTROL: '192.168.1.2:40125' })[name] ?? name,
-      resolve: (host, parameter, isReResolution) => context.resolver.resolve(host, parameter, isReResolution),
+      resolve: (host, parameter, isReResolution) => dependencies.resolver.resolve(host, parameter, isReResolution),
     };
     const formOf = (parameters: string) =>
       resolve(`aeron:udp?interface=localhost|${parameters}`, false, { resolver }).canonicalForm;
@@ -273,9 +273,9 @@ describe('a UDP channel', () => {
   });
 
   it('is refused if the resolution takes too long', () => {
-    const { world, context } = newWorld();
+    const { world, dependencies } = newWorld();
     world.names.latencyNs = 1e15;
-    const resolution = new UdpChannelResolution('aeron:udp?endpoint=localhost:7', false, context);
+    const resolution = new UdpChannelResolution('aeron:udp?endpoint=localhost:7', false, dependencies);
     expect(resolution.step()).toBe('pending');
     world.step(NAME_LOOKUP_TIMEOUT_NS - 1);
     expect(resolution.step()).toBe('pending');
@@ -284,8 +284,8 @@ describe('a UDP channel', () => {
   });
 
   it('does not change after it was resolved', () => {
-    const { context } = newWorld();
-    const resolution = new UdpChannelResolution('aeron:udp?endpoint=127.0.0.1:0', false, context);
+    const { dependencies } = newWorld();
+    const resolution = new UdpChannelResolution('aeron:udp?endpoint=127.0.0.1:0', false, dependencies);
     expect(resolution.step()).toBe(resolution.step());
   });
 

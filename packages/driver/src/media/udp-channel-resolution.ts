@@ -25,7 +25,7 @@ import { multicastControlAddress } from './multicast-address.ts';
 import { canonicalForm, type UdpChannel } from './udp-channel.ts';
 import { type UdpChannelParameters, udpChannelParameters } from './udp-channel-parameters.ts';
 
-export interface UdpChannelContext {
+export interface UdpChannelDependencies {
   /** Resolves `endpoint` and `control`. */
   readonly resolver: NameResolver;
   /** Resolves `interface`, which is always a host name or address of this machine. */
@@ -41,7 +41,7 @@ export interface UdpChannelContext {
 
 /** @source aeron-driver/UdpChannel */
 export class UdpChannelResolution {
-  readonly #context: UdpChannelContext;
+  readonly #dependencies: UdpChannelDependencies;
   readonly #parameters: UdpChannelParameters;
   readonly #isDestination: boolean;
   readonly #endpoint: AddressResolution | undefined;
@@ -53,12 +53,12 @@ export class UdpChannelResolution {
    * @param isDestination of a multi-destination subscription.
    * @throws AeronError INVALID_URI for invalid parameters.
    */
-  constructor(uri: string, isDestination: boolean, context: UdpChannelContext) {
-    this.#context = context;
+  constructor(uri: string, isDestination: boolean, dependencies: UdpChannelDependencies) {
+    this.#dependencies = dependencies;
     this.#isDestination = isDestination;
     this.#parameters = udpChannelParameters(uri);
     const { security = 'off' } = this.#parameters;
-    if (security !== 'off' && context.hasKeys !== true) {
+    if (security !== 'off' && dependencies.hasKeys !== true) {
       refuseChannel(uri, `security=${security} needs a driver with aeron.security.key.file`);
     }
     this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
@@ -92,14 +92,14 @@ export class UdpChannelResolution {
   #startAddress(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
     return text === undefined
       ? undefined
-      : new AddressResolution({ text, parameter, isReResolution: false }, this.#context.resolver);
+      : new AddressResolution({ text, parameter, isReResolution: false }, this.#dependencies.resolver);
   }
 
   #stepAddress(resolution: AddressResolution | undefined): 'pending' | SocketAddress | undefined {
     const address = resolution?.step();
     if (resolution !== undefined && address === undefined) {
       const { text, parameter } = resolution.request;
-      refuseChannel(this.#parameters.uri, unresolvedProblem(parameter, text, this.#context.resolver));
+      refuseChannel(this.#parameters.uri, unresolvedProblem(parameter, text, this.#dependencies.resolver));
     }
     return address;
   }
@@ -109,7 +109,7 @@ export class UdpChannelResolution {
     this.#interface ??= this.#startInterface();
     const { text, host } = this.#interface;
     if (text.kind === 'named') {
-      return namedInterface(text, family, this.#context.interfaces());
+      return namedInterface(text, family, this.#dependencies.interfaces());
     }
     const resolved = host?.poll();
     if (resolved === 'pending') {
@@ -119,18 +119,19 @@ export class UdpChannelResolution {
       const { interfaceText = '' } = this.#parameters;
       return refuseChannel(
         this.#parameters.uri,
-        unresolvedProblem('interface', interfaceText, this.#context.hostResolver),
+        unresolvedProblem('interface', interfaceText, this.#dependencies.hostResolver),
       );
     }
     const address = { ...resolved, port: text.port };
     const prefixLength = text.prefixLength ?? (resolved.family === 'IPv4' ? 32 : 128);
-    return searchInterface({ address, prefixLength }, isMulticast, this.#context.interfaces);
+    return searchInterface({ address, prefixLength }, isMulticast, this.#dependencies.interfaces);
   }
 
   #startInterface() {
     const { interfaceText } = this.#parameters;
     const text = interfaceText === undefined ? ANY_INTERFACE : parseInterfaceText(interfaceText);
-    const host = text.kind === 'named' ? undefined : this.#context.hostResolver.resolve(text.host, 'endpoint', false);
+    const host =
+      text.kind === 'named' ? undefined : this.#dependencies.hostResolver.resolve(text.host, 'endpoint', false);
     return { text, host };
   }
 
@@ -147,7 +148,7 @@ export class UdpChannelResolution {
       localControl: local,
       interfaceAddress: local.address,
       interfaceName: found.name,
-      multicastTtl: ttl ?? this.#context.multicastTtl,
+      multicastTtl: ttl ?? this.#dependencies.multicastTtl,
     });
   }
 
@@ -182,7 +183,7 @@ export class UdpChannelResolution {
     if (isWildcardAddress(address.address)) {
       return { family, address: wildcardAddress(family), port: address.port };
     }
-    const other = name === undefined ? undefined : addressOfFamily(name, family, this.#context.interfaces());
+    const other = name === undefined ? undefined : addressOfFamily(name, family, this.#dependencies.interfaces());
     return other === undefined ? address : { family, address: other, port: address.port };
   }
 
@@ -202,7 +203,7 @@ export class UdpChannelResolution {
       return '';
     }
     const { tag } = this.#parameters;
-    return tag === undefined ? `-${this.#context.nextUniqueNumber()}` : `#${tag}`;
+    return tag === undefined ? `-${this.#dependencies.nextUniqueNumber()}` : `#${tag}`;
   }
 
   #build(addresses: ResolvedPart): UdpChannel {

@@ -7,7 +7,7 @@ import { DefaultNameResolver } from './default-name-resolver.ts';
 import { DriverNameResolver } from './driver-name-resolver.ts';
 import type { NameResolver, NameResolverAgent } from './name-resolver.ts';
 import { type ResolverCounterConfig, type ResolverCounterIds, ResolverCounters } from './resolver-counters.ts';
-import type { DriverNameResolverConfig, NameResolverServices } from './resolver-services.ts';
+import type { DriverNameResolverConfig, NameResolverDependencies } from './resolver-dependencies.ts';
 import { TimeTrackingNameResolver } from './time-tracking-name-resolver.ts';
 
 export interface NameResolverConfig
@@ -28,35 +28,35 @@ export type NameResolverSupplier = (hosts: NameResolver) => NameResolver & Parti
 export function createNameResolver(
   config: NameResolverConfig,
   counterIds: ResolverCounterIds,
-  services: NameResolverServices,
+  dependencies: NameResolverDependencies,
   supplier?: NameResolverSupplier,
 ): NameResolverAgent {
-  const { counters, clock, events } = services;
-  const hosts = new DefaultNameResolver(services);
+  const { counters, clock, events } = dependencies;
+  const hosts = new DefaultNameResolver(dependencies);
   const counter = (id: number): AtomicCounter => new AtomicCounter(counters.valuesBuffer, id);
   const times = new DutyCycleTracker({
     maxCycleTime: counter(SystemCounterId.NAME_RESOLVER_MAX_TIME),
     cycleTimeThresholdExceededCount: counter(SystemCounterId.NAME_RESOLVER_TIME_THRESHOLD_EXCEEDED),
     cycleTimeThresholdNs: config.nameResolverThresholdNs,
   });
-  const resolver = supplier === undefined ? resolverOf(config, counterIds, services, hosts) : supplier(hosts);
+  const resolver = supplier === undefined ? resolverOf(config, counterIds, dependencies, hosts) : supplier(hosts);
   return new TimeTrackingNameResolver(resolver, clock, times, events);
 }
 
 function resolverOf(
   config: NameResolverConfig,
   counterIds: ResolverCounterIds,
-  services: NameResolverServices,
+  dependencies: NameResolverDependencies,
   hosts: NameResolver,
 ): NameResolver & Partial<NameResolverAgent> {
-  const { counters } = services;
+  const { counters } = dependencies;
   switch (counterIds.kind) {
     case 'default':
       return hosts;
     case 'driver': {
       const { resolverName = '', resolverInterface = '', resolverBootstrapNeighbor } = config;
       const status = new ResolverCounters(counters, counterIds, resolverBootstrapNeighbor);
-      return new DriverNameResolver({ ...config, resolverName, resolverInterface }, { ...services, hosts, status });
+      return new DriverNameResolver({ ...config, resolverName, resolverInterface }, { ...dependencies, hosts, status });
     }
     case 'csv_table': {
       const rows = parseCsvTable(config.nameResolverInitArgs ?? '').map((row, index) => ({

@@ -30,7 +30,7 @@ import {
 import { NeighborTable } from './neighbor-table.ts';
 import { readResolutionFrame, writeResolutionFrames } from './resolution-frames.ts';
 import { ResolverCache } from './resolver-cache.ts';
-import type { DriverNameResolverConfig, DriverNameResolverServices } from './resolver-services.ts';
+import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
 const WORK_INTERVAL_NS = 10_000_000;
 
@@ -38,7 +38,7 @@ const WORK_INTERVAL_NS = 10_000_000;
 export class DriverNameResolver implements NameResolverAgent {
   readonly name = 'driver';
   readonly #config: DriverNameResolverConfig;
-  readonly #services: DriverNameResolverServices;
+  readonly #dependencies: DriverNameResolverDependencies;
   readonly #socket: GossipSocket;
   readonly #cache: ResolverCache;
   readonly #neighbors: NeighborTable;
@@ -50,11 +50,11 @@ export class DriverNameResolver implements NameResolverAgent {
   #bootstrapDeadlineNs: number;
 
   /** @throws AeronError INVALID_URI for a malformed interface. */
-  constructor(config: DriverNameResolverConfig, services: DriverNameResolverServices) {
-    const { clock, hosts, onError, events } = services;
+  constructor(config: DriverNameResolverConfig, dependencies: DriverNameResolverDependencies) {
+    const { clock, hosts, onError, events } = dependencies;
     this.#config = config;
-    this.#services = services;
-    this.#socket = new GossipSocket(config, services, (buffer, length, sourceAddress) =>
+    this.#dependencies = dependencies;
+    this.#socket = new GossipSocket(config, dependencies, (buffer, length, sourceAddress) =>
       this.#onDatagram(buffer, length, sourceAddress),
     );
     this.#cache = new ResolverCache(config.resolverNeighborTimeoutNs);
@@ -69,7 +69,7 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   lookup(name: string, parameter: NameParameter, isReLookup: boolean): string {
-    return this.#services.hosts.lookup(name, parameter, isReLookup);
+    return this.#dependencies.hosts.lookup(name, parameter, isReLookup);
   }
 
   /** Names of other drivers have precedence, then the own name, then the names of hosts. */
@@ -81,12 +81,12 @@ export class DriverNameResolver implements NameResolverAgent {
     if (host === this.#config.resolverName) {
       return { poll: () => this.#socket.localAddress ?? 'pending' };
     }
-    return this.#services.hosts.resolve(host, parameter, isReResolution);
+    return this.#dependencies.hosts.resolve(host, parameter, isReResolution);
   }
 
   /** @throws AgentTerminationError if the socket can't be opened. */
   doWork(): number {
-    const nowNs = this.#services.clock.nanoTime();
+    const nowNs = this.#dependencies.clock.nanoTime();
     if (nowNs < this.#workDeadlineNs) {
       return 0;
     }
@@ -101,7 +101,7 @@ export class DriverNameResolver implements NameResolverAgent {
   #open(): boolean {
     if (!this.#isOpen && this.#socket.open()) {
       this.#isOpen = true;
-      this.#services.status.onBound(this.#localAddress());
+      this.#dependencies.status.onBound(this.#localAddress());
     }
     return this.#isOpen;
   }
@@ -121,16 +121,16 @@ export class DriverNameResolver implements NameResolverAgent {
       this.#bootstrapDeadlineNs = nowNs + this.#config.resolverBootstrapNeighborResolutionIntervalNs;
       this.#resolveSilentBootstrap();
     }
-    this.#services.status.onNeighborCount(this.#neighbors.size);
-    this.#services.status.onCacheEntryCount(this.#cache.size);
+    this.#dependencies.status.onNeighborCount(this.#neighbors.size);
+    this.#dependencies.status.onCacheEntryCount(this.#cache.size);
     return workCount;
   }
 
   #pollBootstrap(): number {
     let count = 0;
     for (const [index, neighbor] of this.#bootstrap.entries()) {
-      if (neighbor.poll(this.#services.onError)) {
-        this.#services.status.onBootstrapAddress(index, neighbor.address);
+      if (neighbor.poll(this.#dependencies.onError)) {
+        this.#dependencies.status.onBootstrapAddress(index, neighbor.address);
         count++;
       }
     }
@@ -157,7 +157,7 @@ export class DriverNameResolver implements NameResolverAgent {
     this.#send([entry], targets);
     for (const [index, bootstrap] of this.#bootstrap.entries()) {
       const isConnected = neighbors.some((neighbor) => bootstrap.isAt(neighbor));
-      this.#services.status.onBootstrapConnected(index, isConnected);
+      this.#dependencies.status.onBootstrapConnected(index, isConnected);
     }
   }
 
@@ -183,16 +183,16 @@ export class DriverNameResolver implements NameResolverAgent {
   #resolveSilentBootstrap(): void {
     for (const bootstrap of this.#bootstrap) {
       if (bootstrap.address === undefined || !this.#neighbors.has(bootstrap.address)) {
-        bootstrap.resolve(this.#services.onError);
+        bootstrap.resolve(this.#dependencies.onError);
       }
     }
   }
 
   #onDatagram(buffer: AtomicBuffer, length: number, sourceAddress: string): void {
-    const nowNs = this.#services.clock.nanoTime();
+    const nowNs = this.#dependencies.clock.nanoTime();
     const count = readResolutionFrame(buffer, length, (entry) => this.#onEntry(entry, sourceAddress, nowNs));
     if (count < 0) {
-      this.#services.status.onInvalidPacket();
+      this.#dependencies.status.onInvalidPacket();
     }
   }
 
@@ -208,7 +208,7 @@ export class DriverNameResolver implements NameResolverAgent {
     }
     const address = this.#addressOf(entry, sourceAddress);
     if (address === undefined) {
-      this.#services.status.onInvalidPacket();
+      this.#dependencies.status.onInvalidPacket();
       return;
     }
     const bytes = parseIpAddress(address.address) ?? entry.address;
@@ -216,7 +216,7 @@ export class DriverNameResolver implements NameResolverAgent {
     const isOfThisFamily = address.family === this.#localAddress().family;
     const isNeighbor = !isOfThisFamily || this.#neighbors.onActivity(address, isSelf, timeOfLastActivityNs);
     if (!isCached || !isNeighbor) {
-      this.#services.status.onInvalidPacket();
+      this.#dependencies.status.onInvalidPacket();
     }
   }
 

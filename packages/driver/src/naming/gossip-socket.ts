@@ -12,7 +12,7 @@ import {
 import { type InterfaceText, parseInterfaceText } from '../media/interface-search.ts';
 import { withSocketAdvice } from '../media/socket-problem.ts';
 import type { NameResolution } from './name-resolver.ts';
-import type { DriverNameResolverConfig, DriverNameResolverServices } from './resolver-services.ts';
+import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
 /** Datagrams per poll. */
 const RECEIVE_LIMIT = 16;
@@ -32,16 +32,16 @@ export class GossipSocket {
   readonly sendBuffer = AtomicBuffer.allocate(MAX_DATAGRAM_LENGTH);
   readonly #receiveBuffer = AtomicBuffer.allocate(MAX_DATAGRAM_LENGTH);
   readonly #config: SocketConfig;
-  readonly #services: DriverNameResolverServices;
+  readonly #dependencies: DriverNameResolverDependencies;
   readonly #handler: OnDatagram;
   readonly #interface: InterfaceText;
   #resolution: NameResolution | undefined;
   #socket: DatagramSocket | undefined;
 
   /** @throws AeronError INVALID_URI for a malformed interface. */
-  constructor(config: SocketConfig, services: DriverNameResolverServices, onDatagram: OnDatagram) {
+  constructor(config: SocketConfig, dependencies: DriverNameResolverDependencies, onDatagram: OnDatagram) {
     this.#config = config;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#handler = onDatagram;
     this.#interface = parseInterfaceText(config.resolverInterface);
   }
@@ -63,7 +63,7 @@ export class GossipSocket {
       if (bind === undefined) {
         return false;
       }
-      this.#socket = this.#services.datagrams.open({
+      this.#socket = this.#dependencies.datagrams.open({
         bind,
         sendBufferLength: this.#config.socketSendBufferLength,
         receiveBufferLength: this.#config.socketReceiveBufferLength,
@@ -84,17 +84,17 @@ export class GossipSocket {
 
   /** Sends the first `length` bytes of `sendBuffer`. */
   send(length: number, target: SocketAddress): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.FRAME_OUT) {
       events.logFrame('FRAME_OUT', target.address, target.port, this.sendBuffer, 0, length);
     }
     try {
       if (this.#socket?.send(this.sendBuffer.bytes, 0, length, target) !== length) {
-        this.#services.status.onShortSend();
+        this.#dependencies.status.onShortSend();
       }
     } catch (error) {
       const message = `can't send names: target=${target.address}:${target.port} ${toError(error).message}`;
-      this.#services.onError(new AeronError('AERON', message, { category: 'WARN', cause: error }));
+      this.#dependencies.onError(new AeronError('AERON', message, { category: 'WARN', cause: error }));
     }
   }
 
@@ -104,7 +104,7 @@ export class GossipSocket {
 
   readonly #onDatagram: DatagramHandler = (source, offset, length, sourceAddress, sourcePort) => {
     this.#receiveBuffer.putUint8Array(0, source, offset, length);
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.FRAME_IN) {
       events.logFrame('FRAME_IN', sourceAddress, sourcePort, this.#receiveBuffer, 0, length);
     }
@@ -117,7 +117,7 @@ export class GossipSocket {
       return this.#fail('must be an address, not an interface name');
     }
     const { host, port } = this.#interface;
-    this.#resolution ??= this.#services.hosts.resolve(host, 'endpoint', false);
+    this.#resolution ??= this.#dependencies.hosts.resolve(host, 'endpoint', false);
     const resolved = this.#resolution.poll();
     if (resolved === 'pending') {
       return undefined;

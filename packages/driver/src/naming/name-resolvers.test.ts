@@ -10,7 +10,7 @@ import { GossipSocket } from './gossip-socket.ts';
 import type { NameResolution } from './name-resolver.ts';
 import { MAX_NEIGHBORS, NeighborTable } from './neighbor-table.ts';
 import { ResolverCache } from './resolver-cache.ts';
-import type { DriverNameResolverServices } from './resolver-services.ts';
+import type { DriverNameResolverDependencies } from './resolver-dependencies.ts';
 import { TimeTrackingNameResolver } from './time-tracking-name-resolver.ts';
 
 const S = 1e9;
@@ -206,7 +206,7 @@ describe('a configured name resolver', () => {
     const counters = new CountersManager(AtomicBuffer.allocate(4 * 65_536), AtomicBuffer.allocate(65_536), {
       epochClock: platform.clock,
     });
-    const ports = {
+    const dependencies = {
       ...platform,
       clock: platform.clock,
       names: platform.names,
@@ -217,7 +217,7 @@ describe('a configured name resolver', () => {
     const resolver = createNameResolver(
       GOSSIP_DEFAULTS,
       { kind: 'default' },
-      { ...ports, events: NO_DRIVER_EVENTS, onError: () => {} },
+      { ...dependencies, events: NO_DRIVER_EVENTS, onError: () => {} },
       (hosts) => ({
         name: 'own',
         lookup: (name) => name.toLowerCase(),
@@ -308,15 +308,15 @@ describe('the socket of the name resolver', () => {
     const { platform, hosts } = newHosts();
     const seen = { shortSends: 0, errors: [] as string[] };
     const open = { state: 'open', send, close() {} } as Partial<DatagramSocket> as DatagramSocket;
-    const services = {
+    const dependencies = {
       datagrams: { ...platform.datagrams, open: () => open },
       hosts,
       events: NO_DRIVER_EVENTS,
       status: { onShortSend: () => seen.shortSends++ },
       onError: (error: Error) => seen.errors.push(error.message),
-    } as unknown as DriverNameResolverServices;
+    } as unknown as DriverNameResolverDependencies;
     const config = { resolverInterface: '127.0.0.1:8050', socketSendBufferLength: 0, socketReceiveBufferLength: 0 };
-    const socket = new GossipSocket(config, services, () => {});
+    const socket = new GossipSocket(config, dependencies, () => {});
     expect(socket.open()).toBe(true);
     return { socket, seen };
   }

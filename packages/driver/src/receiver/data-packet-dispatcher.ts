@@ -35,7 +35,7 @@ const SESSION_LIMIT_ERROR_INTERVAL_NS = 10_000_000;
 export type Image = DispatchedImage<ReceivedDatagram>;
 
 /** The actions that the dispatcher needs from its endpoint. */
-export interface DispatcherPorts {
+export interface DispatcherDependencies {
   readonly now: CycleTime;
   /** Requests a SETUP from the source of the datagram. */
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
@@ -53,15 +53,15 @@ interface PendingSetup {
 
 /** @source aeron-driver/DataPacketDispatcher */
 export class DataPacketDispatcher {
-  readonly #ports: DispatcherPorts;
+  readonly #dependencies: DispatcherDependencies;
   readonly #streamSessionLimit: number;
   readonly #interests: Map<number, StreamInterest<Image>>;
   /** Oldest first. An entry is obsolete unless its session is still pending with the same deadline. */
   readonly #pendingSetups: PendingSetup[];
 
   /** @param streamSessionLimit maximum number of images per stream. */
-  constructor(ports: DispatcherPorts, streamSessionLimit: number) {
-    this.#ports = ports;
+  constructor(dependencies: DispatcherDependencies, streamSessionLimit: number) {
+    this.#dependencies = dependencies;
     this.#streamSessionLimit = streamSessionLimit;
     this.#interests = new Map();
     this.#pendingSetups = [];
@@ -215,7 +215,7 @@ export class DataPacketDispatcher {
       return;
     }
     if ((buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET) & RTT_MEASUREMENT_REPLY_FLAG) !== 0) {
-      this.#ports.replyToRttMeasurement(datagram);
+      this.#dependencies.replyToRttMeasurement(datagram);
     } else {
       image.onRttMeasurement(datagram);
     }
@@ -240,7 +240,7 @@ export class DataPacketDispatcher {
 
   /** @cold */
   #onSessionLimit(interest: StreamInterest<Image>, datagram: ReceivedDatagram, streamId: number): void {
-    const nowNs = this.#ports.now.ns;
+    const nowNs = this.#dependencies.now.ns;
     if (interest.nextLimitErrorNs - nowNs <= 0) {
       interest.nextLimitErrorNs = nowNs + SESSION_LIMIT_ERROR_INTERVAL_NS;
       const { sourceAddress, sourcePort } = datagram;
@@ -265,9 +265,9 @@ export class DataPacketDispatcher {
       const session = interest.enter(sessionId, 'PENDING_SETUP_FRAME');
       if (session !== undefined) {
         const streamId = buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET);
-        session.deadlineNs = this.#ports.now.ns + PENDING_SETUP_TIMEOUT_NS;
+        session.deadlineNs = this.#dependencies.now.ns + PENDING_SETUP_TIMEOUT_NS;
         this.#pendingSetups.push({ streamId, sessionId, deadlineNs: session.deadlineNs });
-        this.#ports.elicitSetup(datagram, streamId, sessionId);
+        this.#dependencies.elicitSetup(datagram, streamId, sessionId);
       }
     }
   }
@@ -281,7 +281,7 @@ export class DataPacketDispatcher {
     }
     const { activeCount, creatingCount } = interest;
     const isFull = activeCount + creatingCount >= this.#streamSessionLimit;
-    if (!isFull && creatingCount < MAX_CREATIONS_IN_PROGRESS && this.#ports.createImage(datagram, setup)) {
+    if (!isFull && creatingCount < MAX_CREATIONS_IN_PROGRESS && this.#dependencies.createImage(datagram, setup)) {
       interest.enter(sessionId, 'INIT_IN_PROGRESS');
     }
   }

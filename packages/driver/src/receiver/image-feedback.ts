@@ -22,8 +22,8 @@ import {
 import type { CycleTime } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
-import type { ImageContext } from './image-context.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
+import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
 
 /** A deadline that has always passed. */
 const AT_ONCE_NS = -1;
@@ -34,7 +34,7 @@ export class ImageFeedback {
   lastSmPosition = 0;
   /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
   overRunThreshold = 0;
-  readonly #context: ImageContext;
+  readonly #dependencies: ReceiverImageDependencies;
   readonly #startPosition: number = 0;
   #lastSmChange: number;
   #lastLossChange: number;
@@ -45,10 +45,10 @@ export class ImageFeedback {
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
 
-  constructor(context: ImageContext) {
-    const { activeTermId, termOffset, termLength, initialTermId } = context.spec;
+  constructor(dependencies: ReceiverImageDependencies) {
+    const { activeTermId, termOffset, termLength, initialTermId } = dependencies.spec;
     const position = computePosition(activeTermId, termOffset, termLength, initialTermId);
-    this.#context = context;
+    this.#dependencies = dependencies;
     this.#startPosition = position;
     this.lastSmPosition = position;
     this.overRunThreshold = position + termLength / 2;
@@ -105,18 +105,18 @@ export class ImageFeedback {
 
   /** Passes the reply to a round-trip measurement to congestion control, unless its times are implausible. */
   onRttMeasurement({ buffer, offset }: ReceivedDatagram): void {
-    const { services, state } = this.#context;
+    const { receiver, state } = this.#dependencies;
     const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
     const receptionDeltaNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
-    const sinceSentNs = services.clock.nanoTime() - echoTimestampNs;
+    const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
     const isPossible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
-    if (isPossible && sinceSentNs <= services.config.imageLivenessTimeoutNs) {
+    if (isPossible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
       state.onRtt(sinceSentNs - receptionDeltaNs);
     }
   }
 
   #sendDue(now: CycleTime, hasTimedOut: boolean): number {
-    const change = this.#context.state.readStatusMessage();
+    const change = this.#dependencies.state.readStatusMessage();
     if (this.#rejectionReason !== undefined) {
       return hasTimedOut ? this.#sendRejection(this.#rejectionReason, now) : 0;
     }
@@ -133,7 +133,7 @@ export class ImageFeedback {
   }
 
   #sendStatusMessage(change: number, now: CycleTime): void {
-    const { spec, state, endpoint, services, connections } = this.#context;
+    const { spec, state, endpoint, receiver, connections } = this.#dependencies;
     const { termLength } = spec;
     const isScheduled = change !== NO_CHANGE;
     const position = isScheduled ? state.smPosition : this.#startPosition;
@@ -146,18 +146,18 @@ export class ImageFeedback {
     statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
     statusMessage.flags = this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
     endpoint.send(statusMessage, connections);
-    services.counters.statusMessagesSent.incrementRelease();
+    receiver.counters.statusMessagesSent.incrementRelease();
     this.lastSmPosition = position;
     this.overRunThreshold = position + termLength / 2;
     this.#lastSmChange = change;
-    this.#smDeadlineNs = now.ns + services.config.statusMessageTimeoutNs;
+    this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
     this.updateActiveTransportCount(now);
   }
 
   /** Publishes the number of active transports to clients and the conductor. */
   updateActiveTransportCount(now: CycleTime): void {
-    const { connections, services, log, state } = this.#context;
-    const count = connections.countActive(now, services.config.imageLivenessTimeoutNs);
+    const { connections, receiver, log, state } = this.#dependencies;
+    const count = connections.countActive(now, receiver.config.imageLivenessTimeoutNs);
     if (state.activeTransportCount !== count) {
       state.activeTransportCount = count;
       putActiveTransportCount(log.metadata, count);
@@ -166,7 +166,7 @@ export class ImageFeedback {
 
   /** @cold */
   #sendRejection(reason: string, now: CycleTime): number {
-    const { spec, endpoint, services, connections } = this.#context;
+    const { spec, endpoint, receiver, connections } = this.#dependencies;
     const { error } = endpoint.frames;
     error.sessionId = spec.sessionId;
     error.streamId = spec.streamId;
@@ -174,13 +174,13 @@ export class ImageFeedback {
     error.message = reason;
     error.frameLength = ErrorFrameFlyweight.computeLength(reason.length);
     endpoint.send(error, connections);
-    services.counters.errorFramesSent.incrementRelease();
-    this.#smDeadlineNs = now.ns + services.config.statusMessageTimeoutNs;
+    receiver.counters.errorFramesSent.incrementRelease();
+    this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
     return 1;
   }
 
   #sendResponseSetup(responseSessionId: number): void {
-    const { spec, endpoint, connections } = this.#context;
+    const { spec, endpoint, connections } = this.#dependencies;
     const { responseSetup } = endpoint.frames;
     responseSetup.sessionId = spec.sessionId;
     responseSetup.streamId = spec.streamId;
@@ -194,7 +194,7 @@ export class ImageFeedback {
 
   /** Sends the NAKs that the conductor has requested in parallel. */
   #sendNaks(): number {
-    const { state } = this.#context;
+    const { state } = this.#dependencies;
     let count = 0;
     while (count < GAP_RING_CAPACITY && state.takeGap()) {
       if (!state.isRevoked) {
@@ -206,7 +206,7 @@ export class ImageFeedback {
   }
 
   #processPendingLoss(): number {
-    const { state, spec } = this.#context;
+    const { state, spec } = this.#dependencies;
     const change = state.readLoss();
     if (change === this.#lastLossChange || state.isRevoked) {
       return 0;
@@ -223,33 +223,33 @@ export class ImageFeedback {
   }
 
   #sendNak(): void {
-    const { spec, state, endpoint, services, connections, naksSent } = this.#context;
+    const { spec, state, endpoint, receiver, connections, naksSent } = this.#dependencies;
     const { nak } = endpoint.frames;
     nak.sessionId = spec.sessionId;
     nak.streamId = spec.streamId;
     nak.termId = state.lossTermId;
     nak.termOffset = state.lossTermOffset;
     nak.length = state.lossLength;
-    if (services.events.isOn.NAK_SENT) {
+    if (receiver.events.isOn.NAK_SENT) {
       endpoint.logNak(nak, connections);
     }
     endpoint.send(nak, connections);
-    services.counters.naksSent.incrementRelease();
+    receiver.counters.naksSent.incrementRelease();
     naksSent.incrementRelease();
   }
 
   #fillGap(): void {
-    const { spec, state, log, services } = this.#context;
+    const { spec, state, log, receiver } = this.#dependencies;
     const { lossTermId, lossTermOffset, lossLength } = state;
     const term = log.terms[indexByTerm(spec.initialTermId, lossTermId)];
     if (term !== undefined && tryFillGap(log.metadata, term, lossTermId, lossTermOffset, lossLength)) {
-      services.counters.lossGapFills.incrementRelease();
-      this.#context.dataTopic.signal();
+      receiver.counters.lossGapFills.incrementRelease();
+      this.#dependencies.dataTopic.signal();
     }
   }
 
   #measureRtt(): number {
-    const { spec, state, endpoint, services, connections } = this.#context;
+    const { spec, state, endpoint, receiver, connections } = this.#dependencies;
     const request = state.rttRequestCount;
     if (request === this.#lastRttRequest) {
       return 0;
@@ -260,7 +260,7 @@ export class ImageFeedback {
     rtt.streamId = spec.streamId;
     rtt.flags = RTT_MEASUREMENT_REPLY_FLAG;
     rtt.receptionDeltaNs = 0;
-    buffer.putInt64Unaligned(rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET, services.clock.nanoTime());
+    buffer.putInt64Unaligned(rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET, receiver.clock.nanoTime());
     endpoint.send(rtt, connections);
     return 1;
   }

@@ -22,11 +22,11 @@ import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
 import { ControlFrames } from './control-frames.ts';
-import { DataPacketDispatcher, type DispatcherPorts } from './data-packet-dispatcher.ts';
+import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
 import { type ReceiveTransport, sendError } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
-import type { ReceiverServices } from './receiver-services.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 import { type OpenEndpointCommand, TransportTable } from './transport-table.ts';
 
 /** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
@@ -39,13 +39,13 @@ interface Frame {
 }
 
 /** @source aeron-driver/ReceiveChannelEndpoint */
-export class ReceiveChannelEndpoint implements DispatcherPorts {
+export class ReceiveChannelEndpoint implements DispatcherDependencies {
   readonly endpointId: number;
   readonly channel: UdpChannel;
   readonly frames: ControlFrames;
   readonly transports: TransportTable;
   readonly dispatcher: DataPacketDispatcher;
-  readonly #services: ReceiverServices;
+  readonly #dependencies: ReceiverDependencies;
   readonly #events: DriverEvents;
   readonly #loss: EndpointLoss;
   readonly #receiverIdLow: number;
@@ -56,15 +56,15 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   /** Number of received datagrams, modulo 2^32. */
   #datagramCount = 0;
 
-  constructor(command: OpenEndpointCommand, services: ReceiverServices, loss: EndpointLoss | undefined) {
+  constructor(command: OpenEndpointCommand, dependencies: ReceiverDependencies, loss: EndpointLoss | undefined) {
     const { channel, endpointId, receiverId } = command;
     this.endpointId = endpointId;
     this.channel = channel;
-    this.frames = new ControlFrames(receiverId, channel.groupTag ?? services.config.receiverGroupTag);
-    this.transports = new TransportTable(command, services);
-    this.dispatcher = new DataPacketDispatcher(this, services.config.streamSessionLimit);
-    this.#services = services;
-    this.#events = services.events;
+    this.frames = new ControlFrames(receiverId, channel.groupTag ?? dependencies.config.receiverGroupTag);
+    this.transports = new TransportTable(command, dependencies);
+    this.dispatcher = new DataPacketDispatcher(this, dependencies.config.streamSessionLimit);
+    this.#dependencies = dependencies;
+    this.#events = dependencies.events;
     this.#loss = loss ?? NO_LOSS;
     this.#receiverIdLow = Number(BigInt.asIntN(32, receiverId));
     this.#receiverIdHigh = Number(BigInt.asIntN(32, receiverId >> 32n));
@@ -74,13 +74,13 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   }
 
   get now(): CycleTime {
-    return this.#services.time.now;
+    return this.#dependencies.time.now;
   }
 
   /** Polls all sockets, a bounded number of datagrams each. @returns bytes received. */
   poll(): number {
     const { transports } = this;
-    const limit = this.#services.config.receiverIoVectorCapacity;
+    const limit = this.#dependencies.config.receiverIoVectorCapacity;
     let bytesReceived = 0;
     for (let i = 0; i < transports.transportCount; i++) {
       const transport = transports.at(i);
@@ -137,7 +137,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
       }
     }
     if (!hasSentAll) {
-      this.#services.counters.shortSends.increment();
+      this.#dependencies.counters.shortSends.increment();
     }
   }
 
@@ -191,7 +191,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
   /** @cold */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean {
     const { transportIndex } = datagram;
-    const isAsked = this.#services.outbox.offer({
+    const isAsked = this.#dependencies.outbox.offer({
       kind: 'create-image',
       endpointId: this.endpointId,
       transportIndex,
@@ -208,7 +208,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
     });
     const transport = this.transports.at(transportIndex);
     if (isAsked && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
-      this.#services.counters.possibleTtlAsymmetry.incrementRelease();
+      this.#dependencies.counters.possibleTtlAsymmetry.incrementRelease();
     }
     return isAsked;
   }
@@ -250,7 +250,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
 
   #sendOne(transport: ReceiveTransport, frame: Frame, target: SocketAddress): void {
     if (!this.#sendTo(transport, frame, target)) {
-      this.#services.counters.shortSends.increment();
+      this.#dependencies.counters.shortSends.increment();
     }
   }
 
@@ -265,7 +265,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
         this.#transmit(transport, frame, target) === frameLength
       );
     } catch (error) {
-      this.#services.outbox.onError(sendError(error, target), true);
+      this.#dependencies.outbox.onError(sendError(error, target), true);
       return false;
     }
   }
@@ -293,16 +293,16 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
       }
       this.#dispatch(datagram);
     } catch (error) {
-      this.#services.outbox.onError(error, true);
+      this.#dependencies.outbox.onError(error, true);
     }
   };
 
   #dispatch(datagram: ReceivedDatagram): void {
     const { buffer, offset, length } = datagram;
-    const { counters } = this.#services;
+    const { counters } = this.#dependencies;
     if (!isFrameValid(buffer, offset, length)) {
       counters.invalidPackets.increment();
-      this.#services.outbox.onInvalidPacket(buffer.bytes, offset, length, datagram.sourceAddress, this.now.ns);
+      this.#dependencies.outbox.onInvalidPacket(buffer.bytes, offset, length, datagram.sourceAddress, this.now.ns);
       return;
     }
     const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
@@ -328,7 +328,7 @@ export class ReceiveChannelEndpoint implements DispatcherPorts {
     const setup = this.#setup.wrap(datagram.buffer, datagram.offset);
     // Reject a position before the start of the stream.
     if (!isSetupValid(setup) || ((setup.activeTermId - setup.initialTermId) | 0) < 0) {
-      this.#services.counters.invalidPackets.increment();
+      this.#dependencies.counters.invalidPackets.increment();
       return;
     }
     this.#noteActivity(datagram);

@@ -12,20 +12,24 @@ import type { ReceiverResources } from '../agents/network-resources.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 import type { ReceiverImages } from './receiver-images.ts';
-import type { ReceiverServices } from './receiver-services.ts';
 
 type Command<K extends ReceiverCommand['kind']> = Extract<ReceiverCommand, { readonly kind: K }>;
 
 export class ReceiveChannelEndpoints {
-  readonly #services: ReceiverServices;
+  readonly #dependencies: ReceiverDependencies;
   readonly #endpointLoss: ReceiverResources['endpointLoss'];
   readonly #images: ReceiverImages;
   readonly #endpoints: ReceiveChannelEndpoint[] = [];
   #lastErrorNs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ReceiverServices, images: ReceiverImages, endpointLoss: ReceiverResources['endpointLoss']) {
-    this.#services = services;
+  constructor(
+    dependencies: ReceiverDependencies,
+    images: ReceiverImages,
+    endpointLoss: ReceiverResources['endpointLoss'],
+  ) {
+    this.#dependencies = dependencies;
     this.#endpointLoss = endpointLoss;
     this.#images = images;
   }
@@ -58,10 +62,10 @@ export class ReceiveChannelEndpoints {
   }
 
   #onReadError(error: unknown): void {
-    const nowNs = this.#services.time.nanoTime();
+    const nowNs = this.#dependencies.time.nanoTime();
     if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {
       this.#lastErrorNs = nowNs;
-      this.#services.outbox.onError(error, true);
+      this.#dependencies.outbox.onError(error, true);
     }
   }
 
@@ -80,10 +84,10 @@ export class ReceiveChannelEndpoints {
 
   open(command: Command<'open-receive-endpoint'>): void {
     const { channel, endpointId } = command;
-    const endpoint = new ReceiveChannelEndpoint(command, this.#services, this.#endpointLoss?.(channel));
+    const endpoint = new ReceiveChannelEndpoint(command, this.#dependencies, this.#endpointLoss?.(channel));
     this.#endpoints.push(endpoint);
     if (endpoint.transports.isMultiDestination) {
-      this.#services.outbox.send({
+      this.#dependencies.outbox.send({
         kind: 'endpoint-opened',
         endpointId,
         destinationId: ENDPOINT_ITSELF,
@@ -103,7 +107,7 @@ export class ReceiveChannelEndpoints {
       endpoint.transports.closeAll();
       this.#forget(endpoint);
     }
-    this.#services.outbox.send({ kind: 'endpoint-closed', endpointId });
+    this.#dependencies.outbox.send({ kind: 'endpoint-closed', endpointId });
   }
 
   addDestination({ endpointId, destinationId, channel }: Command<'add-receive-destination'>): void {
@@ -123,7 +127,7 @@ export class ReceiveChannelEndpoints {
       endpoint.transports.close(transport);
       this.#images.onDestinationRemoved(endpoint, transport);
     }
-    this.#services.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
+    this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
   }
 
   /** Called when a name was resolved again. SETUP requests go to the new address from now on. */
@@ -131,7 +135,7 @@ export class ReceiveChannelEndpoints {
     const transport = this.find(endpointId)?.transports.ofDestination(destinationId);
     if (transport?.explicitControl !== undefined) {
       transport.explicitControl = address;
-      this.#services.counters.resolutionChanges.increment();
+      this.#dependencies.counters.resolutionChanges.increment();
     }
   }
 
@@ -157,7 +161,7 @@ export class ReceiveChannelEndpoints {
 
   #askForResolution(endpointId: number, { destinationId, channel, explicitControl }: ReceiveTransport): boolean {
     const endpoint = channel.controlText ?? '';
-    return this.#services.outbox.offer({
+    return this.#dependencies.outbox.offer({
       kind: 're-resolve',
       side: 'receive',
       endpointId,
@@ -187,7 +191,7 @@ export class ReceiveChannelEndpoints {
   #onOpened(endpoint: ReceiveChannelEndpoint, transport: ReceiveTransport): void {
     const { socket, destinationId, channel } = transport;
     const localAddress: SocketAddress = socket.localAddress ?? channel.remoteData;
-    this.#services.outbox.send({
+    this.#dependencies.outbox.send({
       kind: 'endpoint-opened',
       endpointId: endpoint.endpointId,
       destinationId,
@@ -212,7 +216,7 @@ export class ReceiveChannelEndpoints {
     // The conductor adds the channel to the message.
     const message = error instanceof Error ? error.message : 'socket closed';
     const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
-    this.#services.outbox.send({ kind: 'endpoint-failed', endpointId, destinationId, message, osCode: code });
+    this.#dependencies.outbox.send({ kind: 'endpoint-failed', endpointId, destinationId, message, osCode: code });
   }
 
   #forget(endpoint: ReceiveChannelEndpoint): void {

@@ -30,13 +30,13 @@ import { type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { idlePassesAfter } from '../agents/idle-turns.ts';
 import { NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
 import type { ImageConnection } from './image-connections.ts';
-import type { ImageContext } from './image-context.ts';
 import { ImageFeedback } from './image-feedback.ts';
 import { HEARTBEAT_PACKET, INVALID_PACKET, packetCover } from './packet-validation.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
+import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
 import type { DispatchedImage } from './session-states.ts';
 
 /** Number of idle passes after which the conductor must be notified of new data. */
@@ -52,7 +52,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly feedback: ImageFeedback;
   /** Number of consecutive passes without data and without a change by the conductor. */
   idlePasses: number;
-  readonly #context: ImageContext;
+  readonly #dependencies: ReceiverImageDependencies;
   readonly #state: SharedImageState;
   readonly #livenessTimeoutNs: number;
   readonly #timestamp: ReceiveTimestamp | undefined;
@@ -68,18 +68,18 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
-  constructor(context: ImageContext, timestamp: ReceiveTimestamp | undefined) {
-    const { spec, endpoint, connections, services, state } = context;
+  constructor(dependencies: ReceiverImageDependencies, timestamp: ReceiveTimestamp | undefined) {
+    const { spec, endpoint, connections, receiver, state } = dependencies;
     this.correlationId = spec.correlationId;
     this.streamId = spec.streamId;
     this.sessionId = spec.sessionId;
     this.stateIndex = spec.stateIndex;
     this.endpoint = endpoint;
-    this.feedback = new ImageFeedback(context);
+    this.feedback = new ImageFeedback(dependencies);
     this.idlePasses = 0;
-    this.#context = context;
+    this.#dependencies = dependencies;
     this.#state = state;
-    this.#livenessTimeoutNs = services.config.imageLivenessTimeoutNs;
+    this.#livenessTimeoutNs = receiver.config.imageLivenessTimeoutNs;
     this.#timestamp = timestamp;
     this.#initialTermId = spec.initialTermId;
     this.#termLength = spec.termLength;
@@ -105,7 +105,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   work(now: CycleTime): number {
     if (this.#hasNewData) {
       this.#hasNewData = false;
-      this.#context.dataTopic.signal();
+      this.#dependencies.dataTopic.signal();
     }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
@@ -121,7 +121,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       return;
     }
     const { buffer, offset, length } = datagram;
-    const { counters } = this.#context.services;
+    const { counters } = this.#dependencies.receiver;
     const termCount = (buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET) - this.#initialTermId) | 0;
     const covered = termCount < 0 ? INVALID_PACKET : packetCover(buffer, offset, length, this.#termLength);
     if (covered === INVALID_PACKET) {
@@ -143,7 +143,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       const isMovingAgain = this.idlePasses >= IDLE_PASSES_BEFORE_NOTIFICATION;
       this.#insert(datagram, termCount, termOffset);
       this.#packetEnd.value = position + covered;
-      this.#context.hwmPosition.proposeMaxFrom(this.#packetEnd);
+      this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
       if (isMovingAgain) {
         this.#state.wakeConductor();
       }
@@ -165,17 +165,17 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   addDestination(transport: ReceiveTransport): void {
     const address = transport.isMulticast ? transport.channel.remoteControl : transport.explicitControl;
     if (address !== undefined) {
-      this.#context.connections.add(transport.index, address, this.endpoint.now.ns);
+      this.#dependencies.connections.add(transport.index, address, this.endpoint.now.ns);
     }
   }
 
   removeDestination(transportIndex: number): void {
-    this.#context.connections.remove(transportIndex);
+    this.#dependencies.connections.remove(transportIndex);
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
   deactivate(): void {
-    const { state } = this.#context;
+    const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
       this.#isDeactivated = true;
       if (!this.feedback.isSendingEos && (!this.#isEndOfStream || this.#isComplete())) {
@@ -187,7 +187,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Releases the log. Do not use the image afterwards. */
   release(): void {
-    this.#context.log.unmap();
+    this.#dependencies.log.unmap();
   }
 
   /**
@@ -206,7 +206,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   #isComplete(): boolean {
-    return this.#context.rebuildPosition.get() === this.#context.hwmPosition.get();
+    return this.#dependencies.rebuildPosition.get() === this.#dependencies.hwmPosition.get();
   }
 
   #insert(datagram: ReceivedDatagram, termCount: number, termOffset: number): void {
@@ -215,16 +215,16 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#onPacket(datagram);
     this.#hasNewData = true;
     this.#timestamp?.stamp(buffer, offset, length);
-    const term = this.#context.log.terms[indexByTermCount(termCount)];
+    const term = this.#dependencies.log.terms[indexByTermCount(termCount)];
     if (term !== undefined) {
       insertPacket(term, termOffset, buffer, offset, length);
     }
   }
 
   #onHeartbeat(datagram: ReceivedDatagram, position: number): void {
-    const { services, hwmPosition } = this.#context;
+    const { receiver, hwmPosition } = this.#dependencies;
     if (position < this.feedback.lastSmPosition - this.#termLength) {
-      services.counters.flowControlUnderRuns.incrementRelease();
+      receiver.counters.flowControlUnderRuns.incrementRelease();
       return;
     }
     const connection = this.#onPacket(datagram);
@@ -237,12 +237,12 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#onEos((flags & DATA_HEADER_REVOKED_FLAG) !== 0);
     }
     hwmPosition.proposeMaxRelease(position);
-    services.counters.heartbeatsReceived.incrementRelease();
+    receiver.counters.heartbeatsReceived.incrementRelease();
   }
 
   /** Marks the end of the stream once every transport has reported it. */
   #onEos(isRevoked: boolean): void {
-    const { connections, log, state, services } = this.#context;
+    const { connections, log, state, receiver } = this.#dependencies;
     if (this.#isEndOfStream || !connections.areAllEos(this.endpoint.transports)) {
       return;
     }
@@ -250,8 +250,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (isRevoked) {
       putIsPublicationRevoked(log.metadata, true);
       state.isRevoked = true;
-      services.counters.publicationImagesRevoked.incrementRelease();
-      if (services.events.isOn.PUBLICATION_IMAGE_REVOKE) {
+      receiver.counters.publicationImagesRevoked.incrementRelease();
+      if (receiver.events.isOn.PUBLICATION_IMAGE_REVOKE) {
         this.#logRevoke(eosPosition);
       }
     }
@@ -263,23 +263,23 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** @cold */
   #logRevoke(revokedPos: number): void {
-    const { services, spec } = this.#context;
+    const { receiver, spec } = this.#dependencies;
     const { sessionId, streamId } = spec;
     const channel = this.endpoint.channel.uri;
-    services.events.log('PUBLICATION_IMAGE_REVOKE', { revokedPos, sessionId, streamId, channel });
+    receiver.events.log('PUBLICATION_IMAGE_REVOKE', { revokedPos, sessionId, streamId, channel });
   }
 
   #onPacket(datagram: ReceivedDatagram): ImageConnection {
     const { now } = this.endpoint;
     if (now.ns !== this.#lastPacketTimeNs) {
       this.#lastPacketTimeNs = now.ns;
-      this.#context.state.onPacket(now);
+      this.#dependencies.state.onPacket(now);
     }
     return this.#trackConnection(datagram, now);
   }
 
   #trackConnection(datagram: ReceivedDatagram, now: CycleTime): ImageConnection {
-    const { connections } = this.#context;
+    const { connections } = this.#dependencies;
     const { transportIndex } = datagram;
     const connection =
       connections.at(transportIndex) ??

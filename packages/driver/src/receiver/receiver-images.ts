@@ -11,26 +11,26 @@ import type { ReceiverResources } from '../agents/network-resources.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
 import { stateSlot, WakeList } from '../shared-state/state-table.ts';
 import { WakeFlags } from '../shared-state/wake-flags.ts';
-import { createImageContext } from './image-context.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 import { ReceiverImage } from './receiver-image.ts';
-import type { ReceiverServices } from './receiver-services.ts';
+import { createImageDependencies } from './receiver-image-dependencies.ts';
 
 type RemoveCoolDown = Extract<ReceiverCommand, { kind: 'remove-cool-down' }>;
 
 export class ReceiverImages {
   readonly #resources: ReceiverResources;
-  readonly #services: ReceiverServices;
+  readonly #dependencies: ReceiverDependencies;
   readonly #images: ReceiverImage[] = [];
   readonly #turns = new IdleTurns(MANY_TURNS);
   readonly #wakeFlags: WakeFlags;
 
-  constructor(resources: ReceiverResources, services: ReceiverServices) {
+  constructor(resources: ReceiverResources, dependencies: ReceiverDependencies) {
     this.#wakeFlags = new WakeFlags(resources.stateMemory, WakeList.RECEIVER_IMAGES);
     this.#resources = resources;
-    this.#services = services;
+    this.#dependencies = dependencies;
   }
 
   get count(): number {
@@ -80,7 +80,7 @@ export class ReceiverImages {
     } catch (error) {
       endpoint.dispatcher.forgetSession(spec.streamId, spec.sessionId, 'INIT_IN_PROGRESS');
       this.#refuse(spec);
-      this.#services.outbox.onError(error);
+      this.#dependencies.outbox.onError(error);
     }
   }
 
@@ -93,7 +93,7 @@ export class ReceiverImages {
     { endpointId, streamId, sessionId }: RemoveCoolDown,
     endpoint: ReceiveChannelEndpoint | undefined,
   ): void {
-    const { now } = this.#services.time;
+    const { now } = this.#dependencies.time;
     this.#releaseIf(
       (image) =>
         image.endpoint.endpointId === endpointId &&
@@ -137,7 +137,7 @@ export class ReceiverImages {
     try {
       return image.work(now);
     } catch (error) {
-      this.#services.outbox.onError(error, true);
+      this.#dependencies.outbox.onError(error, true);
       return 0;
     }
   }
@@ -145,7 +145,7 @@ export class ReceiverImages {
   #create(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): ReceiverImage {
     const offset = endpoint.channel.receiveTimestampOffset;
     const timestamp = offset === undefined ? undefined : new ReceiveTimestamp(this.#resources.clock, offset);
-    return new ReceiverImage(createImageContext(spec, endpoint, this.#resources, this.#services), timestamp);
+    return new ReceiverImage(createImageDependencies(spec, endpoint, this.#resources, this.#dependencies), timestamp);
   }
 
   /** Stops the status messages of older images of the same session, so that the publication gets them only from the newest. */
@@ -161,7 +161,7 @@ export class ReceiverImages {
   #refuse({ stateIndex, correlationId }: ReceiverImageSpec): void {
     const state = new SharedImageState(stateSlot(this.#resources.stateMemory, stateIndex));
     state.isDeactivated = true;
-    this.#services.outbox.send({ kind: 'image-released', correlationId });
+    this.#dependencies.outbox.send({ kind: 'image-released', correlationId });
   }
 
   #releaseIf(condition: (image: ReceiverImage) => boolean): void {
@@ -177,6 +177,6 @@ export class ReceiverImages {
     this.#images.splice(index, 1);
     image.endpoint.dispatcher.removeImage(image);
     image.release();
-    this.#services.outbox.send({ kind: 'image-released', correlationId: image.correlationId });
+    this.#dependencies.outbox.send({ kind: 'image-released', correlationId: image.correlationId });
   }
 }

@@ -14,14 +14,14 @@ import { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import { ReceiveChannelEndpoints } from './receive-channel-endpoints.ts';
 import { executeReceiverCommand, receiverCommandHandlers } from './receiver-commands.ts';
 import { receiverCounters } from './receiver-counters.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 import { ReceiverImages } from './receiver-images.ts';
-import type { ReceiverServices } from './receiver-services.ts';
 
 /** @source aeron-driver/Receiver */
 export class Receiver implements Agent {
   readonly roleName: string;
   readonly #resources: ReceiverResources;
-  readonly #services: ReceiverServices;
+  readonly #dependencies: ReceiverDependencies;
   readonly #time = new CachedClock();
   readonly #dutyCycle: DutyCycleTracker;
   readonly #endpoints: ReceiveChannelEndpoints;
@@ -34,7 +34,7 @@ export class Receiver implements Agent {
     const counters = receiverCounters(resources.counterValues);
     this.roleName = roleName;
     this.#resources = resources;
-    this.#services = {
+    this.#dependencies = {
       time: this.#time,
       clock,
       datagrams,
@@ -45,8 +45,8 @@ export class Receiver implements Agent {
       ports: new WildcardPortManager(config.wildcardPortRange, false),
       outbox: new ConductorOutbox(resources.conductor, counters.conductorProxyFails, roleName),
     };
-    this.#images = new ReceiverImages(resources, this.#services);
-    this.#endpoints = new ReceiveChannelEndpoints(this.#services, this.#images, resources.endpointLoss);
+    this.#images = new ReceiverImages(resources, this.#dependencies);
+    this.#endpoints = new ReceiveChannelEndpoints(this.#dependencies, this.#images, resources.endpointLoss);
     this.#handlers = receiverCommandHandlers(this.#endpoints, this.#images);
     this.#dutyCycle = new DutyCycleTracker({
       maxCycleTime: counters.maxCycleTime,
@@ -56,11 +56,11 @@ export class Receiver implements Agent {
   }
 
   get isDormant(): boolean {
-    return !this.#services.outbox.hasUnsent && !this.#endpoints.isAwaitingSockets;
+    return !this.#dependencies.outbox.hasUnsent && !this.#endpoints.isAwaitingSockets;
   }
 
   hasPendingWork(): boolean {
-    return !this.#resources.inbox.isEmpty || this.#images.count > 0 || this.#services.outbox.hasUnsent;
+    return !this.#resources.inbox.isEmpty || this.#images.count > 0 || this.#dependencies.outbox.hasUnsent;
   }
 
   onResume(): void {
@@ -71,14 +71,14 @@ export class Receiver implements Agent {
     const nowNs = this.#resources.clock.nanoTime();
     this.#time.updateNanoTime(nowNs);
     this.#dutyCycle.update(nowNs);
-    this.#reResolutionDeadlineNs = nowNs + this.#services.config.reResolutionCheckIntervalNs;
+    this.#reResolutionDeadlineNs = nowNs + this.#dependencies.config.reResolutionCheckIntervalNs;
   }
 
   doWork(): number {
     const now = this.#time.startCycle(this.#resources.clock, this.#dutyCycle);
-    this.#services.events.refresh();
-    this.#services.security?.onDutyCycle();
-    let workCount = this.#services.outbox.flush();
+    this.#dependencies.events.refresh();
+    this.#dependencies.security?.onDutyCycle();
+    let workCount = this.#dependencies.outbox.flush();
     workCount += this.#resources.inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     workCount += this.#poll();
     workCount += this.#images.work(now);
@@ -98,13 +98,13 @@ export class Receiver implements Agent {
   #poll(): number {
     const bytesReceived = this.#endpoints.poll();
     if (bytesReceived > 0) {
-      this.#services.counters.bytesReceived.addRelease(bytesReceived);
+      this.#dependencies.counters.bytesReceived.addRelease(bytesReceived);
     }
     return bytesReceived;
   }
 
   #checkReResolutions(now: CycleTime): void {
-    const intervalNs = this.#services.config.reResolutionCheckIntervalNs;
+    const intervalNs = this.#dependencies.config.reResolutionCheckIntervalNs;
     if (intervalNs > 0 && this.#reResolutionDeadlineNs - now.ns < 0) {
       this.#reResolutionDeadlineNs = now.ns + intervalNs;
       this.#endpoints.checkReResolutions(now.ns);
@@ -115,7 +115,7 @@ export class Receiver implements Agent {
     try {
       executeReceiverCommand(this.#handlers, command);
     } catch (error) {
-      this.#services.outbox.onError(error);
+      this.#dependencies.outbox.onError(error);
     }
   };
 }

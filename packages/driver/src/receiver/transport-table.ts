@@ -9,7 +9,7 @@ import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { TransportSlots } from './image-connections.ts';
 import { ReceiveTransport, type TransportOptions, transportSocketOptions } from './receive-transport.ts';
-import type { ReceiverServices } from './receiver-services.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 
 export type OpenEndpointCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
 
@@ -20,14 +20,14 @@ export const MAX_RECEIVE_DESTINATIONS = 1024;
 export class TransportTable implements TransportSlots {
   /** Whether commands add and remove transports. */
   readonly isMultiDestination: boolean;
-  readonly #services: ReceiverServices;
+  readonly #dependencies: ReceiverDependencies;
   readonly #command: OpenEndpointCommand;
   readonly #transports: (ReceiveTransport | undefined)[] = [];
   #openingCount = 0;
 
-  constructor(command: OpenEndpointCommand, services: ReceiverServices) {
+  constructor(command: OpenEndpointCommand, dependencies: ReceiverDependencies) {
     this.isMultiDestination = command.channel.controlMode === 'manual';
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#command = command;
   }
 
@@ -64,14 +64,14 @@ export class TransportTable implements TransportSlots {
     if (index >= MAX_RECEIVE_DESTINATIONS) {
       throw new AeronError('INSUFFICIENT_CAPACITY', `too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
     }
-    const { datagrams, security, time } = this.#services;
+    const { datagrams, security, time } = this.#dependencies;
     const sockets = security?.sockets(channel.security ?? this.#command.channel.security, false) ?? datagrams;
     const options = this.#options(destinationId, channel);
     let socket: DatagramSocket;
     try {
       socket = sockets.open(transportSocketOptions(options));
     } catch (error) {
-      this.#services.ports.release(options.bindAddress);
+      this.#dependencies.ports.release(options.bindAddress);
       throw error;
     }
     const transport = new ReceiveTransport(socket, index, options, time.nanoTime());
@@ -104,7 +104,7 @@ export class TransportTable implements TransportSlots {
       this.#openingCount -= transport.isOpen ? 0 : 1;
       transport.isOpen = false;
       transport.socket.close();
-      this.#services.ports.release(transport.bindAddress);
+      this.#dependencies.ports.release(transport.bindAddress);
     }
   }
 
@@ -117,7 +117,7 @@ export class TransportTable implements TransportSlots {
   }
 
   #options(destinationId: number, channel: UdpChannel): TransportOptions {
-    const { config, ports } = this.#services;
+    const { config, ports } = this.#dependencies;
     return {
       destinationId,
       channel,

@@ -16,11 +16,11 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
   const freeFails = new AtomicCounter(resources.counters.valuesBuffer, SystemCounterId.FREE_FAILS);
   const security = createAgentSecurity(resources);
   const reloadKeys = resources.security && keyReloader(resources, resources.security);
-  const ports = {
+  const dependencies = {
     commands: queues.inbox('to-native'),
     answers: queues.proxy('from-native'),
     store: new LogFileStore(resources.platform, resources.config, resources.onError),
-    channels: createChannelContext(resources, security),
+    channels: createChannelDependencies(resources, security),
     onDutyCycle:
       security &&
       (() => {
@@ -33,10 +33,10 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
     onError: resources.onError,
   };
   // The agent has no classic name.
-  return new NativeResourceAgent(ports, resources.config.resourceFreeLimit, 'aeron-md-nra');
+  return new NativeResourceAgent(dependencies, resources.config.resourceFreeLimit, 'aeron-md-nra');
 }
 
-function createChannelContext(resources: AgentResources, security: TransportSecurity | undefined) {
+function createChannelDependencies(resources: AgentResources, security: TransportSecurity | undefined) {
   const { platform, config, counters, resolverCounterIds, suppliers, events, onError } = resources;
   const { clock, names, datagrams } = platform;
   let uniqueNumber = 0;

@@ -15,18 +15,18 @@ import {
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { errorAnswer } from '../conductor/error-answer.ts';
 import { AddressResolution } from '../media/address-resolution.ts';
-import { type UdpChannelContext, UdpChannelResolution } from '../media/udp-channel-resolution.ts';
+import { type UdpChannelDependencies, UdpChannelResolution } from '../media/udp-channel-resolution.ts';
 import type { NameResolverAgent } from '../naming/name-resolver.ts';
 import type { LogFileStore } from './log-file-store.ts';
 import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './native-resource-commands.ts';
 
 type Command<K extends NativeResourceCommand['kind']> = Extract<NativeResourceCommand, { readonly kind: K }>;
 
-export interface NativeResourceServices {
+export interface NativeResourceDependencies {
   readonly commands: AgentInbox<NativeResourceCommand>;
   readonly answers: AgentProxy<NativeResourceAnswer>;
   readonly store: LogFileStore;
-  readonly channels: UdpChannelContext & { readonly resolver: NameResolverAgent };
+  readonly channels: UdpChannelDependencies & { readonly resolver: NameResolverAgent };
   /** Counts failed deletions. */
   readonly onFreeFail: () => void;
   readonly onError: ErrorHandler;
@@ -42,7 +42,7 @@ interface Resolution {
 /** @source aeron-driver/NativeResourceAgent */
 export class NativeResourceAgent implements Agent {
   readonly roleName: string;
-  readonly #services: NativeResourceServices;
+  readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
   /** Failed deletions, oldest first. */
   readonly #toFree: LogId[] = [];
@@ -51,9 +51,9 @@ export class NativeResourceAgent implements Agent {
   readonly #answers: AgentOutbox<NativeResourceAnswer>;
 
   /** @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit). */
-  constructor(services: NativeResourceServices, freeLimit: number, roleName: string) {
-    this.#services = services;
-    this.#answers = new AgentOutbox(services.answers, () => undefined);
+  constructor(dependencies: NativeResourceDependencies, freeLimit: number, roleName: string) {
+    this.#dependencies = dependencies;
+    this.#answers = new AgentOutbox(dependencies.answers, () => undefined);
     this.#freeLimit = freeLimit;
     this.roleName = roleName;
   }
@@ -63,30 +63,30 @@ export class NativeResourceAgent implements Agent {
   }
 
   hasPendingWork(): boolean {
-    const { commands, channels, onDutyCycle } = this.#services;
+    const { commands, channels, onDutyCycle } = this.#dependencies;
     return !commands.isEmpty || onDutyCycle !== undefined || channels.resolver.hasOwnWork !== false;
   }
 
   onStart(): void {
-    this.#services.store.prepare();
+    this.#dependencies.store.prepare();
   }
 
   doWork(): number {
-    this.#services.onDutyCycle?.();
+    this.#dependencies.onDutyCycle?.();
     this.#answers.flush();
-    const commandCount = this.#services.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
-    return commandCount + this.#services.channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
+    const commandCount = this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
+    return commandCount + this.#dependencies.channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
   }
 
   /** Executes the remaining commands and retries all deletions, so that no files stay behind. */
   onClose(): void {
-    while (this.#services.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
+    while (this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) > 0) {
       this.#answers.flush();
     }
     for (const log of this.#toFree.splice(0)) {
-      this.#services.store.delete(log);
+      this.#dependencies.store.delete(log);
     }
-    this.#services.channels.resolver.close();
+    this.#dependencies.channels.resolver.close();
   }
 
   readonly #onCommand = (command: NativeResourceCommand): void => {
@@ -104,14 +104,14 @@ export class NativeResourceAgent implements Agent {
           break;
       }
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   };
 
   #createLog(command: Command<'create-log'>): NativeResourceAnswer {
     const { requestId, log, termLength, isSparse } = command;
     try {
-      this.#services.store.create(log, termLength, isSparse);
+      this.#dependencies.store.create(log, termLength, isSparse);
       return { kind: 'done', requestId };
     } catch (error) {
       return { kind: 'failed', requestId, ...errorAnswer(error) };
@@ -120,7 +120,7 @@ export class NativeResourceAgent implements Agent {
 
   #begin(command: Command<'resolve-channel' | 'resolve-address'>): void {
     const { requestId } = command;
-    const { channels } = this.#services;
+    const { channels } = this.#dependencies;
     try {
       const resolution =
         command.kind === 'resolve-channel'
@@ -158,8 +158,8 @@ export class NativeResourceAgent implements Agent {
   }
 
   #freeLog(log: LogId): void {
-    if (!this.#services.store.delete(log)) {
-      this.#services.onFreeFail();
+    if (!this.#dependencies.store.delete(log)) {
+      this.#dependencies.onFreeFail();
       this.#toFree.push(log);
     }
   }

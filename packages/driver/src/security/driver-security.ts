@@ -7,7 +7,7 @@ import type { AgentResources } from '../driver-resources.ts';
 import { NO_OWNER } from '../status/system-counters.ts';
 import { KeyFileWatch, type KeyPaths, type Keys, readKeys } from './key-files.ts';
 import { KEY_FILE_CHECK_MS } from './limits.ts';
-import type { SecurityCounters } from './security-context.ts';
+import type { SecurityCounters } from './secure-socket-dependencies.ts';
 import { SharedKeys } from './shared-keys.ts';
 import type { CounterName, SharedSecurity } from './shared-security.ts';
 import { TransportSecurity } from './transport-security.ts';

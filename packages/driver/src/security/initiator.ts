@@ -15,7 +15,7 @@ import {
 import { type Link, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type Initiation, initiate } from './noise.ts';
-import { prologueOf } from './security-context.ts';
+import { prologueOf } from './secure-socket-dependencies.ts';
 import {
   decodeAnswer,
   encodeOffer,
@@ -68,7 +68,7 @@ export class Initiator {
 
   /** Sends the initiations that are due. */
   advance(link: Link): void {
-    const { keyring, nowMs, guesses } = this.#table.context;
+    const { keyring, nowMs, guesses } = this.#table.dependencies;
     const { own } = keyring;
     if (own === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, own)) {
       return;
@@ -92,17 +92,17 @@ export class Initiator {
 
   onResponse(datagram: Uint8Array, address: string, port: number): void {
     const table = this.#table;
-    const { context } = table;
+    const { dependencies } = table;
     const pending = this.#pendingFor(datagram);
     if (pending === undefined) {
       return;
     }
     const { link, own, peer, noise } = pending;
-    const response = hasMac(context.crypto, own.peer.macKey, datagram, RESPONSE_MAC1_OFFSET)
+    const response = hasMac(dependencies.crypto, own.peer.macKey, datagram, RESPONSE_MAC1_OFFSET)
       ? noise.readResponse(datagram.subarray(HEADER_LENGTH, RESPONSE_MAC1_OFFSET))
       : undefined;
     if (response === undefined) {
-      context.counters.forged.increment();
+      dependencies.counters.forged.increment();
       return;
     }
     for (const [index, each] of this.pending) {
@@ -112,9 +112,9 @@ export class Initiator {
     }
     const answer = decodeAnswer(response.payload);
     const hosts = [link.host, hostOf(address)];
-    const refusal = context.keyring.refusal(peer, table.policy.audience, hosts, answer.sendsForClients);
+    const refusal = dependencies.keyring.refusal(peer, table.policy.audience, hosts, answer.sendsForClients);
     if (refusal !== undefined) {
-      context.refuse('refused', `${refusal}: key=${peer} address=${address}`);
+      dependencies.refuse('refused', `${refusal}: key=${peer} address=${address}`);
       return;
     }
     const facts = {
@@ -126,13 +126,13 @@ export class Initiator {
       isInitiator: true,
       address: socketAddress(address, port),
       renews: link,
-      createdMs: context.nowMs,
+      createdMs: dependencies.nowMs,
     };
     table.establish(table.addSession(facts, response.keys));
   }
 
   onCookie(datagram: Uint8Array): void {
-    const { crypto, counters } = this.#table.context;
+    const { crypto, counters } = this.#table.dependencies;
     const pending = this.#pendingFor(datagram);
     if (pending === undefined) {
       return;
@@ -149,20 +149,20 @@ export class Initiator {
   #pendingFor(reply: Uint8Array): Pending | undefined {
     const pending = this.pending.get(getInt32(reply, 0));
     if (pending === undefined || pending.link.isClosed || ++pending.replyCount > REPLIES_MAX) {
-      this.#table.context.counters.sessionless.increment();
+      this.#table.dependencies.counters.sessionless.increment();
       return undefined;
     }
     return pending;
   }
 
   #beginAttempt(link: Link, nowMs: number): void {
-    const { context, policy } = this.#table;
+    const { dependencies, policy } = this.#table;
     const { lastPeer, name } = link;
     if (link.attemptCount++ === 0) {
       link.firstAttemptMs = nowMs;
     }
-    const all = context.keyring.candidates(policy.audience, link.host);
-    const hint = context.sharedKeys.hintAt(link.host);
+    const all = dependencies.keyring.candidates(policy.audience, link.host);
+    const hint = dependencies.sharedKeys.hintAt(link.host);
     const rank = (peer: Peer): number =>
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
     const isKnown = lastPeer !== undefined && all.includes(lastPeer);
@@ -171,37 +171,37 @@ export class Initiator {
     link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
     if (lastPeer === undefined && !link.wasReported && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
       link.wasReported = true;
-      context.explain('unanswered', `address=${name.address} port=${name.port}`);
+      dependencies.explain('unanswered', `address=${name.address} port=${name.port}`);
     }
   }
 
   #initiate(link: Link, own: OwnKey, peer: Peer): void {
     const table = this.#table;
-    const { context } = table;
+    const { dependencies } = table;
     const index = table.newIndex(this.pending);
     const start = header(Kind.INITIATION, index);
     const offer = encodeOffer({
-      timestamp: context.nextTimestamp(),
+      timestamp: dependencies.nextTimestamp(),
       previousIndex: link.current?.facts.remoteIndex ?? 0,
       sendsForClients: table.sendsForClients(peer),
       targetHost: hostOf(link.name.address),
       targetPort: link.name.port,
     });
-    const noise = initiate(context.crypto, own.pair, peer.publicKey, prologueOf(start), offer);
+    const noise = initiate(dependencies.crypto, own.pair, peer.publicKey, prologueOf(start), offer);
     if (noise === undefined) {
-      context.explain('refused', `its line in the peers file has no usable key: key=${peer}`);
+      dependencies.explain('refused', `its line in the peers file has no usable key: key=${peer}`);
       return;
     }
     const datagram = joined(start, noise.message, new Uint8Array(2 * MAC_LENGTH));
-    putMac(context.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
-    const pending = { link, own, peer, noise, datagram, sentMs: context.nowMs, replyCount: 0 };
+    putMac(dependencies.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
+    const pending = { link, own, peer, noise, datagram, sentMs: dependencies.nowMs, replyCount: 0 };
     this.pending.set(index, pending);
     this.#send(pending);
   }
 
   #send({ link, datagram }: Pending): void {
     if (link.cookie !== undefined) {
-      putMac(this.#table.context.crypto, link.cookie, datagram, INITIATION_MAC2_OFFSET);
+      putMac(this.#table.dependencies.crypto, link.cookie, datagram, INITIATION_MAC2_OFFSET);
     }
     this.#table.send(datagram, datagram.length, link.handshakeAddress);
   }

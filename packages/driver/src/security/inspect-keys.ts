@@ -62,7 +62,7 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
   const socket = security.sockets('members', false).open({ bind }) as SecureSocket;
   const pause = () => new Promise<void>((resolve) => platform.scheduler.after(TICK_MS, resolve, true));
   try {
-    while (security.context.nowMs < PROBE_MS && socket.peerAt(target) === undefined) {
+    while (security.socketDependencies.nowMs < PROBE_MS && socket.peerAt(target) === undefined) {
       socket.send(new Uint8Array(0), 0, 0, target);
       await pause();
       security.onDutyCycle();

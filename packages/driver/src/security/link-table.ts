@@ -5,7 +5,7 @@ import type { Audience } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
 import { Link, linkName, NEVER, Session, type SessionFacts } from './link.ts';
 import type { TransportKeys } from './noise.ts';
-import type { SecurityContext } from './security-context.ts';
+import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
 
 export interface SocketPolicy {
@@ -15,7 +15,7 @@ export interface SocketPolicy {
 }
 
 export class LinkTable {
-  readonly context: SecurityContext;
+  readonly dependencies: SecureSocketDependencies;
   readonly socket: DatagramSocket;
   readonly policy: SocketPolicy;
   readonly links = new Map<string, Link>();
@@ -26,8 +26,13 @@ export class LinkTable {
   /** The peer of a connected socket. */
   connected: SocketAddress | undefined;
 
-  constructor(context: SecurityContext, socket: DatagramSocket, policy: SocketPolicy, connected?: SocketAddress) {
-    this.context = context;
+  constructor(
+    dependencies: SecureSocketDependencies,
+    socket: DatagramSocket,
+    policy: SocketPolicy,
+    connected?: SocketAddress,
+  ) {
+    this.dependencies = dependencies;
     this.socket = socket;
     this.policy = policy;
     this.connected = connected;
@@ -40,7 +45,7 @@ export class LinkTable {
 
   linkTo(address: SocketAddress, isOutbound: boolean): Link {
     const name = linkName(hostOf(address.address), address.port);
-    const link = this.links.get(name) ?? new Link(address, isOutbound, this.context.nowMs);
+    const link = this.links.get(name) ?? new Link(address, isOutbound, this.dependencies.nowMs);
     this.links.set(name, link);
     return link;
   }
@@ -48,7 +53,7 @@ export class LinkTable {
   /** A positive index that neither a session nor `taken` has. */
   newIndex(taken: ReadonlyMap<number, unknown>): number {
     for (;;) {
-      const index = getInt32(this.context.crypto.randomBytes(4), 0) >>> 2;
+      const index = getInt32(this.dependencies.crypto.randomBytes(4), 0) >>> 2;
       if (index !== 0 && !this.sessions.has(index) && !taken.has(index)) {
         return index;
       }
@@ -56,14 +61,14 @@ export class LinkTable {
   }
 
   addSession(facts: SessionFacts, keys: TransportKeys): Session {
-    const session = new Session(facts, keys, this.context.createAead);
+    const session = new Session(facts, keys, this.dependencies.createAead);
     this.sessions.set(facts.index, session);
     return session;
   }
 
   /** Makes a session the one that sends. Call it when the peer has proved that it has the keys. */
   establish(session: Session): Link {
-    const { context } = this;
+    const { dependencies } = this;
     const { renews, address, peer, isInitiator } = session.facts;
     const link = renews === undefined || renews.isClosed ? this.linkTo(address, false) : renews;
     session.link = link;
@@ -72,7 +77,7 @@ export class LinkTable {
     link.lastPeer = peer;
     link.address = address;
     this.peerPorts.add(address.port);
-    context.guard.notePeerAt(address.address);
+    dependencies.guard.notePeerAt(address.address);
     link.unansweredSinceMs = NEVER;
     link.attemptCount = 0;
     link.nextAttemptMs = 0;
@@ -80,9 +85,9 @@ export class LinkTable {
     if (link.sessions.length > SESSIONS_PER_LINK) {
       this.endSession(link.sessions[0] as Session);
     }
-    context.sharedKeys.putHint(link.host, peer.id);
-    context.counters.handshakes.increment();
-    const staged = link.staged.splice(0).filter(({ atMs }) => context.nowMs - atMs < SILENCE_MS);
+    dependencies.sharedKeys.putHint(link.host, peer.id);
+    dependencies.counters.handshakes.increment();
+    const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < SILENCE_MS);
     for (const { bytes } of staged) {
       this.#sendEncrypted(link, session, bytes);
     }
@@ -107,7 +112,7 @@ export class LinkTable {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.facts;
       const host = (session.link ?? renews)?.host ?? hostOf(address.address);
-      if (this.context.keyring.refusal(peer, this.policy.audience, [host], peerSendsForClients) !== undefined) {
+      if (this.dependencies.keyring.refusal(peer, this.policy.audience, [host], peerSendsForClients) !== undefined) {
         this.endSession(session);
       }
     }
@@ -138,7 +143,7 @@ export class LinkTable {
 
   /** Tells the peers, so that they need no timeout to find the next socket at this address. */
   close(): void {
-    const { encrypted } = this.context;
+    const { encrypted } = this.dependencies;
     for (const link of this.links.values()) {
       link.isClosed = true;
       if (link.current !== undefined) {
@@ -161,12 +166,12 @@ export class LinkTable {
       }
     } catch (error) {
       const { code = toError(error).message } = error as { code?: string };
-      this.context.explain('unsent', `address=${target.address} cause=${code}`);
+      this.dependencies.explain('unsent', `address=${target.address} cause=${code}`);
     }
   }
 
   #sendEncrypted(link: Link, session: Session, bytes: Uint8Array): void {
-    const { encrypted } = this.context;
+    const { encrypted } = this.dependencies;
     link.owedSinceMs = NEVER;
     if (session.canEncrypt(1)) {
       session.encrypt(bytes, 0, bytes.length, encrypted, 0);

@@ -8,7 +8,7 @@ import { SESSIONS_PER_KEY } from './limits.ts';
 import { type Link, type SessionFacts, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
-import { prologueOf } from './security-context.ts';
+import { prologueOf } from './secure-socket-dependencies.ts';
 import {
   decodeOffer,
   encodeAnswer,
@@ -40,28 +40,31 @@ export class Responder {
   }
 
   onInitiation(datagram: Uint8Array, address: string, port: number): void {
-    const { context } = this.#table;
-    const { own } = context.keyring;
+    const { dependencies } = this.#table;
+    const { own } = dependencies.keyring;
     if (own === undefined || !this.#mayRead(datagram, own, address, port)) {
       return;
     }
     const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH));
     const message = datagram.subarray(HEADER_LENGTH, INITIATION_MAC1_OFFSET);
-    const initiation = readInitiation(context.crypto, own.pair, prologue, message);
+    const initiation = readInitiation(dependencies.crypto, own.pair, prologue, message);
     if (initiation === undefined) {
-      context.counters.forged.increment();
+      dependencies.counters.forged.increment();
       return;
     }
-    const peer = context.keyring.find(initiation.remoteKey);
+    const peer = dependencies.keyring.find(initiation.remoteKey);
     if (peer === undefined) {
-      context.refuse('unknownKey', `key=${fingerprintOf(context.crypto, initiation.remoteKey)} address=${address}`);
+      dependencies.refuse(
+        'unknownKey',
+        `key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
+      );
       return;
     }
     this.#answer(initiation, { own, peer, remoteIndex: getInt32(datagram, 0), address: socketAddress(address, port) });
   }
 
   #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
-    const { crypto, counters, explanations, guard, nowMs } = this.#table.context;
+    const { crypto, counters, explanations, guard, nowMs } = this.#table.dependencies;
     if (this.#initiator.pending.has(getInt32(datagram, 0))) {
       counters.replayed.increment(); // reflected
       return false;
@@ -90,7 +93,7 @@ export class Responder {
 
   #answer(initiation: ReceivedInitiation, origin: Origin): void {
     const table = this.#table;
-    const { context } = table;
+    const { dependencies } = table;
     const { peer, address, remoteIndex } = origin;
     const offer = decodeOffer(initiation.payload);
     const renews = this.#renewedLink(offer, origin);
@@ -100,39 +103,39 @@ export class Responder {
     const index = table.newIndex(this.#initiator.pending);
     const response = initiation.respond(encodeAnswer({ index, sendsForClients: table.sendsForClients(peer) }));
     if (response === undefined) {
-      context.counters.forged.increment();
+      dependencies.counters.forged.increment();
       return;
     }
     const peerSendsForClients = offer.sendsForClients;
-    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, renews, createdMs: context.nowMs };
+    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, renews, createdMs: dependencies.nowMs };
     table.addSession(facts, response.keys);
     const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
-    putMac(context.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
+    putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
     table.send(datagram, datagram.length, address);
   }
 
   #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {
-    const { context, policy } = this.#table;
+    const { dependencies, policy } = this.#table;
     const who = `key=${peer} address=${address.address}`;
     const source = hostOf(address.address);
     const refusal =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `its key has ${SESSIONS_PER_KEY} sessions`
-        : context.keyring.refusal(peer, policy.audience, [renews?.host ?? source, source], offer.sendsForClients);
+        : dependencies.keyring.refusal(peer, policy.audience, [renews?.host ?? source, source], offer.sendsForClients);
     if (refusal !== undefined) {
-      context.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
+      dependencies.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;
     }
     if (renews === undefined && !this.#isTarget(offer, own)) {
-      context.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
+      dependencies.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
       return false;
     }
     const age = peer.timestamps.accept(offer.timestamp);
     if (age !== 'fresh') {
-      context.counters.replayed.increment();
+      dependencies.counters.replayed.increment();
     }
     if (age === 'too-old') {
-      context.explain('tooOld', who);
+      dependencies.explain('tooOld', who);
     }
     return age === 'fresh';
   }
@@ -150,12 +153,13 @@ export class Responder {
    * addressed, without having any key.
    */
   #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
-    const { socket, context } = this.#table;
+    const { socket, dependencies } = this.#table;
     if (targetPort !== socket.localAddress?.port) {
       return false;
     }
     const boundHost = hostOf(socket.localAddress.address);
-    const isLocal = LOOPBACK_HOST.test(targetHost) || ANY_HOST.test(targetHost) || context.hasInterface(targetHost);
+    const isLocal =
+      LOOPBACK_HOST.test(targetHost) || ANY_HOST.test(targetHost) || dependencies.hasInterface(targetHost);
     if (!isLocal && targetHost !== boundHost) {
       return own.peer.hosts.includes(targetHost); // translated
     }

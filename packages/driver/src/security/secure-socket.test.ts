@@ -224,7 +224,7 @@ describe('bad datagrams', () => {
   it('in a flood take bounded work, and neither stop a session nor a further socket of the peer', () => {
     const { scene, tap, keys, a, b } = connected();
     const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
-    const { crypto, keyring } = b.security.context;
+    const { crypto, keyring } = b.security.socketDependencies;
     const agree = jest.spyOn(keyring.own?.pair as { agree(key: Uint8Array): unknown }, 'agree');
     const { macKey } = new Peer(crypto, keys.b.key);
     let count = 0;
@@ -248,7 +248,7 @@ describe('bad datagrams', () => {
     const { scene, tap, keys, a, b } = connected();
     const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const source = { ...a.address, port: 999 };
-    const hmac = jest.spyOn(b.security.context.crypto, 'hmac');
+    const hmac = jest.spyOn(b.security.socketDependencies.crypto, 'hmac');
     const flood = (): void => {
       for (let i = 0; i < 60; i++) {
         tap.inject({ content, source, target: b.address });
@@ -267,7 +267,7 @@ describe('bad datagrams', () => {
 
   it('with cookies for many addresses do not keep a session from being renewed', () => {
     const { scene, tap, keys, a, b } = connected();
-    const { crypto, guard, nowMs } = b.security.context;
+    const { crypto, guard, nowMs } = b.security.socketDependencies;
     const peer = new Peer(crypto, keys.b.key);
     const datagrams = Array.from({ length: 20 }, (_, i) => {
       const source = { ...ELSEWHERE, address: `10.9.9.${i}` };

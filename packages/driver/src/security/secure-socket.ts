@@ -12,7 +12,7 @@ import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
 import { type Link, NEVER, type Session, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { Responder } from './responder.ts';
-import type { SecurityContext } from './security-context.ts';
+import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import {
   COOKIE_LENGTH,
   COUNTER_OFFSET,
@@ -32,7 +32,7 @@ const SKIPPED_MAX = 64;
 
 export class SecureSocket implements DatagramSocket {
   readonly #socket: DatagramSocket;
-  readonly #context: SecurityContext;
+  readonly #dependencies: SecureSocketDependencies;
   readonly #table: LinkTable;
   readonly #initiator: Initiator;
   readonly #responder: Responder;
@@ -45,7 +45,7 @@ export class SecureSocket implements DatagramSocket {
 
   constructor(table: LinkTable) {
     this.#socket = table.socket;
-    this.#context = table.context;
+    this.#dependencies = table.dependencies;
     this.#table = table;
     this.#initiator = new Initiator(table);
     this.#responder = new Responder(table, this.#initiator);
@@ -84,7 +84,7 @@ export class SecureSocket implements DatagramSocket {
   }
 
   get runLimit(): number {
-    return Math.min(this.#socket.runLimit, this.#context.encryptedLengths.length);
+    return Math.min(this.#socket.runLimit, this.#dependencies.encryptedLengths.length);
   }
 
   get burstLength(): number {
@@ -119,7 +119,7 @@ export class SecureSocket implements DatagramSocket {
       this.#stage(link, source, offset, length);
       return length;
     }
-    const { encrypted } = this.#context;
+    const { encrypted } = this.#dependencies;
     session.encrypt(source, offset, length, encrypted, 0);
     return this.#socket.send(encrypted, 0, length + SECURITY_OVERHEAD, link.address) === 0 ? 0 : length;
   }
@@ -134,7 +134,7 @@ export class SecureSocket implements DatagramSocket {
       this.#stageRun(link, source, offset, lengths, count);
       return count;
     }
-    const { encrypted, encryptedLengths } = this.#context;
+    const { encrypted, encryptedLengths } = this.#dependencies;
     let sentCount = 0;
     let from = offset;
     while (sentCount < count) {
@@ -181,7 +181,7 @@ export class SecureSocket implements DatagramSocket {
 
   /** @cold */
   onTick(hasNewKeys: boolean): void {
-    const { nowMs } = this.#context;
+    const { nowMs } = this.#dependencies;
     if (hasNewKeys) {
       this.#table.onKeysChanged();
     }
@@ -194,7 +194,7 @@ export class SecureSocket implements DatagramSocket {
     const address = this.#table.connected ?? target ?? throwNoTarget();
     const known = this.#linksByTarget.get(address);
     const link = known === undefined || known.isClosed ? this.#find(address) : known;
-    const { nowMs } = this.#context;
+    const { nowMs } = this.#dependencies;
     link.lastUseMs = nowMs;
     link.owedSinceMs = NEVER;
     if (link.unansweredSinceMs === NEVER) {
@@ -212,7 +212,7 @@ export class SecureSocket implements DatagramSocket {
 
   /** @cold */
   #stage(link: Link, source: Uint8Array, offset: number, length: number): void {
-    link.stage(source, offset, length, this.#context.nowMs);
+    link.stage(source, offset, length, this.#dependencies.nowMs);
     this.#initiator.advance(link);
   }
 
@@ -220,7 +220,7 @@ export class SecureSocket implements DatagramSocket {
   #stageRun(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
     for (let i = 0; i < count && link.staged.length < STAGED_MAX; i++) {
-      link.stage(source, at, lengths[i] as number, this.#context.nowMs);
+      link.stage(source, at, lengths[i] as number, this.#dependencies.nowMs);
       at += lengths[i] as number;
     }
     this.#initiator.advance(link);
@@ -234,7 +234,7 @@ export class SecureSocket implements DatagramSocket {
     }
     const link = this.#decrypt(bytes, offset, length, address, port);
     if (link !== undefined && length > SECURITY_OVERHEAD) {
-      const { nowMs, decrypted } = this.#context;
+      const { nowMs, decrypted } = this.#dependencies;
       link.lastUseMs = nowMs;
       if (link.owedSinceMs === NEVER) {
         link.owedSinceMs = nowMs;
@@ -246,7 +246,7 @@ export class SecureSocket implements DatagramSocket {
 
   /** Decrypts into `decrypted`. Nothing changes unless the datagram is authentic and new. @returns its link if so. */
   #decrypt(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
-    const { counters, decrypted } = this.#context;
+    const { counters, decrypted } = this.#dependencies;
     const session = this.#table.sessions.get(getInt32(bytes, offset));
     if (session === undefined) {
       counters.sessionless.increment();
@@ -285,7 +285,7 @@ export class SecureSocket implements DatagramSocket {
   #onLast(session: Session): void {
     const { link } = session;
     if (session.hasEnded) {
-      this.#context.counters.replayed.increment();
+      this.#dependencies.counters.replayed.increment();
     }
     session.hasEnded = true;
     if (link?.current === session) {
@@ -296,7 +296,7 @@ export class SecureSocket implements DatagramSocket {
 
   /** @cold */
   #onOther(bytes: Uint8Array, offset: number, length: number, address: string, port: number): void {
-    const context = this.#context;
+    const dependencies = this.#dependencies;
     const kind = kindOf(bytes, offset, length);
     if (isInitiation(bytes, offset, length)) {
       this.#responder.onInitiation(bytes.subarray(offset, offset + length), address, port);
@@ -305,10 +305,10 @@ export class SecureSocket implements DatagramSocket {
     } else if (kind === Kind.COOKIE && length === COOKIE_LENGTH) {
       this.#initiator.onCookie(bytes.subarray(offset, offset + length));
     } else if (length >= HEADER_LENGTH && bytes[offset + MARK_OFFSET] === 0) {
-      context.counters.plain.increment();
-      context.explain('plain', `address=${address} localPort=${this.localAddress?.port}`);
+      dependencies.counters.plain.increment();
+      dependencies.explain('plain', `address=${address} localPort=${this.localAddress?.port}`);
     } else {
-      context.counters.forged.increment();
+      dependencies.counters.forged.increment();
     }
   }
 }

@@ -5,20 +5,20 @@ import type { ChannelSecurity } from '../media/udp-channel.ts';
 import { TICK_MS } from './limits.ts';
 import { LinkTable } from './link-table.ts';
 import { SecureSocket } from './secure-socket.ts';
-import { SecurityContext, type SecurityParts } from './security-context.ts';
+import { SecureSocketDependencies, type SecurityDependencies } from './secure-socket-dependencies.ts';
 
 /** The part of the datagram port that opens sockets. */
 export type SocketSource = Pick<Datagrams, 'open'>;
 
 export class TransportSecurity {
-  readonly context: SecurityContext;
+  readonly socketDependencies: SecureSocketDependencies;
   readonly #datagrams: Datagrams;
   #sockets: SecureSocket[] = [];
   #nextTickMs = 0;
 
-  constructor(parts: SecurityParts) {
-    this.context = new SecurityContext(parts);
-    this.#datagrams = parts.platform.datagrams;
+  constructor(dependencies: SecurityDependencies) {
+    this.socketDependencies = new SecureSocketDependencies(dependencies);
+    this.#datagrams = dependencies.platform.datagrams;
     this.onDutyCycle();
   }
 
@@ -34,7 +34,7 @@ export class TransportSecurity {
         }
         const policy = { audience: security ?? 'members', isPublisher };
         const socket = new SecureSocket(
-          new LinkTable(this.context, this.#datagrams.open(options), policy, options.connect),
+          new LinkTable(this.socketDependencies, this.#datagrams.open(options), policy, options.connect),
         );
         this.#sockets.push(socket);
         return socket;
@@ -44,16 +44,16 @@ export class TransportSecurity {
 
   /** Call it at the start of each duty cycle. */
   onDutyCycle(): void {
-    const { context } = this;
-    context.readClock();
-    if (context.nowMs >= this.#nextTickMs) {
-      this.#nextTickMs = context.nowMs + TICK_MS;
+    const { socketDependencies } = this;
+    socketDependencies.readClock();
+    if (socketDependencies.nowMs >= this.#nextTickMs) {
+      this.#nextTickMs = socketDependencies.nowMs + TICK_MS;
       this.#tick();
     }
   }
 
   #tick(): void {
-    const { sharedKeys, keyring, counters, explanations, nowMs } = this.context;
+    const { sharedKeys, keyring, counters, explanations, nowMs } = this.socketDependencies;
     const keys = sharedKeys.readChanged();
     if (keys !== undefined) {
       keyring.update(keys);

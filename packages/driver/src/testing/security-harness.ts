@@ -8,7 +8,7 @@ import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry, type Role } fr
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
-import { prologueOf } from '../security/security-context.ts';
+import { prologueOf } from '../security/secure-socket-dependencies.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
 import {
@@ -92,7 +92,7 @@ export class SecureEnd {
 
   /** Number of sessions with all peers, also those that are not confirmed. */
   get sessionCount(): number {
-    const { keyring } = this.security.context;
+    const { keyring } = this.security.socketDependencies;
     return keyring.candidates('clients', '').reduce((sum, { sessionCount }) => sum + sessionCount, 0);
   }
 
@@ -106,7 +106,7 @@ export class SecureEnd {
 
   /** Makes mac1 valid for this socket, if the datagram has the length of a handshake. */
   withMac(content: Uint8Array): Uint8Array {
-    const { crypto, keyring } = this.security.context;
+    const { crypto, keyring } = this.security.socketDependencies;
     const offset = { [INITIATION_LENGTH]: INITIATION_MAC1_OFFSET, [RESPONSE_LENGTH]: RESPONSE_MAC1_OFFSET }[
       content.length
     ];
@@ -118,8 +118,8 @@ export class SecureEnd {
 
   /** An authentic initiation with a random payload. */
   initiationWith(receiver: SecureEnd, random: SeededRandom): Uint8Array {
-    const { crypto, keyring } = this.security.context;
-    const { publicKey } = (receiver.security.context.keyring.own as OwnKey).peer;
+    const { crypto, keyring } = this.security.socketDependencies;
+    const { publicKey } = (receiver.security.socketDependencies.keyring.own as OwnKey).peer;
     const start = header(Kind.INITIATION, random.nextInt32());
     const noise = initiate(crypto, (keyring.own as OwnKey).pair, publicKey, prologueOf(start), crypto.randomBytes(32));
     return receiver.withMac(joined(start, noise?.message ?? start, new Uint8Array(32)));

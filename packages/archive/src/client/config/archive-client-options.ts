@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of an archive client: the settings of archive-client-settings.ts, and objects. */
 
-import { type Aeron, type ConnectWiring, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
+import { type Aeron, type ConnectDependencies, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
   type AgentInvoker,
   type ErrorHandler,
@@ -14,7 +14,7 @@ import { type ArchiveClientSettings, archiveClientSettings } from './archive-cli
 import { type ControlChannels, controlChannels } from './control-channels.ts';
 
 /** All options of an archive client. */
-export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectWiring;
+export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectDependencies;
 
 /** The resolved options of an archive client, frozen. */
 export interface ArchiveClientConfig {

@@ -6,8 +6,8 @@
  */
 import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 
 /** Several times the default client liveness timeout. */
 const GRACE_NS = 60e9;
@@ -15,12 +15,12 @@ const GRACE_NS = 60e9;
 export class ArchiveIdCheck implements Session {
   isDone: boolean;
   readonly isDormant = true;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #deadlineNs: number;
 
-  constructor(services: ArchiveServices) {
-    this.#services = services;
-    this.#deadlineNs = services.platform.clock.nanoTime() + GRACE_NS;
+  constructor(dependencies: ConductorDependencies) {
+    this.#dependencies = dependencies;
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + GRACE_NS;
     this.isDone = !this.#isIdShared();
   }
 
@@ -31,7 +31,7 @@ export class ArchiveIdCheck implements Session {
     this.isDone = true;
     if (this.#isIdShared()) {
       const problem = 'another archive on this media driver has the same id: give each its own aeron.archive.id';
-      throw new AeronError('ARCHIVE', `${problem}: archiveId=${this.#services.archiveId}`);
+      throw new AeronError('ARCHIVE', `${problem}: archiveId=${this.#dependencies.archiveId}`);
     }
     return 1;
   }
@@ -39,7 +39,7 @@ export class ArchiveIdCheck implements Session {
   close(): void {}
 
   #isIdShared(): boolean {
-    const { aeron, archiveId } = this.#services;
+    const { aeron, archiveId } = this.#dependencies;
     let count = 0;
     aeron.countersReader.forEachMetadata((_id, typeId, key) => {
       count += typeId === ARCHIVE_COUNTERS.MAX_WRITE_TIME.typeId && key.getBigInt64(0) === archiveId ? 1 : 0;

@@ -7,8 +7,8 @@ import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, toError } from '@aeron/core/internal';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 
 const PROPERTIES = {
   replicationChannel: 'aeron.archive.replication.channel',
@@ -19,8 +19,8 @@ const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
 const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
 /** @param notice called for channels that work on this machine only. That may be intended. */
-export function checkEndpoints(services: ArchiveServices, notice: (text: string) => void): void {
-  const { config, sessions } = services;
+export function checkEndpoints(dependencies: ConductorDependencies, notice: (text: string) => void): void {
+  const { config, sessions } = dependencies;
   const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
   const isPublic = controlHost !== undefined && !LOOPBACK.test(controlHost);
   for (const name of ['replicationChannel', 'replicationResponseChannel'] as const) {
@@ -32,7 +32,7 @@ export function checkEndpoints(services: ArchiveServices, notice: (text: string)
     }
     // The control channel is bound already.
     if (!isLocal && host !== '' && host !== controlHost && !MULTICAST.test(host)) {
-      sessions.add(new BindCheck(services, host, setting));
+      sessions.add(new BindCheck(dependencies, host, setting));
     }
   }
 }
@@ -50,7 +50,7 @@ class BindCheck implements Session {
   readonly #subscription: PendingResource<Subscription>;
   readonly #setting: string;
 
-  constructor({ aeron, config }: ArchiveServices, host: string, setting: string) {
+  constructor({ aeron, config }: ConductorDependencies, host: string, setting: string) {
     this.#subscription = addSubscription(aeron, `aeron:udp?endpoint=${host}:0`, config.replicationResponseStreamId);
     this.#setting = setting;
   }

@@ -53,7 +53,7 @@ export class ArchiveConductor implements Agent {
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
     threadUse: ThreadUse | undefined,
   ) {
-    const { config, counters, aeron } = archive.services;
+    const { config, counters, aeron } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#idlePauseNs = threadUse === 'owner' && config.threadingMode === 'SHARED' ? IDLE_PAUSE_NS : 0;
     this.#archive = archive;
@@ -64,12 +64,12 @@ export class ArchiveConductor implements Agent {
   }
 
   get isDormant(): boolean {
-    const { sessions, recorder, replayer } = this.#archive.services;
+    const { sessions, recorder, replayer } = this.#archive.dependencies;
     return sessions.areDormant && !recorder.hasUnsent && !replayer.hasUnsent;
   }
 
   hasPendingWork(): boolean {
-    const { platform, aeron } = this.#archive.services;
+    const { platform, aeron } = this.#archive.dependencies;
     return (
       !this.#recorderReplies.isEmpty ||
       !this.#replayerReplies.isEmpty ||
@@ -83,12 +83,12 @@ export class ArchiveConductor implements Agent {
   }
 
   onResume(): void {
-    this.#dutyCycle.update(this.#archive.services.platform.clock.nanoTime());
+    this.#dutyCycle.update(this.#archive.dependencies.platform.clock.nanoTime());
   }
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */
   doWork(): number {
-    const { platform, aeron, sessions, recorder, replayer } = this.#archive.services;
+    const { platform, aeron, sessions, recorder, replayer } = this.#archive.dependencies;
     const nowNs = platform.clock.nanoTime();
     const changeCount = aeron.poller.agentWatches?.changeCount;
     const hasNews =
@@ -114,7 +114,7 @@ export class ArchiveConductor implements Agent {
     while (this.#takeReplies() > 0) {
       // more than one cycle takes
     }
-    this.#archive.services.sessions.closeAll();
+    this.#archive.dependencies.sessions.closeAll();
   }
 
   #takeReplies(): number {
@@ -125,8 +125,8 @@ export class ArchiveConductor implements Agent {
   }
 
   #onTick(nowNs: number): number {
-    const { services, recordings, replays } = this.#archive;
-    const { aeron, events, counters, markFile, platform } = services;
+    const { dependencies, recordings, replays } = this.#archive;
+    const { aeron, events, counters, markFile, platform } = dependencies;
     this.#tickDeadlineNs = nowNs + TICK_NS;
     events.refresh();
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;

@@ -7,7 +7,7 @@
 import { type Counter, type ExclusivePublication, type Image, setCounterReferenceId } from '@aeron/client';
 import { addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
 import { controlSessionCounter } from '../../status/archive-counter-details.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlResponses } from './control-responses.ts';
 
 /** A client that wants to connect. */
@@ -25,19 +25,19 @@ export interface ControlSessionFacts {
 }
 
 export class ClientLink {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #controlSessionId: number;
   readonly #pendingPublication: PendingResource<ExclusivePublication>;
   readonly #pendingCounter: PendingResource<Counter>;
   #publication: ExclusivePublication | undefined;
   #counter: Counter | undefined;
 
-  constructor(services: ArchiveServices, facts: ControlSessionFacts) {
+  constructor(dependencies: ConductorDependencies, facts: ControlSessionFacts) {
     const { controlSessionId, responseChannel, responseStreamId, image, clientInfo } = facts;
-    const { aeron, archiveId } = services;
+    const { aeron, archiveId } = dependencies;
     const source = `sourceIdentity=${image.sourceIdentity} sessionId=${image.sessionId}`;
     const info = clientInfo === '' ? source : `${clientInfo} ${source}`;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#controlSessionId = controlSessionId;
     this.#pendingPublication = addPublication(aeron, responseChannel, responseStreamId);
     this.#pendingCounter = addCounter(aeron, controlSessionCounter(controlSessionId, info, archiveId));
@@ -53,7 +53,7 @@ export class ClientLink {
    * @throws RegistrationError if it refused, for example because the response channel of the client is invalid.
    */
   open(nowNs: number): ControlResponses | undefined {
-    const { aeron, events } = this.#services;
+    const { aeron, events } = this.#dependencies;
     this.#publication ??= this.#pendingPublication.poll(nowNs);
     this.#counter ??= this.#pendingCounter.poll(nowNs);
     if (this.#publication === undefined || this.#counter === undefined) {

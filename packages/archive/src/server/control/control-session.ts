@@ -19,8 +19,8 @@ import type { SessionProxy } from '@aeron/client';
 import { Authentication } from '@aeron/client/internal';
 import { AeronError, assert, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ClientLink, type ControlSessionFacts } from './client-link.ts';
 import type { ControlResponses } from './control-responses.ts';
 import { RequestOrder } from './request-order.ts';
@@ -56,7 +56,7 @@ export class ControlSession implements Session, SessionProxy {
   protectsRecordings = false;
   /** Whether the session has ended because its accepted client closed the response channel. */
   hasLeft = false;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #link: ClientLink;
   readonly #onClosed: (session: ControlSession) => void;
   readonly #state: StateMachine<State>;
@@ -70,15 +70,19 @@ export class ControlSession implements Session, SessionProxy {
   /** Whether the session ends because the client did something wrong. */
   #isClientAtFault = false;
 
-  constructor(services: ArchiveServices, facts: ControlSessionFacts, onClosed: (session: ControlSession) => void) {
-    const { events, platform, config } = services;
+  constructor(
+    dependencies: ConductorDependencies,
+    facts: ControlSessionFacts,
+    onClosed: (session: ControlSession) => void,
+  ) {
+    const { events, platform, config } = dependencies;
     this.facts = facts;
     this.order = new RequestOrder(platform.clock);
-    this.authentication = new Authentication(services, this);
-    this.#services = services;
+    this.authentication = new Authentication(dependencies, this);
+    this.#dependencies = dependencies;
     this.#onClosed = onClosed;
     this.#correlationId = facts.correlationId;
-    this.#link = new ClientLink(services, facts);
+    this.#link = new ClientLink(dependencies, facts);
     this.#deadlineNs = platform.clock.nanoTime() + config.connectTimeoutNs;
     this.#state = new StateMachine(
       `control-session-${facts.controlSessionId}`,
@@ -224,7 +228,7 @@ export class ControlSession implements Session, SessionProxy {
     if (this.#responses === undefined) {
       return 0;
     }
-    this.#deadlineNs = nowNs + this.#services.config.connectTimeoutNs;
+    this.#deadlineNs = nowNs + this.#dependencies.config.connectTimeoutNs;
     this.#state.transition('CONNECTING');
     return 1;
   }
@@ -268,18 +272,18 @@ export class ControlSession implements Session, SessionProxy {
     if (!this.isBlocked) {
       this.#deadlineNs = NEVER;
     } else if (this.#deadlineNs === NEVER) {
-      this.#deadlineNs = nowNs + this.#services.config.connectTimeoutNs;
+      this.#deadlineNs = nowNs + this.#dependencies.config.connectTimeoutNs;
     }
     if (nowNs < this.#nextSendNs) {
       return 0;
     }
-    this.#nextSendNs = nowNs + this.#services.config.sessionLivenessCheckIntervalNs;
+    this.#nextSendNs = nowNs + this.#dependencies.config.sessionLivenessCheckIntervalNs;
     this.responses.ping();
     return 1;
   }
 
   #onTimeout(): void {
-    const timeoutMs = this.#services.config.connectTimeoutNs / NS_PER_MS;
+    const timeoutMs = this.#dependencies.config.connectTimeoutNs / NS_PER_MS;
     const state = this.#state.current;
     if (state === 'REJECTED' || this.facts.problem !== undefined) {
       this.end(this.facts.problem ?? 'authentication rejected', true);
@@ -292,7 +296,7 @@ export class ControlSession implements Session, SessionProxy {
 
   #reportFault(): void {
     const { image, responseChannel, responseStreamId } = this.facts;
-    const { onError } = this.#services;
+    const { onError } = this.#dependencies;
     if (!image.isClosed) {
       image.reject(this.#endReason).catch(onError);
     }

@@ -122,13 +122,13 @@ export class ControlSessions {
    * room.
    */
   announceStorageSpace(nowNs: number): void {
-    const { recordings, services } = this.#archive;
+    const { recordings, dependencies } = this.#archive;
     const space = recordings.storageSpace;
     if (space === undefined || (space === this.#announcedSpace && nowNs < this.#nextAnnouncementNs)) {
       return;
     }
     this.#announcedSpace = space;
-    this.#nextAnnouncementNs = nowNs + services.config.sessionLivenessCheckIntervalNs;
+    this.#nextAnnouncementNs = nowNs + dependencies.config.sessionLivenessCheckIntervalNs;
     for (const session of this.#sessions.values()) {
       if (session.isAccepted) {
         session.responses.storageSpace(space);
@@ -170,7 +170,7 @@ export class ControlSessions {
     if (session?.isDone === false && (session.isBlocked || session.order.isWaiting)) {
       return ControlledAction.ABORT; // the request is delivered again
     }
-    logRequest(this.#archive.services.events, message);
+    logRequest(this.#archive.dependencies.events, message);
     if (session === undefined) {
       this.#refuseUnknown(message, image, templateId);
       return ControlledAction.CONTINUE;
@@ -188,7 +188,7 @@ export class ControlSessions {
     } catch (error) {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
-        this.#archive.services.onError(toError(error)); // a failure, and not a refusal by a rule
+        this.#archive.dependencies.onError(toError(error)); // a failure, and not a refusal by a rule
       }
     }
     return ControlledAction.CONTINUE;
@@ -210,12 +210,12 @@ export class ControlSessions {
       return;
     }
     const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
-    this.#archive.services.onError(error);
+    this.#archive.dependencies.onError(error);
     this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
 
   #authorise({ encodedPrincipal, sessionId }: ControlSession, templateId: number): void {
-    const { authorisationService, onError } = this.#archive.services;
+    const { authorisationService, onError } = this.#archive.dependencies;
     if (!authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, templateId, undefined, encodedPrincipal)) {
       const error = new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
       const facts = `action=${templateId} controlSessionId=${sessionId}`;
@@ -225,8 +225,8 @@ export class ControlSessions {
   }
 
   #onConnect(message: AuthConnectRequestFlyweight | ConnectRequestFlyweight, image: Image): ControlledAction {
-    const { services } = this.#archive;
-    logRequest(services.events, message);
+    const { dependencies } = this.#archive;
+    logRequest(dependencies.events, message);
     const sessionCount = [...this.#sessions.values()].filter(({ facts }) => facts.image === image).length;
     if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
       this.#warn(`client has too many sessions: count=${sessionCount}`, image);
@@ -234,9 +234,9 @@ export class ControlSessions {
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
     const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
-    const controlSessionId = services.nextSessionId();
+    const controlSessionId = dependencies.nextSessionId();
     const session = new ControlSession(
-      services,
+      dependencies,
       {
         controlSessionId,
         correlationId,
@@ -252,14 +252,14 @@ export class ControlSessions {
       },
     );
     this.#sessions.set(controlSessionId, session);
-    services.sessions.add(session);
+    dependencies.sessions.add(session);
     session.authentication.onConnectRequest(encodedCredentials);
     return ControlledAction.CONTINUE;
   }
 
   /** @throws AeronError INVALID_URI. */
   #responseChannel(channel: string, image: Image): string {
-    const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.services.config;
+    const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
     const uri = ChannelUri.parse(channel);
     return strippedChannel(uri, {
       termLength: uriParameter(uri, 'termLength') ?? controlTermBufferLength,
@@ -278,7 +278,7 @@ export class ControlSessions {
   }
 
   #onClose(message: CloseSessionRequestFlyweight, image: Image): ControlledAction {
-    logRequest(this.#archive.services.events, message);
+    logRequest(this.#archive.dependencies.events, message);
     const session = this.#sessions.get(message.controlSessionId);
     if (session?.facts.image === image) {
       session.end('session closed');
@@ -288,6 +288,6 @@ export class ControlSessions {
 
   #warn(text: string, { sourceIdentity, sessionId }: Image): void {
     const message = `${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
-    this.#archive.services.onError(new AeronError('ARCHIVE', message, { category: 'WARN' }));
+    this.#archive.dependencies.onError(new AeronError('ARCHIVE', message, { category: 'WARN' }));
   }
 }

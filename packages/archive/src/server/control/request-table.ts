@@ -51,7 +51,7 @@ type RequestTable = {
 
 export const REQUESTS: RequestTable = {
   KeepAliveRequest: answeredLater(() => undefined),
-  ArchiveIdRequest: (_message, { services }) => services.archiveId,
+  ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
 
   StartRecordingRequest: answeredInOrder((message, { recordings }, request) =>
     recordings.start(request, requestedRecording(message)),
@@ -132,38 +132,44 @@ export const REQUESTS: RequestTable = {
   PurgeSegmentsRequest: ({ recordingId, newStartPosition }, { segments }, request) =>
     segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
   AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
-  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, services }, request) =>
-    segments.migrate(request, knownRecording(services.catalog, srcRecordingId).recordingId, possibleId(dstRecordingId)),
+  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
+    segments.migrate(
+      request,
+      knownRecording(dependencies.catalog, srcRecordingId).recordingId,
+      possibleId(dstRecordingId),
+    ),
   UpdateChannelRequest: answeredLater(updateChannel),
 
-  StartPositionRequest: ({ recordingId }, { services }) => knownRecording(services.catalog, recordingId).startPosition,
-  StopPositionRequest: ({ recordingId }, { services }) => knownRecording(services.catalog, recordingId).stopPosition,
-  RecordingPositionRequest: ({ recordingId }, { services, recordings }) => {
-    knownRecording(services.catalog, recordingId);
+  StartPositionRequest: ({ recordingId }, { dependencies }) =>
+    knownRecording(dependencies.catalog, recordingId).startPosition,
+  StopPositionRequest: ({ recordingId }, { dependencies }) =>
+    knownRecording(dependencies.catalog, recordingId).stopPosition,
+  RecordingPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
+    knownRecording(dependencies.catalog, recordingId);
     return recordings.find(possibleId(recordingId))?.position ?? NULL_POSITION;
   },
-  MaxRecordedPositionRequest: ({ recordingId }, { services, recordings }) => {
-    const { stopPosition } = knownRecording(services.catalog, recordingId);
+  MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
+    const { stopPosition } = knownRecording(dependencies.catalog, recordingId);
     return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
   AwaitDurableRequest: answeredLater(({ recordingId, position }, { durableWaits }, request) =>
     durableWaits.add(request, recordingId, position),
   ),
-  CutCountRequest: ({ recordingId }, { services }) =>
-    services.durability.revisionOf(knownRecording(services.catalog, recordingId).recordingId),
-  ProtectRecordingsRequest: (_message, { services }, { session }) => {
+  CutCountRequest: ({ recordingId }, { dependencies }) =>
+    dependencies.durability.revisionOf(knownRecording(dependencies.catalog, recordingId).recordingId),
+  ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
     session.protectsRecordings = true;
-    services.nameWeakSettings();
-    return services.config.protectedSyncLevel;
+    dependencies.nameWeakSettings();
+    return dependencies.config.protectedSyncLevel;
   },
   VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
     integrity.verifyFor(request, recordingId, position),
   ListDamageRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
-  PositionAtTimeRequest: ({ recordingId, timestamp }, { services, recordings }) => {
-    const recording = knownRecording(services.catalog, recordingId);
+  PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
+    const recording = knownRecording(dependencies.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
-    const where = { files: services.platform.files, archiveDirectory: services.config.archiveDirectoryName };
+    const where = { files: dependencies.platform.files, archiveDirectory: dependencies.config.archiveDirectoryName };
     return positionAtTime({ ...where, recording, endPosition }, timestamp);
   },
 };
@@ -228,18 +234,21 @@ function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlywe
   return { channelTagId, subscriptionTagId };
 }
 
-function findLastMatching(message: FindLastMatchingRecordingRequestFlyweight, { services }: ServerOperations): number {
+function findLastMatching(
+  message: FindLastMatchingRecordingRequestFlyweight,
+  { dependencies }: ServerOperations,
+): number {
   const { minRecordingId, sessionId, streamId, channel } = message;
   if (minRecordingId < 0) {
     throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${minRecordingId} < 0`);
   }
   const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
-  return services.catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
+  return dependencies.catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
 }
 
 function updateChannel(
   { recordingId, channel }: UpdateChannelRequestFlyweight,
-  { services: { catalog } }: ServerOperations,
+  { dependencies: { catalog } }: ServerOperations,
   request: ControlRequest,
 ): void {
   request.session.checkNotListing();

@@ -9,7 +9,7 @@ import { type Damage, damageText } from '../../storage/commit-file.ts';
 import { noteDamage } from '../../storage/commit-record-changes.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { knownRecording } from '../rules/known-recording.ts';
@@ -24,17 +24,17 @@ const buffer = AtomicBuffer.allocate(2 * MAX_REASON_LENGTH);
 type ReadRange = Pick<VerifiedRange, 'position' | 'problem'> & { readonly isUnreadable?: true };
 
 export class Integrity {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
 
-  constructor(services: ArchiveServices, recordings: Recordings) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
   }
 
   /** Sends the known damage, the newest recordings first. */
   list(request: ControlRequest, maxCount: number): void {
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     const damaged = catalog.commitRecords.all
       .flatMap(({ descriptor, damage }) => {
         const recording = damage && catalog.find(descriptor.recordingId);
@@ -51,7 +51,7 @@ export class Integrity {
    * @throws ArchiveError.
    */
   verifyFor(request: ControlRequest, recordingId: number, position: number): number {
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     const outcome = this.verify(recording, position, REQUEST_LENGTH);
     if (outcome === undefined) {
@@ -96,14 +96,14 @@ export class Integrity {
 
   /** Finds out whether damage has ended a replay at this position. */
   onReplayFailed(recordingId: number, position: number): void {
-    const recording = this.#services.catalog.find(recordingId);
-    if (recording !== undefined && verifiedSpans(this.#services, recordingId) !== undefined) {
+    const recording = this.#dependencies.catalog.find(recordingId);
+    if (recording !== undefined && verifiedSpans(this.#dependencies, recordingId) !== undefined) {
       this.verify(recording, position, FRAME_ALIGNMENT);
     }
   }
 
   #read(recording: RecordingDescriptor, from: number, to: number): ReadRange {
-    const { catalog, store } = this.#services;
+    const { catalog, store } = this.#dependencies;
     for (let attempt = 1; ; attempt++) {
       try {
         return verifyFrames(store, recording, catalog.commitRecords.get(recording.recordingId)?.spans ?? [], from, to);
@@ -119,7 +119,7 @@ export class Integrity {
   }
 
   #note(recording: RecordingDescriptor, damage: Damage): Damage {
-    const { catalog, onError } = this.#services;
+    const { catalog, onError } = this.#dependencies;
     const known = catalog.commitRecords.get(recording.recordingId)?.damage;
     if (known === undefined || damage.position < known.position) {
       onError(new ArchiveError('GENERIC', damageText(recording.recordingId, damage)));
@@ -151,7 +151,7 @@ export class Integrity {
 
 /** The epochs against which the frames of a recording are verified; undefined if they are not verified. */
 export function verifiedSpans(
-  { catalog, config }: ArchiveServices,
+  { catalog, config }: ConductorDependencies,
   recordingId: number,
 ): readonly EpochSpan[] | undefined {
   return catalog.commitRecords.get(recordingId)?.spans ?? (config.protectRecordings ? [] : undefined);

@@ -21,7 +21,7 @@ export class Scrub implements Session {
   #budget = 0;
 
   constructor(archive: ServerOperations) {
-    const { platform, config } = archive.services;
+    const { platform, config } = archive.dependencies;
     this.#archive = archive;
     this.#nextStepNs = platform.clock.nanoTime() + config.scrubIntervalNs;
   }
@@ -31,7 +31,7 @@ export class Scrub implements Session {
   }
 
   doWork(nowNs: number): number {
-    const { config } = this.#archive.services;
+    const { config } = this.#archive.dependencies;
     if (nowNs >= this.#nextStepNs) {
       this.#nextStepNs = nowNs + STEP_INTERVAL_NS;
       this.#budget = Math.min(this.#budget, 0) + config.scrubBytesPerSecond;
@@ -54,7 +54,7 @@ export class Scrub implements Session {
   }
 
   *#scrubAll(): Generator<number, void> {
-    const { catalog, onError } = this.#archive.services;
+    const { catalog, onError } = this.#archive.dependencies;
     const recordingIds = catalog.commitRecords.all.map(({ descriptor }) => descriptor.recordingId);
     this.#restore('the catalog', () => recordingIds.length > 0 && catalog.restoreFile());
     for (const recordingId of recordingIds) {
@@ -71,8 +71,8 @@ export class Scrub implements Session {
 
   /** Ends where the recording ended at first, since it may grow faster than it is read. */
   *#scrubRecording(recordingId: number): Generator<number, void> {
-    const { services, integrity, recordings } = this.#archive;
-    const { catalog } = services;
+    const { dependencies, integrity, recordings } = this.#archive;
+    const { catalog } = dependencies;
     const end = recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? 0;
     for (let position = 0; position >= 0 && position < end; ) {
       const recording = catalog.find(recordingId);
@@ -83,7 +83,7 @@ export class Scrub implements Session {
   }
 
   #restore(name: string, restore: () => boolean): void {
-    const { onError } = this.#archive.services;
+    const { onError } = this.#archive.dependencies;
     try {
       if (restore()) {
         onError(new ArchiveError('GENERIC', `${name} was damaged, and is restored`, { category: 'WARN' }));

@@ -4,7 +4,7 @@ import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight 
 import type { AtomicBuffer } from '@aeron/core';
 import type { CatalogFilter } from '../../storage/catalog-index.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
@@ -22,11 +22,11 @@ const recordingDescriptor = new RecordingDescriptorFlyweight();
 const subscriptionDescriptor = new RecordingSubscriptionDescriptorFlyweight();
 
 export class Listings {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
 
-  constructor(services: ArchiveServices, recordings: Recordings) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
   }
 
@@ -36,7 +36,7 @@ export class Listings {
    * @throws ArchiveError ACTIVE_LISTING.
    */
   listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
-    const { catalog, sessions } = this.#services;
+    const { catalog, sessions } = this.#dependencies;
     const fromRecordingId = Number(fromId);
     const recordings = catalog.matching({ ...filter, fromRecordingId });
     const nextItem = (): EncodeItem | undefined => {
@@ -55,7 +55,7 @@ export class Listings {
 
   /** Sends the descriptor of one recording. @throws ArchiveError ACTIVE_LISTING. */
   listRecording(request: ControlRequest, recordingId: number | bigint): void {
-    const { catalog, sessions } = this.#services;
+    const { catalog, sessions } = this.#dependencies;
     const nextItem = (): EncodeItem | undefined => {
       const recording = catalog.find(Number(recordingId));
       return recording && recordingItem(request, recording);
@@ -95,7 +95,7 @@ export class Listings {
       const subscription = wanted.shift();
       return subscription === undefined ? undefined : subscriptionItem(request, subscription);
     };
-    this.#services.sessions.add(new ListingSession(request, count, nextItem, onEnd));
+    this.#dependencies.sessions.add(new ListingSession(request, count, nextItem, onEnd));
   }
 }
 

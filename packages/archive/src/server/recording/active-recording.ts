@@ -15,8 +15,8 @@ import { recordingCounter } from '../../status/archive-counter-details.ts';
 import { beginEpoch } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { bootTag } from '../../storage/recovery-mark.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import { TimeIndexSession } from './time-index-session.ts';
@@ -45,7 +45,7 @@ export interface ActiveRecordingFacts {
 }
 
 export class ActiveRecording implements Session {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   /** The request that started the recording. */
   readonly #request: ControlRequest;
   readonly #facts: ActiveRecordingFacts;
@@ -60,9 +60,9 @@ export class ActiveRecording implements Session {
   #reason = '';
   #isStopWanted = false;
 
-  constructor(services: ArchiveServices, request: ControlRequest, facts: ActiveRecordingFacts) {
+  constructor(dependencies: ConductorDependencies, request: ControlRequest, facts: ActiveRecordingFacts) {
     const { recordingId } = facts.recording;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#request = request;
     this.#facts = facts;
     this.#announcedPosition = facts.image.joinPosition;
@@ -101,7 +101,7 @@ export class ActiveRecording implements Session {
       this.#isStopWanted = true; // it starts first, so that the client gets both signals
     } else if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
-      this.#services.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
+      this.#dependencies.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
     }
   }
 
@@ -118,13 +118,13 @@ export class ActiveRecording implements Session {
     const { recordingId } = this;
     this.#reason = error.message;
     this.#request.fail(error);
-    this.#services.onError(
+    this.#dependencies.onError(
       new ArchiveError('GENERIC', `recording failed: recordingId=${recordingId}`, { cause: error }),
     );
   }
 
   get isDormant(): boolean {
-    return this.#state.current === 'RECORDING' && this.#services.recordingEvents === undefined;
+    return this.#state.current === 'RECORDING' && this.#dependencies.recordingEvents === undefined;
   }
 
   doWork(nowNs: number): number {
@@ -145,7 +145,7 @@ export class ActiveRecording implements Session {
   }
 
   close(): void {
-    const { catalog, platform } = this.#services;
+    const { catalog, platform } = this.#dependencies;
     const stopPosition = this.position;
     try {
       catalog.stop(this.recordingId, stopPosition, platform.clock.epochMs());
@@ -156,7 +156,7 @@ export class ActiveRecording implements Session {
   }
 
   #announceStop(stopPosition: number): void {
-    const { aeron, recordingEvents, replayer } = this.#services;
+    const { aeron, recordingEvents, replayer } = this.#dependencies;
     if (this.#counter !== undefined) {
       // Before the counter is closed: replays that follow the recording need to know where it ends.
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);
@@ -170,7 +170,7 @@ export class ActiveRecording implements Session {
 
   /** Begins the epoch of a protected recording, and the sync of data that was recorded without syncs. */
   #prepare(): SyncPolicy {
-    const { catalog, config, durability, platform, replayer } = this.#services;
+    const { catalog, config, durability, platform, replayer } = this.#dependencies;
     const { recordingId, position } = this;
     const recording = knownRecording(catalog, recordingId);
     const isProtected =
@@ -194,7 +194,7 @@ export class ActiveRecording implements Session {
 
   /** Clients take the counter as a promise that the recording exists, and holds everything before its join position. */
   #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
-    const { catalog, config, durability } = this.#services;
+    const { catalog, config, durability } = this.#dependencies;
     const needsEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
     return (
       (!needsEntry || catalog.pollDurable(this.recordingId)) &&
@@ -206,13 +206,13 @@ export class ActiveRecording implements Session {
     const { recordingId, streamId, strippedChannel } = this.#facts.recording;
     const { sessionId, sourceIdentity } = this.#facts.image;
     const details = { recordingId, sessionId, streamId, strippedChannel, sourceIdentity };
-    return addCounter(this.#services.aeron, recordingCounter(details, this.#services.archiveId));
+    return addCounter(this.#dependencies.aeron, recordingCounter(details, this.#dependencies.archiveId));
   }
 
   #start(counter: Counter, policy: SyncPolicy): void {
     const { image, recording } = this.#facts;
     const { joinPosition, subscriberPositionId } = image;
-    const { aeron, durability, recorder, recordingEvents, sessions } = this.#services;
+    const { aeron, durability, recorder, recordingEvents, sessions } = this.#dependencies;
     counter.set(joinPosition);
     this.#signal(this.#facts.startSignal, joinPosition);
     recordingEvents?.started(recording, image);
@@ -226,11 +226,11 @@ export class ActiveRecording implements Session {
       subscriberPosition: counterReference(aeron.countersReader, subscriberPositionId),
       recordingPosition: counterReference(aeron.countersReader, counter.id),
     });
-    sessions.add(new TimeIndexSession(this.#services, this));
+    sessions.add(new TimeIndexSession(this.#dependencies, this));
   }
 
   #announceProgress(): number {
-    const { recordingEvents } = this.#services;
+    const { recordingEvents } = this.#dependencies;
     const { position } = this;
     if (recordingEvents === undefined || position === this.#announcedPosition) {
       return 0;
@@ -247,7 +247,7 @@ export class ActiveRecording implements Session {
   }
 
   #logTransition(oldState: State, newState: State): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.RECORDING_SESSION_STATE_CHANGE) {
       const { recordingId, position } = this;
       events.log('RECORDING_SESSION_STATE_CHANGE', { oldState, newState, recordingId, position, reason: this.#reason });

@@ -12,14 +12,14 @@ import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
 import type { SegmentStore } from '../../storage/segment-store.ts';
 import { verifyFrames } from '../../storage/verify-frames.ts';
 
-interface Services {
+interface DurabilityDependencies {
   readonly catalog: Catalog;
   readonly recorder: AgentOutbox<RecorderCommand>;
   readonly store: SegmentStore;
 }
 
 export class Durability {
-  readonly #services: Services;
+  readonly #dependencies: DurabilityDependencies;
   /** See `SyncedRecording`; by recording id. */
   readonly #revisions = new Map<number, number>();
   /** Recordings whose sync has failed. Another one could succeed although the operating system has dropped the data. */
@@ -27,13 +27,13 @@ export class Durability {
   /** The last answers. They hold while a change of the catalog entry is not durable yet. */
   readonly #confirmed = new Map<number, number>();
 
-  constructor(services: Services) {
-    this.#services = services;
+  constructor(dependencies: DurabilityDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** Returns the state that the recorder needs. */
   describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
-    const durablePosition = this.#services.catalog.durablePosition(recordingId);
+    const durablePosition = this.#dependencies.catalog.durablePosition(recordingId);
     return {
       recordingId,
       startPosition,
@@ -52,7 +52,7 @@ export class Durability {
   request(recording: RecordingDescriptor, position: number): void {
     const synced = this.describe(recording);
     if (synced.durablePosition < position && !this.#failed.has(recording.recordingId)) {
-      this.#services.recorder.send({ type: 'syncRecording', ...synced, position });
+      this.#dependencies.recorder.send({ type: 'syncRecording', ...synced, position });
     }
   }
 
@@ -62,7 +62,7 @@ export class Durability {
    * @throws ArchiveError if the wanted position can't become durable.
    */
   poll(recording: RecordingDescriptor, wantedPosition: number): number {
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
     if (position < wantedPosition && this.#failed.has(recordingId)) {
@@ -81,7 +81,7 @@ export class Durability {
   }
 
   onDurable({ recordingId, position, revision }: RecordingDurableReply): void {
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     if (revision === this.revisionOf(recordingId) && !this.#failed.has(recordingId)) {
       catalog.setDurablePosition(recordingId, Math.max(position, catalog.durablePosition(recordingId)));
       catalog.pollDurable(recordingId);
@@ -90,7 +90,7 @@ export class Durability {
 
   /** The catalog remembers it for the next start. */
   onSyncFailed(recordingId: number): void {
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     this.#failed.add(recordingId);
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
@@ -111,7 +111,7 @@ export class Durability {
   prepareExtension(recording: RecordingDescriptor): void {
     if (this.#failed.has(recording.recordingId)) {
       this.makeDurable(recording);
-      this.#services.store.removeFollowing(recording, recording.stopPosition);
+      this.#dependencies.store.removeFollowing(recording, recording.stopPosition);
     }
   }
 
@@ -121,7 +121,7 @@ export class Durability {
    * @throws ArchiveError if a part of it is gone; or what the file system reports.
    */
   makeDurable(recording: RecordingDescriptor): void {
-    const { catalog, store } = this.#services;
+    const { catalog, store } = this.#dependencies;
     const { recordingId, stopPosition } = recording;
     const from = catalog.durablePosition(recordingId);
     const position = from < stopPosition ? this.#intactEnd(recording, from) : stopPosition;
@@ -138,7 +138,7 @@ export class Durability {
   }
 
   #intactEnd(recording: RecordingDescriptor, from: number): number {
-    const { catalog, store } = this.#services;
+    const { catalog, store } = this.#dependencies;
     const commitRecord = catalog.commitRecords.get(recording.recordingId);
     if (commitRecord !== undefined) {
       return verifyFrames(store, recording, commitRecord.spans, from, recording.stopPosition).position;

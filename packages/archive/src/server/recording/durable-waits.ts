@@ -2,8 +2,8 @@
 /** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
 import { counterTopic, type Watch } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import type { Recordings } from './recordings.ts';
@@ -22,24 +22,24 @@ interface Wait {
 }
 
 export class DurableWaits {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #byRecordingId = new Map<number, RecordingWaits>();
 
-  constructor(services: ArchiveServices, recordings: Recordings) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
   }
 
   /** Answers with the durable position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
   add(request: ControlRequest, recordingId: number, position: number): void {
-    knownRecording(this.#services.catalog, recordingId);
+    knownRecording(this.#dependencies.catalog, recordingId);
     let waits = this.#byRecordingId.get(recordingId);
     if (waits === undefined) {
       const onClosed = (): void => void this.#byRecordingId.delete(recordingId);
-      waits = new RecordingWaits(this.#services, this.#recordings, recordingId, onClosed);
+      waits = new RecordingWaits(this.#dependencies, this.#recordings, recordingId, onClosed);
       this.#byRecordingId.set(recordingId, waits);
-      this.#services.sessions.add(waits);
+      this.#dependencies.sessions.add(waits);
     }
     if (!waits.tryAdd({ request, position })) {
       request.ok(this.#recordings.durablePosition(recordingId));
@@ -50,7 +50,7 @@ export class DurableWaits {
 class RecordingWaits implements Session {
   /** The counter of the recording, the replies of the recorder and the end of a sync all wake the thread. */
   readonly isDormant = true;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #recordingId: number;
   readonly #onClosed: () => void;
@@ -62,12 +62,12 @@ class RecordingWaits implements Session {
   #counterId: number | undefined;
   #counterWatch: Watch | undefined;
 
-  constructor(services: ArchiveServices, recordings: Recordings, recordingId: number, onClosed: () => void) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recordings: Recordings, recordingId: number, onClosed: () => void) {
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
     this.#recordingId = recordingId;
     this.#onClosed = onClosed;
-    this.#deadlineNs = services.platform.clock.nanoTime() + HOLD_NS;
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
   }
 
   get isDone(): boolean {
@@ -98,7 +98,7 @@ class RecordingWaits implements Session {
   #poll(nowNs: number): number {
     const active = this.#recordings.find(this.#recordingId);
     this.#watchCounter(active?.positionCounter?.id);
-    const recorded = active?.position ?? knownRecording(this.#services.catalog, this.#recordingId).stopPosition;
+    const recorded = active?.position ?? knownRecording(this.#dependencies.catalog, this.#recordingId).stopPosition;
     const needsSync = recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
     if (needsSync) {
       this.#requestedPosition = recorded;
@@ -142,7 +142,7 @@ class RecordingWaits implements Session {
 
   #watchCounter(counterId: number | undefined): void {
     if (counterId !== this.#counterId) {
-      const { poller, countersReader } = this.#services.aeron;
+      const { poller, countersReader } = this.#dependencies.aeron;
       this.#counterId = counterId;
       this.#counterWatch?.close();
       this.#counterWatch =

@@ -6,8 +6,8 @@ import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import { checkExtension } from '../rules/extension.ts';
 import { knownRecording } from '../rules/known-recording.ts';
@@ -33,7 +33,7 @@ export interface RecordingSubscriptionFacts {
 
 export class RecordingSubscription implements Session {
   readonly facts: RecordingSubscriptionFacts;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
   readonly #onClosed: (subscription: RecordingSubscription) => void;
   readonly #pending: PendingResource<Subscription>;
@@ -47,16 +47,16 @@ export class RecordingSubscription implements Session {
   #hasHadImage = false;
 
   constructor(
-    services: ArchiveServices,
+    dependencies: ConductorDependencies,
     request: ControlRequest,
     facts: RecordingSubscriptionFacts,
     onClosed: (subscription: RecordingSubscription) => void,
   ) {
     this.facts = facts;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#request = request;
     this.#onClosed = onClosed;
-    this.#pending = addSubscription(services.aeron, facts.channel, facts.streamId, {
+    this.#pending = addSubscription(dependencies.aeron, facts.channel, facts.streamId, {
       availableImageHandler: (image) => this.#images.push(image),
       unavailableImageHandler: null,
     });
@@ -150,12 +150,17 @@ export class RecordingSubscription implements Session {
       const recording = this.#recordingOf(image);
       const startSignal = this.facts.extendedRecordingId === undefined ? 'START' : 'EXTEND';
       const onStopped = (stopped: ActiveRecording): void => this.#onRecordingStopped(stopped);
-      const session = new ActiveRecording(this.#services, this.#request, { recording, image, startSignal, onStopped });
+      const session = new ActiveRecording(this.#dependencies, this.#request, {
+        recording,
+        image,
+        startSignal,
+        onStopped,
+      });
       this.#recordings.add(session);
-      this.#services.sessions.add(session);
+      this.#dependencies.sessions.add(session);
     } catch (error) {
       this.#request.fail(error);
-      this.#services.onError(
+      this.#dependencies.onError(
         error instanceof ArchiveError
           ? new ArchiveError(error.errorCode, error.message, { category: 'WARN' })
           : toError(error),
@@ -168,14 +173,14 @@ export class RecordingSubscription implements Session {
 
   /** The entry in the catalog, which is active from now on. */
   #recordingOf(image: Image): RecordingDescriptor {
-    const { catalog, config, platform } = this.#services;
+    const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.facts;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;
     if (extendedRecordingId !== undefined) {
       const recording = knownRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
       this.facts.checkEndIdle(extendedRecordingId);
-      this.#services.durability.prepareExtension(recording);
+      this.#dependencies.durability.prepareExtension(recording);
       const { session, correlationId } = this.#request;
       return catalog.update(extendedRecordingId, {
         controlSessionId: session.sessionId,

@@ -6,7 +6,7 @@ import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
 import { damageText } from '../../storage/commit-file.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import { checkDescribable, recordingKey, strippedChannel } from '../rules/channels.ts';
@@ -35,13 +35,13 @@ export interface RequestedRecording {
 export class Recordings {
   /** Replaced at each change. Undefined as long as there has always been enough space. */
   storageSpace: StorageSpace | undefined;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #deletions: Deletions;
   /** The subscriptions, in the order of their requests. */
   readonly #subscriptions = new Set<RecordingSubscription>();
 
-  constructor(services: ArchiveServices, deletions: Deletions) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, deletions: Deletions) {
+    this.#dependencies = dependencies;
     this.#deletions = deletions;
   }
 
@@ -93,9 +93,9 @@ export class Recordings {
       checkEndIdle: (recordingId: number) => this.#deletions.checkEndIdle(recordingId),
     };
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
-    const subscription = new RecordingSubscription(this.#services, request, facts, onClosed);
+    const subscription = new RecordingSubscription(this.#dependencies, request, facts, onClosed);
     this.#subscriptions.add(subscription);
-    this.#services.sessions.add(subscription);
+    this.#dependencies.sessions.add(subscription);
     return subscription;
   }
 
@@ -130,7 +130,7 @@ export class Recordings {
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   stopRecording(recordingId: number): boolean {
-    knownRecording(this.#services.catalog, recordingId);
+    knownRecording(this.#dependencies.catalog, recordingId);
     const subscription = this.subscriptions.find(({ recordings }) => hasRecording(recordings, recordingId));
     subscription?.retire();
     this.find(recordingId)?.stop('stop recording by identity');
@@ -156,7 +156,7 @@ export class Recordings {
    * @throws ArchiveError UNKNOWN_RECORDING.
    */
   durablePosition(recordingId: number, mayStartSync = true): number {
-    const { catalog, durability } = this.#services;
+    const { catalog, durability } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     const active = this.find(recordingId);
     if (active?.isPositionDurable) {
@@ -178,28 +178,28 @@ export class Recordings {
         this.#updateSpace({ failedRecordingCount: (this.storageSpace?.failedRecordingCount ?? 0) + 1 });
       }
     } else if (reply.type === 'recordingDurable') {
-      this.#services.durability.onDurable(reply);
+      this.#dependencies.durability.onDurable(reply);
     } else if (reply.type === 'syncFailed') {
       this.find(reply.recordingId)?.stop('a sync has failed');
-      this.#services.durability.onSyncFailed(reply.recordingId);
+      this.#dependencies.durability.onSyncFailed(reply.recordingId);
     } else {
       if (reply.warning.kind === 'lowSpace') {
         this.#updateSpace({ isLow: reply.warning.isLow, usableBytes: reply.warning.usableBytes });
       }
       const code = reply.warning.kind === 'lowSpace' ? 'STORAGE_SPACE' : 'GENERIC';
-      this.#services.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
+      this.#dependencies.onError(new ArchiveError(code, warningText(reply.warning), { category: 'WARN' }));
     }
   }
 
   #updateSpace(change: Partial<StorageSpace>): void {
-    const thresholdBytes = this.#services.config.lowStorageSpaceThreshold;
+    const thresholdBytes = this.#dependencies.config.lowStorageSpaceThreshold;
     const before = this.storageSpace ?? { isLow: false, usableBytes: 0, thresholdBytes, failedRecordingCount: 0 };
     this.storageSpace = { ...before, ...change };
   }
 
   /** A subscription reserves a place for its first recording. */
   #checkLimit(reached: string): void {
-    const { maxConcurrentRecordings } = this.#services.config;
+    const { maxConcurrentRecordings } = this.#dependencies.config;
     const count = [...this.#subscriptions].reduce(
       (sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size),
       0,
@@ -210,7 +210,7 @@ export class Recordings {
   }
 
   #checkExtendable(recordingId: number, streamId: number): void {
-    const recording = knownRecording(this.#services.catalog, recordingId);
+    const recording = knownRecording(this.#dependencies.catalog, recordingId);
     if (recording.streamId !== streamId) {
       const facts = `with streamId=${streamId} for existing streamId=${recording.streamId}`;
       throw new ArchiveError('UNKNOWN_RECORDING', `cannot extend recording ${recordingId} ${facts}`);
@@ -218,7 +218,7 @@ export class Recordings {
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
     }
-    const damage = this.#services.catalog.commitRecords.get(recordingId)?.damage;
+    const damage = this.#dependencies.catalog.commitRecords.get(recordingId)?.damage;
     if (damage !== undefined && damage.end !== 'intact') {
       throw new ArchiveError('GENERIC', `cannot extend before it is truncated: ${damageText(recordingId, damage)}`);
     }
@@ -226,7 +226,7 @@ export class Recordings {
   }
 
   #checkSpace(): void {
-    const { platform, config } = this.#services;
+    const { platform, config } = this.#dependencies;
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
     const usableSpace = platform.files.usableSpace(archiveDirectoryName);
     if (usableSpace <= lowStorageSpaceThreshold) {

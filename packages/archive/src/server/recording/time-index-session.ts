@@ -4,8 +4,8 @@
  * without a time index.
  */
 import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 
 /** The part of an active recording that its index reads. */
 interface IndexedRecording {
@@ -18,14 +18,14 @@ const INTERVAL_NS = 1e9;
 
 export class TimeIndexSession implements Session {
   readonly isDormant = true;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recording: IndexedRecording;
   readonly #joinPosition: number;
   #index: TimeIndexWriter | undefined;
   #nextNs = 0;
 
-  constructor(services: ArchiveServices, recording: IndexedRecording) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recording: IndexedRecording) {
+    this.#dependencies = dependencies;
     this.#recording = recording;
     this.#joinPosition = recording.position;
   }
@@ -52,7 +52,7 @@ export class TimeIndexSession implements Session {
 
   /** @returns the work count. */
   #note(): number {
-    const { platform, config } = this.#services;
+    const { platform, config } = this.#dependencies;
     const { position, recordingId } = this.#recording; // before the time is read
     if (position === this.#joinPosition) {
       return 0;

@@ -13,8 +13,8 @@ import { StateMachine, type Transitions } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import { verifiedSpans } from '../integrity/integrity.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
@@ -54,7 +54,7 @@ export interface ActiveReplayFacts {
 
 export class ActiveReplay implements Session {
   readonly facts: ActiveReplayFacts;
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
   readonly #pending: PendingResource<ExclusivePublication>;
   readonly #state: StateMachine<State>;
@@ -63,11 +63,11 @@ export class ActiveReplay implements Session {
   #isComplete = false;
   #reason = '';
 
-  constructor(services: ArchiveServices, request: ControlRequest, facts: ActiveReplayFacts) {
+  constructor(dependencies: ConductorDependencies, request: ControlRequest, facts: ActiveReplayFacts) {
     this.facts = facts;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#request = request;
-    this.#pending = addPublication(services.aeron, facts.channel, facts.streamId);
+    this.#pending = addPublication(dependencies.aeron, facts.channel, facts.streamId);
     this.#state = new StateMachine<State>(`replay-${facts.replayId}`, ALLOWED, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
@@ -104,7 +104,7 @@ export class ActiveReplay implements Session {
       this.#state.transition('DONE');
     } else if (this.#state.current === 'INIT' || this.#state.current === 'REPLAY') {
       this.#state.transition('INACTIVE');
-      this.#services.replayer.send({ type: 'stopReplay', replaySessionId: this.#replaySessionId });
+      this.#dependencies.replayer.send({ type: 'stopReplay', replaySessionId: this.#replaySessionId });
     }
   }
 
@@ -120,7 +120,7 @@ export class ActiveReplay implements Session {
   fail(error: Error): void {
     const { recordingId } = this.facts.recording;
     this.#reason = error.message;
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_ERROR) {
       events.log('REPLAY_SESSION_ERROR', {
         sessionId: this.#replaySessionId ?? 0n,
@@ -166,7 +166,7 @@ export class ActiveReplay implements Session {
 
   /** Whether the publication has data that flow control does not let the sender send. */
   #hasBacklog(): boolean {
-    const counters = this.#services.aeron.countersReader;
+    const counters = this.#dependencies.aeron.countersReader;
     const limitId =
       this.#publication?.isClosed === false
         ? counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_LIMIT.typeId, this.#publication.registrationId)
@@ -179,7 +179,7 @@ export class ActiveReplay implements Session {
     const { recordingId, startPosition, streamId, segmentFileLength, termBufferLength, initialTermId } = recording;
     const replaySessionId = (BigInt(replayId) << BigInt(SESSION_ID_BITS)) | BigInt(publication.sessionId >>> 0);
     this.#replaySessionId = replaySessionId;
-    this.#services.replayer.send({
+    this.#dependencies.replayer.send({
       type: 'startReplay',
       replaySessionId,
       recordingId,
@@ -194,7 +194,7 @@ export class ActiveReplay implements Session {
       segmentFileLength,
       termBufferLength,
       initialTermId,
-      spans: verifiedSpans(this.#services, recordingId),
+      spans: verifiedSpans(this.#dependencies, recordingId),
     });
   }
 
@@ -203,13 +203,13 @@ export class ActiveReplay implements Session {
     if (error !== undefined) {
       const failure = new ArchiveError(error.code, error.message);
       this.fail(failure);
-      this.#services.onError(failure);
+      this.#dependencies.onError(failure);
     }
     this.#state.transition('DONE');
   }
 
   #logTransition(oldState: State, newState: State): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_STATE_CHANGE) {
       const { recording, range } = this.facts;
       events.log('REPLAY_SESSION_STATE_CHANGE', {

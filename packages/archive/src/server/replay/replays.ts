@@ -13,7 +13,7 @@ import { ArchiveError } from '../../errors/archive-error.ts';
 import { type CounterReference, counterReference } from '../../recorder/guarded-counter.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import type { Integrity } from '../integrity/integrity.ts';
@@ -43,15 +43,15 @@ export interface RequestedReplay {
 const ALL_RECORDINGS = -1;
 
 export class Replays {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #integrity: Integrity;
   readonly #sessions = new Set<ActiveReplay>();
   #nextReplayId = 1;
 
-  constructor(services: ArchiveServices, recordings: Recordings, integrity: Integrity) {
+  constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: Integrity) {
     this.#integrity = integrity;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
   }
 
@@ -75,14 +75,14 @@ export class Replays {
    * @throws ArchiveError MAX_REPLAYS, UNKNOWN_RECORDING, INVALID_POSITION, EMPTY_RECORDING, GENERIC.
    */
   start(request: ControlRequest, requested: RequestedReplay): void {
-    const { maxConcurrentReplays } = this.#services.config;
+    const { maxConcurrentReplays } = this.#dependencies.config;
     const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
     if (this.activeCount >= maxConcurrentReplays) {
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
-    const recording = knownRecording(this.#services.catalog, requested.recordingId);
+    const recording = knownRecording(this.#dependencies.catalog, requested.recordingId);
     const range = replayRange(recording, requested, this.#limitPosition(recording.recordingId, bound));
-    const session = new ActiveReplay(this.#services, request, {
+    const session = new ActiveReplay(this.#dependencies, request, {
       replayId: this.#nextReplayId++,
       recording,
       range,
@@ -97,7 +97,7 @@ export class Replays {
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
     this.#sessions.add(session);
-    this.#services.sessions.add(session);
+    this.#dependencies.sessions.add(session);
   }
 
   /** No-op for a replay that has ended. */
@@ -129,7 +129,7 @@ export class Replays {
   }
 
   #boundOf(counterId: number): CounterReference {
-    const { aeron } = this.#services;
+    const { aeron } = this.#dependencies;
     if (
       counterId < 0 ||
       counterId > aeron.countersReader.maxCounterId ||
@@ -147,18 +147,18 @@ export class Replays {
   #limitPosition(recordingId: number, bound: CounterReference | undefined): number | undefined {
     return bound === undefined
       ? this.#recordings.find(recordingId)?.position
-      : this.#services.aeron.countersReader.getCounterValue(bound.counterId);
+      : this.#dependencies.aeron.countersReader.getCounterValue(bound.counterId);
   }
 
   #readLimit(recordingId: number): number | CounterReference {
     const counter = this.#recordings.find(recordingId)?.positionCounter;
     return counter === undefined
-      ? knownRecording(this.#services.catalog, recordingId).stopPosition
-      : counterReference(this.#services.aeron.countersReader, counter.id);
+      ? knownRecording(this.#dependencies.catalog, recordingId).stopPosition
+      : counterReference(this.#dependencies.aeron.countersReader, counter.id);
   }
 
   #fileIoMaxLength(wanted: number): number {
-    const { fileIoMaxLength } = this.#services.config;
+    const { fileIoMaxLength } = this.#dependencies.config;
     return wanted > 0 ? Math.min(wanted, fileIoMaxLength) : fileIoMaxLength;
   }
 
@@ -180,7 +180,7 @@ export class Replays {
         mtu: mtuLength,
         eos,
         sparse: uriParameter(uri, 'sparse'),
-        linger: uriParameter(uri, 'linger') ?? this.#services.config.replayLingerTimeoutNs,
+        linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,
       });
       return { channel, signalsEndOfStream: eos ?? true };

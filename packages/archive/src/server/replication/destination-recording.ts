@@ -5,7 +5,7 @@ import type { RecordingDescriptor as SourceDescriptor } from '../../client/recor
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { segmentBasePosition } from '../../storage/segment-files.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 
 /** Fields that must be equal before one recording can continue the other. */
@@ -21,12 +21,12 @@ const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamI
  * source.
  */
 export function prepareDestination(
-  services: ArchiveServices,
+  dependencies: ConductorDependencies,
   dstRecordingId: number,
   source: SourceDescriptor,
   keepsPosition: boolean,
 ): RecordingDescriptor {
-  const { catalog } = services;
+  const { catalog } = dependencies;
   const { recordingId, ...facts } = source;
   const { startPosition, startTimestamp } = source;
   const empty = { ...facts, stopPosition: startPosition, stopTimestamp: startTimestamp };
@@ -41,7 +41,7 @@ export function prepareDestination(
     const position = keepsPosition ? destination.startPosition : startPosition;
     const changes = { ...empty, startPosition: position, stopPosition: position };
     checkContinuation({ ...destination, ...changes }, source);
-    deleteEmptySegment(services, destination);
+    deleteEmptySegment(dependencies, destination);
     return catalog.update(dstRecordingId, changes);
   }
   checkContinuation(destination, source);
@@ -49,7 +49,7 @@ export function prepareDestination(
 }
 
 /** Its length may not be that of the new segments. */
-function deleteEmptySegment({ store }: ArchiveServices, recording: RecordingDescriptor): void {
+function deleteEmptySegment({ store }: ConductorDependencies, recording: RecordingDescriptor): void {
   const basePosition = segmentBasePosition(recording, recording.startPosition);
   store.remove(recording.recordingId, basePosition);
 }

@@ -22,8 +22,8 @@ import { stopReplay } from '../../client/replay/replay.ts';
 import { ReplayMerge } from '../../client/replay-merge/replay-merge.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
@@ -45,7 +45,7 @@ import {
 } from './source-archive.ts';
 
 export class ReplicationSession implements Session {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #plan: ReplicationPlan;
   readonly #onClosed: () => void;
@@ -61,12 +61,12 @@ export class ReplicationSession implements Session {
   #replayError: AeronError | undefined;
 
   constructor(
-    services: ArchiveServices,
+    dependencies: ConductorDependencies,
     recordings: Recordings,
     request: ControlRequest,
     { plan, onClosed }: { readonly plan: ReplicationPlan; readonly onClosed: () => void },
   ) {
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
     this.#plan = plan;
     this.#onClosed = onClosed;
@@ -135,18 +135,18 @@ export class ReplicationSession implements Session {
     } else {
       // A code of the source archive would be mistaken for one of this archive.
       this.#request.fail(new ArchiveError('GENERIC', error.message));
-      this.#services.onError(error);
+      this.#dependencies.onError(error);
     }
   }
 
   /** @returns the reason why it is done. */
   *#run(): ReplicationTask<string> {
     const plan = this.#plan;
-    const source = yield* connectToSource(this.#services, plan);
+    const source = yield* connectToSource(this.#dependencies, plan);
     this.#source = source;
     const recording = yield* describeSource(source, plan);
     const { recordingId, stopPosition } = prepareDestination(
-      this.#services,
+      this.#dependencies,
       plan.dstRecordingId,
       recording,
       this.#request.session.protectsRecordings,
@@ -244,7 +244,7 @@ export class ReplicationSession implements Session {
       recordingId: Number(srcRecordingId),
       startPosition: position,
       fileIoMaxLength,
-      mergeProgressTimeoutMs: this.#services.config.replicationTimeoutNs / NS_PER_MS,
+      mergeProgressTimeoutMs: this.#dependencies.config.replicationTimeoutNs / NS_PER_MS,
     });
     this.#merge = merge;
     while (!merge.isMerged) {
@@ -258,7 +258,7 @@ export class ReplicationSession implements Session {
   /** The position up to which the recording is written; -1 if it does not exist. */
   get #position(): number {
     const recordingId = this.#dstRecordingId;
-    const { catalog } = this.#services;
+    const { catalog } = this.#dependencies;
     return this.#recordings.find(recordingId)?.position ?? catalog.find(recordingId)?.stopPosition ?? NULL_POSITION;
   }
 
@@ -268,7 +268,7 @@ export class ReplicationSession implements Session {
   }
 
   #enter(newState: ReplicationState, reason = ''): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     const oldState = this.#state;
     this.#state = newState;
     if (oldState !== newState && events.isOn.REPLICATION_SESSION_STATE_CHANGE) {
@@ -283,7 +283,7 @@ export class ReplicationSession implements Session {
     image: Image | undefined,
     facts: { srcStopPosition: number; replayPosition: number; isSynced: boolean },
   ): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.REPLICATION_SESSION_DONE) {
       const { replicationId, srcRecordingId, stopPosition } = this.#plan;
       events.log('REPLICATION_SESSION_DONE', {

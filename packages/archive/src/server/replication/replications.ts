@@ -4,7 +4,7 @@
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import type { Recordings } from '../recording/recordings.ts';
@@ -17,12 +17,12 @@ import { ReplicationSession } from './replication-session.ts';
 const MAX_REPLICATIONS = 1000;
 
 export class Replications {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #active = new Map<number | bigint, ReplicationSession>();
 
-  constructor(services: ArchiveServices, recordings: Recordings) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
     this.#recordings = recordings;
   }
 
@@ -33,7 +33,7 @@ export class Replications {
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC. @throws AeronError INVALID_URI.
    */
   start(request: ControlRequest, requested: RequestedReplication): number {
-    const { catalog, config, nextSessionId, sessions } = this.#services;
+    const { catalog, config, nextSessionId, sessions } = this.#dependencies;
     if (this.#active.size >= MAX_REPLICATIONS) {
       throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${MAX_REPLICATIONS}`);
     }
@@ -49,7 +49,7 @@ export class Replications {
     }
     const { replicationId } = plan;
     const onClosed = (): void => void this.#active.delete(replicationId);
-    const session = new ReplicationSession(this.#services, this.#recordings, request, { plan, onClosed });
+    const session = new ReplicationSession(this.#dependencies, this.#recordings, request, { plan, onClosed });
     this.#active.set(replicationId, session);
     sessions.add(session);
     return replicationId;

@@ -13,7 +13,7 @@ import { settled } from '../../client/replay/open-replay.ts';
 import { replayFields } from '../../client/replay/replay-params.ts';
 import { openRequestStream } from '../../client/replay/request-stream.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
 /** Names as in the event log of the reference. */
@@ -33,8 +33,11 @@ export type ReplicationState =
 export type ReplicationTask<Result> = Task<Result, ReplicationState>;
 
 /** @throws ArchiveError REPLICATION_CONNECTION_FAILURE that says which step failed. */
-export function* connectToSource(services: ArchiveServices, plan: ReplicationPlan): ReplicationTask<ArchiveSession> {
-  const { aeron, config, platform, onError } = services;
+export function* connectToSource(
+  dependencies: ConductorDependencies,
+  plan: ReplicationPlan,
+): ReplicationTask<ArchiveSession> {
+  const { aeron, config, platform, onError } = dependencies;
   const { replicationId, srcControlChannel, srcControlStreamId, srcResponseChannel, encodedCredentials } = plan;
   let connecting: AsyncConnect | undefined;
   try {

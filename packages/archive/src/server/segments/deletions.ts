@@ -2,7 +2,7 @@
 /** Deletions of segment files that are under way: at most one for each recording. */
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { PendingDeletion } from './pending-changes.ts';
 import { type DeletionClient, SegmentDeletion } from './segment-deletion.ts';
 
@@ -21,14 +21,14 @@ export interface DeletionPlan {
 }
 
 export class Deletions {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   /** The plan by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
   /** Duty cycle in which a file was deleted last. */
   #lastTurnNs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ArchiveServices) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** @throws ArchiveError while the end of the recording is being removed, so that it can't be extended. */
@@ -50,7 +50,7 @@ export class Deletions {
   /** Deletes files, and tells the client by a DELETE signal when that is done. @returns the number of files. */
   start(request: DeletionClient, plan: DeletionPlan): number {
     const { recordingId, fileNames, apply, isReady = () => true, prepare = () => undefined } = plan;
-    const { pendingChanges, sessions } = this.#services;
+    const { pendingChanges, sessions } = this.#dependencies;
     const change = { type: 'delete', fileNames } as const;
     // First, so that the files are deleted even if the archive is killed right after the catalog has changed.
     this.#note(change);
@@ -89,7 +89,7 @@ export class Deletions {
     if (blocksOthers) {
       this.#active.set(recordingId, plan);
     }
-    sessions.add(new SegmentDeletion(this.#services, request, facts));
+    sessions.add(new SegmentDeletion(this.#dependencies, request, facts));
     return fileNames.length;
   }
 
@@ -99,7 +99,7 @@ export class Deletions {
    */
   #note(change: PendingDeletion): void {
     try {
-      this.#services.pendingChanges.add(change);
+      this.#dependencies.pendingChanges.add(change);
     } catch (error) {
       if (!isOutOfSpace(error)) {
         throw error;

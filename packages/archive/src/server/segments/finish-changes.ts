@@ -6,17 +6,17 @@
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
-import { applyMigration, type MigrationServices } from './migration.ts';
+import { applyMigration, type MigrationDependencies } from './migration.ts';
 import type { PendingChange, PendingDeletion, PendingMigration, RecordingRange } from './pending-changes.ts';
 
 /** @returns a description of the action, for the operator. */
-export function finishChange(change: PendingChange, services: MigrationServices): string {
-  return change.type === 'delete' ? finishDeletion(change, services) : finishMigration(change, services);
+export function finishChange(change: PendingChange, dependencies: MigrationDependencies): string {
+  return change.type === 'delete' ? finishDeletion(change, dependencies) : finishMigration(change, dependencies);
 }
 
 function finishDeletion(
   { fileNames }: PendingDeletion,
-  { files, archiveDirectory, catalog }: MigrationServices,
+  { files, archiveDirectory, catalog }: MigrationDependencies,
 ): string {
   const left = fileNames.filter((name) => !isInUse(name, catalog));
   const paths = left.map((name) => `${archiveDirectory}/${name}`).filter((path) => files.kind(path) === 'file');
@@ -38,16 +38,16 @@ function isInUse(name: string, catalog: Catalog): boolean {
   return isBehindStart && (stopPosition === NULL_POSITION || segment.basePosition < stopPosition);
 }
 
-function finishMigration(migration: PendingMigration, services: MigrationServices): string {
+function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): string {
   const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
   const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
-    const recording = services.catalog.find(recordingId);
+    const recording = dependencies.catalog.find(recordingId);
     return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
   });
   if (!isExpected) {
     return `did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
   }
-  applyMigration(migration, services);
+  applyMigration(migration, dependencies);
   return `finished a migration of segments: recordingIds=${ids}`;
 }
 

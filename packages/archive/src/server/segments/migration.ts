@@ -7,7 +7,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import { segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
 import type { PendingMigration, RecordingRange } from './pending-changes.ts';
 
-export interface MigrationServices {
+export interface MigrationDependencies {
   readonly files: Files;
   readonly archiveDirectory: string;
   readonly catalog: Catalog;
@@ -39,7 +39,7 @@ export function planMigration(source: RecordingDescriptor, destination: Recordin
 }
 
 /** @throws ArchiveError unless every file can be moved. */
-export function checkFiles({ renames }: PendingMigration, { files, archiveDirectory }: MigrationServices): void {
+export function checkFiles({ renames }: PendingMigration, { files, archiveDirectory }: MigrationDependencies): void {
   for (const [from, to] of renames) {
     if (files.kind(`${archiveDirectory}/${from}`) !== 'file') {
       throw new ArchiveError('GENERIC', `missing src segment file ${archiveDirectory}/${from}`);
@@ -51,8 +51,8 @@ export function checkFiles({ renames }: PendingMigration, { files, archiveDirect
 }
 
 /** Does what was planned, or the rest of it. */
-export function applyMigration({ renames, recordings }: PendingMigration, services: MigrationServices): void {
-  const { files, archiveDirectory, catalog } = services;
+export function applyMigration({ renames, recordings }: PendingMigration, dependencies: MigrationDependencies): void {
+  const { files, archiveDirectory, catalog } = dependencies;
   for (const [from, to] of renames) {
     if (files.kind(`${archiveDirectory}/${to}`) === 'none') {
       files.rename(`${archiveDirectory}/${from}`, `${archiveDirectory}/${to}`);
@@ -65,13 +65,16 @@ export function applyMigration({ renames, recordings }: PendingMigration, servic
 }
 
 /** Moves the files back, after `applyMigration` has failed. */
-export function undoMigration({ type, renames, recordings }: PendingMigration, services: MigrationServices): void {
+export function undoMigration(
+  { type, renames, recordings }: PendingMigration,
+  dependencies: MigrationDependencies,
+): void {
   const undo = {
     type,
     renames: renames.map(([from, to]) => [to, from] as const),
     recordings: recordings.map(({ recordingId, before, after }) => ({ recordingId, before: after, after: before })),
   };
-  applyMigration(undo, services);
+  applyMigration(undo, dependencies);
 }
 
 function rangeOf({ startPosition, stopPosition }: RecordingDescriptor): RecordingRange {

@@ -24,7 +24,7 @@ export function startRetention(
   const [maxAgeMs, maxBytes, maxCount] = limits;
   const streamIds = message.applyStreamId ? [message.streamId] : undefined;
   const pass = retentionPass(archive, { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun });
-  archive.services.sessions.add(new RequestedRetention(request, pass));
+  archive.dependencies.sessions.add(new RequestedRetention(request, pass));
 }
 
 /** Deletes nothing further while a result is not sent, or once the client has gone. */

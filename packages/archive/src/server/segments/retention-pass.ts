@@ -33,7 +33,7 @@ export interface RetentionOutcome extends RetentionCut {
 export type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
 
 export function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
-  const { catalog, platform, store } = archive.services;
+  const { catalog, platform, store } = archive.dependencies;
   const { clock } = platform;
   // Both at the same moment: a recording that has grown since its segments were listed would lose the new ones, too.
   const segments = store.list();

@@ -33,12 +33,12 @@ export class Retention implements Session {
 
   /** The first pass comes after an interval, so that an operator can still stop an archive with wrong limits. */
   doWork(nowNs: number): number {
-    const { retentionIntervalNs } = this.#archive.services.config;
+    const { retentionIntervalNs } = this.#archive.dependencies.config;
     this.#nextNs ??= nowNs + retentionIntervalNs;
     if (this.#pass === undefined && nowNs < this.#nextNs) {
       return 0;
     }
-    this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.services.config));
+    this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.dependencies.config));
     if (!this.#step(this.#pass)) {
       this.#pass = undefined;
       this.#nextNs = nowNs + retentionIntervalNs;
@@ -59,7 +59,7 @@ export class Retention implements Session {
       }
       return done !== true;
     } catch (error) {
-      this.#archive.services.onError(toError(error));
+      this.#archive.dependencies.onError(toError(error));
       return false;
     }
   }

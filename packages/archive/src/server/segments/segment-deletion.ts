@@ -5,8 +5,8 @@
  */
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import type { Session } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
 /** Receives the DELETE signal, or an error. */
@@ -27,14 +27,14 @@ export interface DeletionFacts {
 }
 
 export class SegmentDeletion implements Session {
-  readonly #services: ArchiveServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #request: DeletionClient;
   readonly #facts: DeletionFacts;
   #isPrepared = false;
   #deletedCount = 0;
 
-  constructor(services: ArchiveServices, request: DeletionClient, facts: DeletionFacts) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, request: DeletionClient, facts: DeletionFacts) {
+    this.#dependencies = dependencies;
     this.#request = request;
     this.#facts = facts;
   }
@@ -72,7 +72,7 @@ export class SegmentDeletion implements Session {
 
   /** Reports a file that can't be deleted, and goes on with the others. */
   #delete(fileName: string): void {
-    const { platform, config } = this.#services;
+    const { platform, config } = this.#dependencies;
     const path = `${config.archiveDirectoryName}/${fileName}`;
     try {
       if (platform.files.kind(path) !== 'none') {
@@ -82,7 +82,7 @@ export class SegmentDeletion implements Session {
       const text = `unable to delete segment file: path=${path}: ${toError(error).message}`;
       const failure = new ArchiveError('GENERIC', text, { cause: error });
       this.#request.fail(failure);
-      this.#services.onError(failure);
+      this.#dependencies.onError(failure);
     }
   }
 }

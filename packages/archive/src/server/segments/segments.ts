@@ -11,7 +11,7 @@ import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
-import type { ArchiveServices } from '../archive-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import type { ActiveReplay } from '../replay/active-replay.ts';
@@ -23,19 +23,19 @@ import { findDetached } from './detached-segments.ts';
 import { applyMigration, checkFiles, planMigration, undoMigration } from './migration.ts';
 import type { DeletionClient } from './segment-deletion.ts';
 
-export interface SegmentsParts {
+export interface SegmentsDependencies {
   readonly recordings: Recordings;
   readonly replays: Replays;
   readonly deletions: Deletions;
 }
 
 export class Segments {
-  readonly #services: ArchiveServices;
-  readonly #parts: SegmentsParts;
+  readonly #dependencies: ConductorDependencies;
+  readonly #operations: SegmentsDependencies;
 
-  constructor(services: ArchiveServices, parts: SegmentsParts) {
-    this.#services = services;
-    this.#parts = parts;
+  constructor(dependencies: ConductorDependencies, operations: SegmentsDependencies) {
+    this.#dependencies = dependencies;
+    this.#operations = operations;
   }
 
   /**
@@ -45,8 +45,8 @@ export class Segments {
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, INVALID_POSITION, GENERIC.
    */
   truncate(request: ControlRequest, recordingId: number, position: number): number {
-    const { replays, deletions } = this.#parts;
-    const { catalog, durability } = this.#services;
+    const { replays, deletions } = this.#operations;
+    const { catalog, durability } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     checkTruncate(recording, position);
     deletions.checkIdle(recordingId);
@@ -87,8 +87,8 @@ export class Segments {
    * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
    */
   purge(request: DeletionClient, recordingId: number): number {
-    const { replays, deletions } = this.#parts;
-    const { catalog, platform, config } = this.#services;
+    const { replays, deletions } = this.#operations;
+    const { catalog, platform, config } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     if (replays.of(recordingId).length > 0) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
@@ -104,7 +104,7 @@ export class Segments {
       fileNames: [...segments, ...timeIndex],
       apply: () => void catalog.update(recordingId, { state: RecordingState.DELETED }),
     });
-    this.#services.durability.onPurged(recordingId);
+    this.#dependencies.durability.onPurged(recordingId);
     this.#compactCatalog();
     return segments.length;
   }
@@ -112,35 +112,35 @@ export class Segments {
   /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
   detach(recordingId: number, newStartPosition: number): void {
     this.#checkNewStart(recordingId, newStartPosition);
-    this.#services.catalog.update(recordingId, { startPosition: newStartPosition });
+    this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition });
   }
 
   /** Deletes the files of detached segments. @returns their number. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
   deleteDetached(request: ControlRequest, recordingId: number): number {
-    const recording = knownRecording(this.#services.catalog, recordingId);
-    this.#parts.deletions.checkIdle(recordingId);
+    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
     const fileNames = this.#fileNames(recordingId, (base) => base < firstBase);
-    return this.#parts.deletions.start(request, { recordingId, fileNames });
+    return this.#operations.deletions.start(request, { recordingId, fileNames });
   }
 
   /** Detaches the segments before a position, and deletes their files. @returns their number. @throws ArchiveError. */
   purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): number {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
-    this.#parts.deletions.checkIdle(recordingId);
+    this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
-    return this.#parts.deletions.start(request, {
+    return this.#operations.deletions.start(request, {
       recordingId,
       fileNames: this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition),
-      apply: () => void this.#services.catalog.update(recordingId, { startPosition: newStartPosition }),
+      apply: () => void this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition }),
     });
   }
 
   /** Adds detached segments to the start of a recording again. @returns their number. @throws ArchiveError. */
   attach(recordingId: number): number {
-    const { catalog, platform, config } = this.#services;
+    const { catalog, platform, config } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
-    this.#parts.deletions.checkIdle(recordingId);
+    this.#operations.deletions.checkIdle(recordingId);
     const { startPosition, segmentCount } = findDetached(platform.files, config.archiveDirectoryName, recording);
     if (segmentCount > 0) {
       catalog.update(recordingId, { startPosition });
@@ -155,8 +155,8 @@ export class Segments {
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
   migrate(request: ControlRequest, sourceId: number, destinationId: number): number {
-    const { catalog, platform, config, pendingChanges } = this.#services;
-    const { deletions, replays } = this.#parts;
+    const { catalog, platform, config, pendingChanges } = this.#dependencies;
+    const { deletions, replays } = this.#operations;
     const source = knownRecording(catalog, sourceId);
     const destination = knownRecording(catalog, destinationId);
     checkMigration(source, destination);
@@ -165,16 +165,16 @@ export class Segments {
     }
     checkNotNeeded(replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
-    const services = { files: platform.files, archiveDirectory: config.archiveDirectoryName, catalog };
-    checkFiles(migration, services);
-    this.#services.durability.makeDurable(source);
-    this.#services.durability.onCut(sourceId);
+    const dependencies = { files: platform.files, archiveDirectory: config.archiveDirectoryName, catalog };
+    checkFiles(migration, dependencies);
+    this.#dependencies.durability.makeDurable(source);
+    this.#dependencies.durability.onCut(sourceId);
     adoptEpochs(catalog, source, destination);
     pendingChanges.add(migration);
     try {
-      applyMigration(migration, services);
+      applyMigration(migration, dependencies);
     } catch (error) {
-      undoMigration(migration, services); // if this fails too, the change stays pending and the next start finishes it
+      undoMigration(migration, dependencies); // if this fails too, the change stays pending and the next start finishes it
       pendingChanges.remove(migration);
       throw error;
     }
@@ -187,9 +187,9 @@ export class Segments {
   /** Clearing syncs the file, so its failure concerns the data before the position too. */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
-      this.#services.store.clearTail(recording, position);
+      this.#dependencies.store.clearTail(recording, position);
     } catch (error) {
-      this.#services.durability.onSyncFailed(recording.recordingId);
+      this.#dependencies.durability.onSyncFailed(recording.recordingId);
       throw error;
     }
   }
@@ -197,25 +197,25 @@ export class Segments {
   /** An error does not fail the request, since a later purge tries again. */
   #compactCatalog(): void {
     try {
-      this.#services.catalog.compactIfWorthwhile();
+      this.#dependencies.catalog.compactIfWorthwhile();
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   }
 
   /** @throws ArchiveError unless the recording may start there. */
   #checkNewStart(recordingId: number, newStartPosition: number): RecordingDescriptor {
-    const recording = knownRecording(this.#services.catalog, recordingId);
-    const endPosition = this.#parts.recordings.find(recordingId)?.position ?? recording.stopPosition;
+    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
     checkNewStart(recording, newStartPosition, endPosition);
-    const replays = this.#parts.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
+    const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
     checkNotNeeded(replays, `invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
     return recording;
   }
 
   /** @throws ArchiveError unless a frame begins there. */
   #checkFrame(recording: RecordingDescriptor, position: number): void {
-    const { platform, config } = this.#services;
+    const { platform, config } = this.#dependencies;
     const frame = new FrameCursor(platform.files, config.archiveDirectoryName, recording, position);
     const isFrame = frame.next();
     frame.close();
@@ -227,7 +227,7 @@ export class Segments {
 
   /** Files with parts of a recording, also those that an archive had renamed in order to delete them. */
   #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
-    const { platform, config } = this.#services;
+    const { platform, config } = this.#dependencies;
     const prefix = `${recordingId}-`;
     return platform.files.list(config.archiveDirectoryName).filter((name) => {
       const segment = name.startsWith(prefix) ? parseSegmentFileName(name.replace(/\.del$/, '')) : undefined;

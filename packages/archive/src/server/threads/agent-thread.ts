@@ -49,13 +49,19 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const platform = threadPlatform(ownPlatform);
   const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
-  const ports = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
-  const services = { ...ports, config, fileIoCounterIds, queues: threadQueues(data.queues, cycles, ports), onError };
-  const agent = thread === 'recorder' ? createRecorder(services, () => true) : createReplayer(services);
+  const common = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
+  const dependencies = {
+    ...common,
+    config,
+    fileIoCounterIds,
+    queues: threadQueues(data.queues, cycles, common),
+    onError,
+  };
+  const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
   const tracker = cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]);
   const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
-  const dormantParkPeriodNs = longestParkNs(config, ports.wakeFile !== undefined);
+  const dormantParkPeriodNs = longestParkNs(config, common.wakeFile !== undefined);
   const running = runAgent(
     { agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError },
     platform,
@@ -63,7 +69,7 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   );
   // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
   const unmap = (): void => {
-    ports.wakeFile?.close();
+    common.wakeFile?.close();
     cnc.close();
   };
   running.closed.then(unmap, unmap);

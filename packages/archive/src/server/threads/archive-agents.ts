@@ -40,7 +40,7 @@ export const ARCHIVE_QUEUE_NAMES = [
 ] as const satisfies readonly (keyof ArchiveQueueContents)[];
 
 /** The dependencies that an agent's thread provides. */
-export interface AgentServices {
+export interface AgentDependencies {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
   readonly counters: CountersReader;
@@ -53,7 +53,7 @@ export interface AgentServices {
 
 /** @param hasThreadToItself whether nothing else in its thread is urgent. */
 export function createRecorder(
-  { platform, config, counters, fileIoCounterIds, queues, wakeFile, onError }: AgentServices,
+  { platform, config, counters, fileIoCounterIds, queues, wakeFile, onError }: AgentDependencies,
   hasThreadToItself: () => boolean,
 ): Agent {
   const { files, mapper, clock } = platform;
@@ -74,7 +74,7 @@ export function createReplayer({
   queues,
   wakeFile,
   onError,
-}: AgentServices): Replayer {
+}: AgentDependencies): Replayer {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
@@ -86,9 +86,12 @@ export function createReplayer({
 }
 
 /** All agents as one, for the modes with a single thread. */
-export function createSharedAgent(services: AgentServices, conductor: Agent & { readonly isPausing: boolean }): Agent {
-  const replayer = createReplayer(services);
-  const recorder = createRecorder(services, () => conductor.isPausing && !replayer.hasSessions);
+export function createSharedAgent(
+  dependencies: AgentDependencies,
+  conductor: Agent & { readonly isPausing: boolean },
+): Agent {
+  const replayer = createReplayer(dependencies);
+  const recorder = createRecorder(dependencies, () => conductor.isPausing && !replayer.hasSessions);
   // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have
   // ended.
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
@@ -98,7 +101,7 @@ export function createSharedAgent(services: AgentServices, conductor: Agent & { 
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],
-  { platform, wakeFile, counters }: Pick<AgentServices, 'platform' | 'wakeFile' | 'counters'>,
+  { platform, wakeFile, counters }: Pick<AgentDependencies, 'platform' | 'wakeFile' | 'counters'>,
 ): AgentQueues<ArchiveQueueContents> {
   const receivers = {
     'to-recorder': cycles.recorder,

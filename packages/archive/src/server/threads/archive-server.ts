@@ -26,11 +26,11 @@ import {
 import type { ArchiveEvents } from '../../events/archive-events.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
 import { MARK_LINK_NAME, markFileOptions, writeMarkFileHeader } from '../archive-mark-file.ts';
-import type { ArchiveServices } from '../archive-services.ts';
 import { ArchiveIdCheck } from '../checks/archive-id-check.ts';
 import { checkEndpoints } from '../checks/endpoint-check.ts';
 import { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import { Sessions } from '../conductor/sessions.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
 import { ControlSessions } from '../control/control-sessions.ts';
 import { Scrub } from '../integrity/scrub.ts';
@@ -117,18 +117,18 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
       : new ThreadLocalQueues<ArchiveQueueContents>();
     const recordingEvents = await addRecordingEvents(aeron, config);
     const operations = createOperations(
-      newServices(setup, resources, { archiveId, counters, queues, recordingEvents }),
+      newDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
     );
-    operations.services.sessions.add(new Scrub(operations));
+    operations.dependencies.sessions.add(new Scrub(operations));
     if (hasRetention(config)) {
-      operations.services.sessions.add(new Retention(operations, setup.hooks.notice));
+      operations.dependencies.sessions.add(new Retention(operations, setup.hooks.notice));
     }
     let controlSessions: ControlSessions | undefined;
     const onClientGone = (image: Image): void => controlSessions?.onImageGone(image);
     const subscriptions = await addControlSubscriptions(aeron, config, onClientGone);
     controlSessions = new ControlSessions(operations, subscriptions);
-    checkEndpoints(operations.services, setup.hooks.notice);
-    operations.services.sessions.add(new ArchiveIdCheck(operations.services));
+    checkEndpoints(operations.dependencies, setup.hooks.notice);
+    operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
     const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
     const threads = isDedicated
       ? await AgentThreads.start(platform, agentThreadPlans(config, queueMemory, counters), onError)
@@ -139,7 +139,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     if (events.isAnyOn) {
       events.log('START', { version: VERSION });
     }
-    const agentServices = {
+    const agentDependencies = {
       ...thread,
       config,
       fileIoCounterIds: counters.fileIo,
@@ -148,7 +148,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     };
     return {
       archiveId,
-      agent: isDedicated ? conductor : createSharedAgent(agentServices, conductor),
+      agent: isDedicated ? conductor : createSharedAgent(agentDependencies, conductor),
       idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
       dormantParkPeriodNs: longestParkNs(config, thread.wakeFile !== undefined),
       threads,
@@ -161,15 +161,15 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
   }
 }
 
-type NewParts = Pick<ArchiveServices, 'archiveId' | 'counters' | 'recordingEvents'> & {
+type NewDependencies = Pick<ConductorDependencies, 'archiveId' | 'counters' | 'recordingEvents'> & {
   readonly queues: AgentQueues<ArchiveQueueContents>;
 };
 
-function newServices(
+function newDependencies(
   { platform, config, authenticator, authorisationService }: ArchiveSetup,
   { markFile, errors, events, storage, aeron }: Resources,
-  { archiveId, counters, queues, recordingEvents }: NewParts,
-): ArchiveServices {
+  { archiveId, counters, queues, recordingEvents }: NewDependencies,
+): ConductorDependencies {
   const { onError } = errors;
   const sessions = new Sessions(onError);
   if (recordingEvents !== undefined) {

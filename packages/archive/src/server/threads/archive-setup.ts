@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Everything that is needed to assemble an archive, in whichever thread it runs. */
 
-import type { Authenticator, AuthorisationService, ClientWiring } from '@aeron/client';
+import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
 import type { Platform, ThreadUse } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -27,7 +27,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly threadUse?: ThreadUse;
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver that runs in the same thread and only when it is invoked. */
-  readonly driverAgentInvoker: ClientWiring['driverAgentInvoker'];
+  readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
   /** Ends the start. */
   readonly signal: AbortSignal | undefined;
 }

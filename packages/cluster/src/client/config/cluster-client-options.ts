@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options for connecting to a cluster: the settings of cluster-client-settings.ts, and objects. */
 
-import { type Aeron, type ConnectWiring, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
+import { type Aeron, type ConnectDependencies, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
 import {
   type AgentInvoker,
   type ErrorHandler,
@@ -14,7 +14,7 @@ import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 
 /** All options of a cluster client. */
-export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectWiring;
+export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectDependencies;
 
 /** The resolved options of a cluster client, frozen. */
 export interface ClusterClientConfig {

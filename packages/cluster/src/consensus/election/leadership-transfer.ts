@@ -2,9 +2,9 @@
 /**
  * Leadership transfer, a planned change of leader:
  *
- *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ LeadershipTransfer ─▶ that follower campaigns
+ *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ LeadershipTransfer ─▶ it campaigns
  *
- * These rules only decide who campaigns when. Votes are given as always, so a lost or late LeadershipTransfer costs time but
+ * These rules only decide who campaigns when. Votes are given as always, so a lost or late message costs time but
  * never an entry.
  */
 import type { TransferLeadership } from '../inputs.ts';

@@ -15,7 +15,7 @@ import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { snapshotsForQuery } from '../../files/snapshot-sets.ts';
 import { ConnectingClient } from '../sessions/connecting-client.ts';
 import { ResponseStream } from '../sessions/response-stream.ts';
-import { type SessionContext, sessionEvent } from '../sessions/session-context.ts';
+import { type SessionDependencies, sessionEvent } from '../sessions/session-dependencies.ts';
 import { StandbyNotifications } from './standby-notifications.ts';
 
 /**
@@ -39,7 +39,7 @@ interface PendingRequest {
 }
 
 export class BackupRequests {
-  readonly #context: SessionContext;
+  readonly #dependencies: SessionDependencies;
   readonly #standby: StandbyNotifications;
   #pending: PendingRequest[] = [];
   /**
@@ -75,14 +75,14 @@ export class BackupRequests {
     },
   };
 
-  constructor(context: SessionContext) {
-    this.#context = context;
-    this.#standby = new StandbyNotifications(context);
+  constructor(dependencies: SessionDependencies) {
+    this.#dependencies = dependencies;
+    this.#standby = new StandbyNotifications(dependencies);
   }
 
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
-    this.#standby.poll(this.#context.view.commitPosition, nowNs);
+    this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
     if (this.#pending.length === 0) {
       return;
     }
@@ -102,20 +102,20 @@ export class BackupRequests {
   }
 
   get #nowMs(): number {
-    return this.#context.platform.clock.nanoTime() / NS_PER_MS;
+    return this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
   }
 
   #add(name: PendingRequest['name'], fields: RequestFields, header: Header, serve: PendingRequest['serve']): void {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
-    const { config } = this.#context;
+    const { config } = this.#dependencies;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
     const imageId = (header.context as Image).correlationId;
     const client = new ConnectingClient(
-      this.#context,
+      this.#dependencies,
       { ...fields, clusterSessionId: this.#nextSessionId--, imageId, clientInfo: name },
-      new ResponseStream(this.#context, fields.responseChannel, fields.responseStreamId, 'member'),
+      new ResponseStream(this.#dependencies, fields.responseChannel, fields.responseStreamId, 'member'),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );
     this.#pending.push({ name, client, serve });
@@ -129,12 +129,12 @@ export class BackupRequests {
 
   /** @returns whether the request is done. */
   #advance({ name, client, serve }: PendingRequest): boolean {
-    const { authorisationService, view } = this.#context;
+    const { authorisationService, view } = this.#dependencies;
     const { correlationId, principal, refusal, sessionId: clusterSessionId } = client;
     if (refusal !== undefined) {
       return client.stream.send(
         'SessionEvent',
-        sessionEvent(this.#context, { clusterSessionId, correlationId, ...refusal }),
+        sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...refusal }),
       );
     }
     if (principal === undefined) {
@@ -157,7 +157,7 @@ export class BackupRequests {
   }
 
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
-    const { config, counters, recordingLog, view } = this.#context;
+    const { config, counters, recordingLog, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
@@ -182,7 +182,7 @@ export class BackupRequests {
     try {
       return action();
     } catch (error) {
-      this.#context.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       client.reject();
       return undefined;
     }

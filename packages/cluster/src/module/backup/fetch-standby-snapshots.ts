@@ -8,7 +8,7 @@ import { copySnapshots } from '../../recordings/copy-snapshots.ts';
 import { PendingCopies } from '../../recordings/pending-copies.ts';
 import { type CopySource, sourceAt } from '../../recordings/replicate.ts';
 import { logEvent } from '../events/member-events.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
  * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that
@@ -16,14 +16,14 @@ import type { ModuleServices } from '../module-services.ts';
  *
  * @source aeron-cluster/StandbySnapshotReplicator
  */
-export function* fetchStandbySnapshots(services: ModuleServices, archive: ArchiveSession): Task<void> {
-  const { config, counters, onError, recordingLog } = services;
+export function* fetchStandbySnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
+  const { config, counters, onError, recordingLog } = dependencies;
   for (const set of config.acceptStandbySnapshots ? standbyCandidates(recordingLog.entries, config.serviceCount) : []) {
     const [{ archiveEndpoint }] = set;
     let copies: RecordingLogEntry[];
     try {
-      const source = standbySource(services, archive, archiveEndpoint);
-      copies = yield* copySnapshots(archive, source, set, new PendingCopies(services, archive));
+      const source = standbySource(dependencies, archive, archiveEndpoint);
+      copies = yield* copySnapshots(archive, source, set, new PendingCopies(dependencies, archive));
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
@@ -38,11 +38,15 @@ export function* fetchStandbySnapshots(services: ModuleServices, archive: Archiv
   }
 }
 
-function standbySource(services: ModuleServices, archive: ArchiveSession, endpoint: string): CopySource {
-  const source = sourceAt(services.config, archive, endpoint);
+function standbySource(dependencies: ModuleDependencies, archive: ArchiveSession, endpoint: string): CopySource {
+  const source = sourceAt(dependencies.config, archive, endpoint);
   return {
     ...source,
     onEnded: (copy) =>
-      logEvent(services, 'REPLICATION_ENDED', { ...copy, purpose: 'STANDBY_SNAPSHOT', channel: source.controlChannel }),
+      logEvent(dependencies, 'REPLICATION_ENDED', {
+        ...copy,
+        purpose: 'STANDBY_SNAPSHOT',
+        channel: source.controlChannel,
+      }),
   };
 }

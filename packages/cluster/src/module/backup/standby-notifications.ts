@@ -5,7 +5,7 @@
  */
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { logEvent } from '../events/member-events.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 const MAX_WAITING = 64;
 /** An endpoint becomes part of a channel, so it must not contain further parameters. */
@@ -20,16 +20,16 @@ interface Notification {
 }
 
 export class StandbyNotifications {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #waiting = new Set<Notification>();
 
-  constructor(services: ModuleServices) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** @returns the reason for a refusal; undefined if the notification is accepted. */
   add(snapshots: readonly StandbySnapshot[]): string | undefined {
-    if (!this.#services.config.acceptStandbySnapshots) {
+    if (!this.#dependencies.config.acceptStandbySnapshots) {
       return 'Not configured to accept StandbySnapshot';
     }
     if (snapshots.length === 0 || !snapshots.every(isWellFormed)) {
@@ -45,7 +45,7 @@ export class StandbyNotifications {
   poll(commitPosition: number, nowNs: number): void {
     for (const notification of this.#waiting) {
       if (notification.snapshots.every(({ logPosition }) => logPosition <= commitPosition)) {
-        notification.dueNs ??= nowNs + this.#services.config.standbySnapshotNotificationProcessingDelayNs;
+        notification.dueNs ??= nowNs + this.#dependencies.config.standbySnapshotNotificationProcessingDelayNs;
         if (nowNs >= notification.dueNs) {
           this.#waiting.delete(notification);
           this.#store(notification.snapshots);
@@ -55,9 +55,9 @@ export class StandbyNotifications {
   }
 
   #store(snapshots: readonly StandbySnapshot[]): void {
-    const { counters, recordingLog } = this.#services;
+    const { counters, recordingLog } = this.#dependencies;
     for (const snapshot of snapshots) {
-      logEvent(this.#services, 'STANDBY_SNAPSHOT_NOTIFICATION', snapshot);
+      logEvent(this.#dependencies, 'STANDBY_SNAPSHOT_NOTIFICATION', snapshot);
       recordingLog.appendStandbySnapshot(snapshot);
     }
     recordingLog.sync();

@@ -4,50 +4,50 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect, ElectionStateChanged } from '../../consensus/effects.ts';
 import { type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import type { ElectionState, Role } from '../../consensus/states.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import { logEvent, logReceived } from './member-events.ts';
 
 export class RuleEvents {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
   /** The state as of the last effect. The view already shows the end of the step. */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 
-  constructor(context: LogContext, view: ConsensusView) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, view: ConsensusView) {
+    this.#dependencies = dependencies;
     this.#view = view;
-    logEvent(context, 'NEW_ELECTION', { ...this.#positions(), reason: 'node started' });
+    logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: 'node started' });
   }
 
   onMessage(message: MemberMessage): void {
     if (message.type === 'NewLeadershipTerm') {
       this.#leaderPosition = message.logPosition;
     }
-    logReceived(this.#context, message);
+    logReceived(this.#dependencies, message);
   }
 
   /** Call it before the effect is carried out. */
   onEffect(effect: Effect): void {
-    const context = this.#context;
+    const dependencies = this.#dependencies;
     switch (effect.type) {
       case 'electionStarted':
-        logEvent(context, 'NEW_ELECTION', { ...this.#positions(), reason: effect.reason });
+        logEvent(dependencies, 'NEW_ELECTION', { ...this.#positions(), reason: effect.reason });
         break;
       case 'electionStateChanged':
         this.#onElectionState(effect);
         break;
       case 'moduleStateChanged':
-        logEvent(context, 'STATE_CHANGE', { oldState: effect.from, newState: effect.to, reason: effect.reason });
+        logEvent(dependencies, 'STATE_CHANGE', { oldState: effect.from, newState: effect.to, reason: effect.reason });
         break;
       case 'closeLog':
         if (effect.truncatePosition !== NULL_VALUE) {
-          logEvent(context, 'TRUNCATE_LOG_ENTRY', {
+          logEvent(dependencies, 'TRUNCATE_LOG_ENTRY', {
             ...this.#positions(),
             state: this.#state,
             commitPosition: effect.commitPosition,
-            oldPosition: context.recording.position,
+            oldPosition: dependencies.recording.position,
             newPosition: effect.truncatePosition,
           });
         }
@@ -58,7 +58,7 @@ export class RuleEvents {
   #onElectionState({ from, to, reason }: ElectionStateChanged): void {
     const { leaderMemberId, role } = this.#view;
     this.#state = to;
-    logEvent(this.#context, 'ELECTION_STATE_CHANGE', {
+    logEvent(this.#dependencies, 'ELECTION_STATE_CHANGE', {
       ...this.#positions(),
       oldState: from,
       newState: to,
@@ -67,13 +67,13 @@ export class RuleEvents {
       reason,
     });
     if (role !== this.#role) {
-      logEvent(this.#context, 'ROLE_CHANGE', { oldState: this.#role, newState: role, reason });
+      logEvent(this.#dependencies, 'ROLE_CHANGE', { oldState: this.#role, newState: role, reason });
       this.#role = role;
     }
   }
 
   #positions() {
-    const { memberFiles, recording, recordingLog } = this.#context;
+    const { memberFiles, recording, recordingLog } = this.#dependencies;
     return {
       candidateTermId: memberFiles.candidateTermId,
       leadershipTermId: this.#view.leadershipTermId,

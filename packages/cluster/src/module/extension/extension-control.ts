@@ -4,15 +4,15 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import type { ClientSide } from '../sessions/client-side.ts';
-import type { SessionContext } from '../sessions/session-context.ts';
+import type { SessionDependencies } from '../sessions/session-dependencies.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
 
 /** Creates the calls that an extension may make to its module. */
 export function extensionControl(
-  context: SessionContext,
+  dependencies: SessionDependencies,
   clients: ClientSide,
 ): Omit<ConsensusModuleControl, 'archive'> {
-  const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = context;
+  const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = dependencies;
   const { sessions } = state;
   return {
     aeron,

@@ -42,7 +42,7 @@ import { isForeignMessage } from './foreign-message.ts';
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 const closeReasonName = enumNames(CloseReason);
 
-interface HostServices {
+interface ExtensionHostDependencies {
   readonly aeron: Aeron;
   readonly config: ConsensusModuleConfig;
   readonly platform: Platform;
@@ -55,16 +55,16 @@ export class ExtensionHost {
   /** The snapshot that the member has loaded for `start`. */
   loadedSnapshot: readonly Buffer[] | undefined;
   readonly #extension: ConsensusModuleExtension;
-  readonly #services: HostServices;
+  readonly #dependencies: ExtensionHostDependencies;
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
   #archive: AeronArchive | undefined;
   /** The position at which a snapshot or the termination waits for the services. */
   #ackPosition: number | undefined;
 
-  constructor(extension: ConsensusModuleExtension, services: HostServices) {
+  constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
     this.#extension = extension;
-    this.#services = services;
+    this.#dependencies = dependencies;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
       SessionOpenEvent: ({ clusterSessionId }) => extension.onSessionOpened?.(clusterSessionId),
       SessionCloseEvent: ({ clusterSessionId, closeReason }) =>
@@ -95,7 +95,7 @@ export class ExtensionHost {
    * @param own the module's session.
    */
   *connectArchive(own: ArchiveSession): Task<void> {
-    const { aeron, config, onError, platform } = this.#services;
+    const { aeron, config, onError, platform } = this.#dependencies;
     const { clientName, controlResponseStreamId } = own.config.settings;
     const connecting = AeronArchive.connect({
       aeron,
@@ -118,7 +118,7 @@ export class ExtensionHost {
 
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
     if (role === 'LEADER') {
-      const { aeron, platform } = this.#services;
+      const { aeron, platform } = this.#dependencies;
       const pending = addSubscription(aeron, channel, streamId, NO_HANDLERS);
       this.#subscription = pending;
       const image = yield* until('JOIN_EXTENSION', () =>
@@ -161,7 +161,7 @@ export class ExtensionHost {
         ? ControlledAction.ABORT
         : ControlledAction.CONTINUE;
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       return ControlledAction.CONTINUE;
     }
   }
@@ -198,12 +198,14 @@ export class ExtensionHost {
     try {
       this.#extension.close?.();
     } finally {
-      this.#archive?.close().catch(this.#services.onError);
+      this.#archive?.close().catch(this.#dependencies.onError);
     }
   }
 
   #readOwnLog(commitPosition: number): number {
-    return this.#ownLog?.boundedPoll(this.onLogFragment, commitPosition, this.#services.config.logFragmentLimit) ?? 0;
+    return (
+      this.#ownLog?.boundedPoll(this.onLogFragment, commitPosition, this.#dependencies.config.logFragmentLimit) ?? 0
+    );
   }
 }
 

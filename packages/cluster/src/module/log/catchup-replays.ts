@@ -6,18 +6,18 @@ import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { DRIVER_COUNTERS, NULL_VALUE, readStreamCounterKey } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { catchupReplayChannel } from './log-channels.ts';
 
 export class CatchupReplays {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
 
   /** @param onFailed called when a replay can't begin yet, or has ended with an error. */
-  constructor(services: ModuleServices, archive: ArchiveSession, onFailed: (memberId: number) => void) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, archive: ArchiveSession, onFailed: (memberId: number) => void) {
+    this.#dependencies = dependencies;
     this.#archive = archive;
     this.#onFailed = onFailed;
   }
@@ -32,7 +32,7 @@ export class CatchupReplays {
       this.#onFailed(memberId); // the follower repeats its request
       return;
     }
-    const { config, onError } = this.#services;
+    const { config, onError } = this.#dependencies;
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
@@ -79,7 +79,7 @@ export class CatchupReplays {
 
   /** All replays of a term have the log's session id. The driver refuses a second one to the same endpoint. */
   #isDraining(endpoint: string, sessionId: number): boolean {
-    const counters = this.#services.aeron.countersReader;
+    const counters = this.#dependencies.aeron.countersReader;
     for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
       if (
         counters.getCounterTypeId(id) === DRIVER_COUNTERS.SENDER_POSITION.typeId &&

@@ -2,11 +2,11 @@
 import type { Task } from '@aeron/core/internal';
 import type { CloseLog } from '../../consensus/effects.ts';
 import type { LogClosed } from '../../consensus/inputs.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 
 /** Stops all writes to the recording, and truncates what the next leader lacks. */
-export function* closeLog(context: LogContext, effect: CloseLog): Task<LogClosed> {
-  const { catchupReplays, publisher, reader, recording, recordingLog, rollBack, streams } = context;
+export function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClosed> {
+  const { catchupReplays, publisher, reader, recording, recordingLog, rollBack, streams } = dependencies;
   const { commitPosition, truncatePosition, truncateTermId } = effect;
   rollBack(commitPosition);
   catchupReplays.stopAll();
@@ -19,7 +19,7 @@ export function* closeLog(context: LogContext, effect: CloseLog): Task<LogClosed
   streams.subscription = undefined;
   yield* recording.stop();
   if (truncatePosition >= 0) {
-    context.memberFiles.limitDurable(truncatePosition);
+    dependencies.memberFiles.limitDurable(truncatePosition);
     yield* recording.truncate(truncatePosition);
     recordingLog.truncate(truncateTermId, truncatePosition);
   }

@@ -10,13 +10,13 @@ import { memberSource, replicate } from '../../recordings/replicate.ts';
 import { logEvent } from '../events/member-events.ts';
 import { joinServices, NO_LIMIT } from './join-services.ts';
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** Copies the log from the archive of the leader. */
-export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<ReplicationEnded> {
-  const { archive, config, recording, submit } = context;
+export function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Task<ReplicationEnded> {
+  const { archive, config, recording, submit } = dependencies;
   const { leaderMemberId, leaderRecordingId, stopPosition } = effect;
   const source = memberSource(config, archive, leaderMemberId);
   const ids = { srcRecordingId: leaderRecordingId, dstRecordingId: recording.recordingId };
@@ -25,7 +25,7 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
   yield* replicate(archive, source, copy, { stopPosition, onProgress });
   const position = yield* recording.refresh();
   const hasSynced = position >= stopPosition;
-  logEvent(context, 'REPLICATION_ENDED', {
+  logEvent(dependencies, 'REPLICATION_ENDED', {
     ...ids,
     purpose: 'ELECTION',
     channel: source.controlChannel,
@@ -40,10 +40,10 @@ export function* replicateLog(context: LogContext, effect: ReplicateLog): Task<R
 }
 
 /** Subscribes to the leader's log, or first to a replay of it with the same session id. */
-export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollower): Task<LogJoined> {
-  const { config, platform, reader, recording, streams, submit } = context;
+export function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFollower): Task<LogJoined> {
+  const { config, platform, reader, recording, streams, submit } = dependencies;
   const { logSessionId, position, isCatchup, isStartup } = effect;
-  const subscription = yield* subscribe(context, logSessionId);
+  const subscription = yield* subscribe(dependencies, logSessionId);
   streams.subscription = subscription;
   const destination = isCatchup ? catchupDestination(config) : liveDestination(config);
   yield* streams.destinations.open(subscription, destination);
@@ -71,7 +71,7 @@ export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollowe
   const { channel, streamId } = subscription;
   yield* recording.start({ channel, streamId, sourceLocation: 'REMOTE' });
   reader.image = image;
-  yield* joinServices(context, {
+  yield* joinServices(dependencies, {
     channel,
     streamId,
     sessionId: logSessionId,
@@ -83,7 +83,7 @@ export function* joinLogAsFollower(context: LogContext, effect: JoinLogAsFollowe
   return { type: 'logJoined' };
 }
 
-function* subscribe({ aeron, config, platform }: LogContext, logSessionId: number): Task<Subscription> {
+function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: number): Task<Subscription> {
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const pending = addSubscription(aeron, followerChannel(config, tags, logSessionId), config.logStreamId, NO_HANDLERS);
   let subscription: Subscription | undefined;

@@ -3,7 +3,7 @@
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 import type { ServiceLog } from './service-log.ts';
 
 /** The limit for a log whose end is unknown. */
@@ -11,7 +11,7 @@ export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 /** @throws AeronError if a service acknowledges another position. */
 export function* joinServices(
-  { config, extension, serviceLink, serviceAcks }: LogContext,
+  { config, extension, serviceLink, serviceAcks }: LogDependencies,
   log: ServiceLog,
 ): Task<void> {
   if (extension !== undefined) {

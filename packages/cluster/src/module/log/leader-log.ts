@@ -7,11 +7,14 @@ import type { AppendTermEvent, JoinLogAsLeader, OpenLogPublication } from '../..
 import type { LogJoined, LogPublicationOpened, TermEventAppended } from '../../consensus/inputs.ts';
 import { joinServices, NO_LIMIT } from './join-services.ts';
 import { hasDestinations, localLogChannel, publicationChannel } from './log-channels.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 
 /** Adds the publication where the log ends, and sends it to all other members. */
-export function* openLogPublication(context: LogContext, { position }: OpenLogPublication): Task<LogPublicationOpened> {
-  const { aeron, config, platform, publisher, recording, streams } = context;
+export function* openLogPublication(
+  dependencies: LogDependencies,
+  { position }: OpenLogPublication,
+): Task<LogPublicationOpened> {
+  const { aeron, config, platform, publisher, recording, streams } = dependencies;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const channel = publicationChannel(config, tags, position, recording.format);
   const pending = addPublication(aeron, channel, config.logStreamId);
@@ -36,14 +39,17 @@ export function* openLogPublication(context: LogContext, { position }: OpenLogPu
 }
 
 /** The archive joins first, because the services must not read anything that is not recorded. */
-export function* joinLogAsLeader(context: LogContext, { position, isStartup }: JoinLogAsLeader): Task<LogJoined> {
-  const { config, recording, streams } = context;
+export function* joinLogAsLeader(
+  dependencies: LogDependencies,
+  { position, isStartup }: JoinLogAsLeader,
+): Task<LogJoined> {
+  const { config, recording, streams } = dependencies;
   const { publication, channelTag } = streams;
   assert(publication !== undefined, 'the log has no publication');
   const { sessionId, streamId } = publication;
   const channel = localLogChannel(config, channelTag, sessionId);
   yield* recording.start({ channel, streamId, sourceLocation: 'LOCAL' });
-  yield* joinServices(context, {
+  yield* joinServices(dependencies, {
     channel: channel.startsWith('aeron:ipc') ? channel : `aeron-spy:${channel}`,
     streamId,
     sessionId,
@@ -57,7 +63,7 @@ export function* joinLogAsLeader(context: LogContext, { position, isStartup }: J
 
 /** Appends the first entry of a term. It commits all earlier entries for good. */
 export function* appendTermEvent(
-  { clusterClock, config, publisher }: LogContext,
+  { clusterClock, config, publisher }: LogDependencies,
   { leadershipTermId, termBaseLogPosition }: AppendTermEvent,
 ): Task<TermEventAppended> {
   const logPosition = yield* until('APPEND_TERM_EVENT', () =>

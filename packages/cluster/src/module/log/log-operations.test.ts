@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 import { LogOperations } from './log-operations.ts';
 
 function operationsThatFail(errors: string[]): LogOperations {
-  const context = {
+  const dependencies = {
     aeron: {
       nextCorrelationId: () => {
         throw new Error('disk full');
@@ -14,7 +14,7 @@ function operationsThatFail(errors: string[]): LogOperations {
     },
     onError: ({ message }: Error) => errors.push(message),
   };
-  return new LogOperations(context as unknown as LogContext);
+  return new LogOperations(dependencies as unknown as LogDependencies);
 }
 
 describe('a log operation that fails', () => {

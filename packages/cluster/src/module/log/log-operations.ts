@@ -17,7 +17,7 @@ import type { Input } from '../../consensus/inputs.ts';
 import { closeLog } from './close-log.ts';
 import { joinLogAsFollower, replicateLog } from './follower-log.ts';
 import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-log.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 import { replayLog } from './replay-log.ts';
 
 const OPERATIONS = {
@@ -28,24 +28,26 @@ const OPERATIONS = {
   joinLogAsLeader,
   joinLogAsFollower,
   appendTermEvent,
-} as const satisfies { readonly [Type in Effect['type']]?: (context: LogContext, effect: never) => Task<Input> };
+} as const satisfies {
+  readonly [Type in Effect['type']]?: (dependencies: LogDependencies, effect: never) => Task<Input>;
+};
 
 export type LogOperation = Extract<Effect, { readonly type: keyof typeof OPERATIONS }>;
 
 export class LogOperations {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   #task: Task<Input> | undefined;
   #type: LogOperation['type'] | undefined;
 
-  constructor(context: LogContext) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies) {
+    this.#dependencies = dependencies;
   }
 
   begin(effect: LogOperation): void {
     this.cancel();
-    const operation = OPERATIONS[effect.type] as (context: LogContext, effect: LogOperation) => Task<Input>;
+    const operation = OPERATIONS[effect.type] as (dependencies: LogDependencies, effect: LogOperation) => Task<Input>;
     this.#type = effect.type;
-    this.#task = operation(this.#context, effect);
+    this.#task = operation(this.#dependencies, effect);
   }
 
   /** Ends the running operation without a result. */
@@ -79,7 +81,7 @@ export class LogOperations {
       if (this.#type === 'closeLog') {
         throw new AgentTerminationError(`the log can't be closed: ${toError(error).message}`, { cause: error });
       }
-      this.#context.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       return { type: 'logFailed', reason: toError(error).message, isEndOfStream: false };
     }
   }

@@ -4,23 +4,23 @@
 import { NS_PER_MS, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogFailed, LogProgress } from '../../consensus/inputs.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 
 export class LogWatch {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   #recordedPosition = -1;
   #polledPosition: number;
   #statusAtNs: number | undefined;
 
   /** @param polledPosition the position up to which the module has applied the log. */
-  constructor(context: LogContext, polledPosition: number) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, polledPosition: number) {
+    this.#dependencies = dependencies;
     this.#polledPosition = polledPosition;
   }
 
   /** @returns the positions if one has changed. */
   poll(): LogProgress | undefined {
-    const { aeron, reader, recording } = this.#context;
+    const { aeron, reader, recording } = this.#dependencies;
     aeron.poller.watchCounter(aeron.countersReader, recording.counterId);
     const recordedPosition = recording.position;
     const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
@@ -33,8 +33,8 @@ export class LogWatch {
   }
 
   status(nowNs: number, isStorageLow: boolean): LocalStatus {
-    const { image } = this.#context.reader;
-    const { publication } = this.#context.streams;
+    const { image } = this.#dependencies.reader;
+    const { publication } = this.#dependencies.streams;
     const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
     this.#statusAtNs = nowNs;
     return {
@@ -53,7 +53,7 @@ export class LogWatch {
 
   /** The reason why the member can't continue with this log; undefined if it can. */
   get failure(): LogFailed | undefined {
-    const { reader, recording, streams } = this.#context;
+    const { reader, recording, streams } = this.#dependencies;
     if (recording.failure !== undefined) {
       return { type: 'logFailed', reason: recording.failure, isEndOfStream: false };
     }
@@ -70,7 +70,7 @@ export class LogWatch {
 }
 
 /** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
-export function publishCommitPosition({ counters }: LogContext, view: ConsensusView, topic: Topic): void {
+export function publishCommitPosition({ counters }: LogDependencies, view: ConsensusView, topic: Topic): void {
   if (view.commitPosition > counters.commitPosition.get()) {
     counters.commitPosition.set(view.commitPosition);
     topic.signal();

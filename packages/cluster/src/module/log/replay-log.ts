@@ -5,11 +5,11 @@ import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { ReplayLog } from '../../consensus/effects.ts';
 import type { ReplayEnded } from '../../consensus/inputs.ts';
 import { joinServices } from './join-services.ts';
-import type { LogContext } from './log-context.ts';
+import type { LogDependencies } from './log-dependencies.ts';
 
 /** Module and services read the same replay. The agent polls the reader as it does with the log of a leader. */
-export function* replayLog(context: LogContext, { position, stopPosition }: ReplayLog): Task<ReplayEnded> {
-  const { archive, config, reader, recording } = context;
+export function* replayLog(dependencies: LogDependencies, { position, stopPosition }: ReplayLog): Task<ReplayEnded> {
+  const { archive, config, reader, recording } = dependencies;
   const { replayChannel, replayStreamId } = config;
   const replay = yield* openReplay(archive, {
     recordingId: recording.recordingId,
@@ -19,7 +19,7 @@ export function* replayLog(context: LogContext, { position, stopPosition }: Repl
   });
   try {
     const { image } = replay;
-    yield* joinServices(context, {
+    yield* joinServices(dependencies, {
       channel: ChannelUri.addSessionId(replayChannel, image.sessionId),
       streamId: replayStreamId,
       sessionId: image.sessionId,

@@ -13,7 +13,7 @@ import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { MessageWriter } from '../../message-writer.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { ClusterStamp } from './cluster-stamp.ts';
 import { CommitPacer } from './commit-pacer.ts';
 
@@ -27,12 +27,12 @@ export class MemberLinks {
   readonly #clock: Clock;
   #dueNs = Number.POSITIVE_INFINITY;
 
-  constructor(services: ModuleServices) {
-    this.#clock = services.platform.clock;
-    const writer = new MessageWriter(new ClusterStamp(services.config).buffer);
-    const { members, member: own } = services.config;
+  constructor(dependencies: ModuleDependencies) {
+    this.#clock = dependencies.platform.clock;
+    const writer = new MessageWriter(new ClusterStamp(dependencies.config).buffer);
+    const { members, member: own } = dependencies.config;
     for (const member of members.filter(({ id }) => id !== own.id)) {
-      this.#links.set(member.id, new MemberLink(services, member, writer));
+      this.#links.set(member.id, new MemberLink(dependencies, member, writer));
     }
   }
 
@@ -95,15 +95,15 @@ class MemberLink {
   publication: ExclusivePublication | undefined;
   readonly commits = new CommitPacer((message) => this.send(message));
   readonly #writer: MessageWriter;
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #channel: string;
   #pending: PendingResource<ExclusivePublication> | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
 
-  constructor(services: ModuleServices, member: ClusterMember, writer: MessageWriter) {
-    this.#services = services;
-    this.#channel = channelTo(services, member);
+  constructor(dependencies: ModuleDependencies, member: ClusterMember, writer: MessageWriter) {
+    this.#dependencies = dependencies;
+    this.#channel = channelTo(dependencies, member);
     this.#writer = writer;
   }
 
@@ -115,7 +115,7 @@ class MemberLink {
     if ((this.publication !== undefined && !this.publication.isClosed) || nowNs < this.#retryAtNs) {
       return;
     }
-    const { aeron, config, onError } = this.#services;
+    const { aeron, config, onError } = this.#dependencies;
     try {
       this.#pending ??= addPublication(aeron, this.#channel, config.consensusStreamId);
       this.publication = this.#pending.poll(nowNs);
@@ -139,7 +139,7 @@ class MemberLink {
   }
 }
 
-function channelTo({ config }: ModuleServices, { consensusEndpoint }: ClusterMember): string {
+function channelTo({ config }: ModuleDependencies, { consensusEndpoint }: ClusterMember): string {
   const uri = ChannelUri.parse(config.consensusChannel);
   uri.put('endpoint', consensusEndpoint);
   const control = ChannelUri.replacePortWithWildcard(config.member.consensusEndpoint);

@@ -4,7 +4,7 @@ import type { Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 export const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   type: 'DiskReport',
@@ -21,19 +21,19 @@ export const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
 };
 
 export class DiskSurvey {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
   readonly #reports = new Map<number, DiskReport>();
   #correlationId = NULL_VALUE;
 
-  constructor(services: ModuleServices, links: MemberLinks) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, links: MemberLinks) {
+    this.#dependencies = dependencies;
     this.#links = links;
   }
 
   /** Runs one survey at a time. @returns the answers, when all have come or an election timeout has passed. */
   *ask(): Task<readonly DiskReport[]> {
-    const { config, platform } = this.#services;
+    const { config, platform } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs, electionTimeoutNs } = config;
     const others = config.members.filter(({ id }) => id !== memberId);
     // Random, because an answer to an earlier process of this member must not count.

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers disk queries.
+ * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers
+ * disk queries.
  */
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import { DamageWatch } from '../repair/damage-watch.ts';
 import { canRepair, requestRepair } from '../repair/request-repair.ts';
 import type { StartedMember } from '../start/start-member.ts';
@@ -16,7 +17,7 @@ import { reportDisk } from './report-disk.ts';
 import { type Outcome, TaskQueue } from './task-queue.ts';
 
 export class Maintenance {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   readonly #started: StartedMember;
   readonly #survey: DiskSurvey;
@@ -29,12 +30,12 @@ export class Maintenance {
   /** Value of the snapshot counter when retention last left nothing to do. */
   #purgedSnapshotCount = -1;
 
-  constructor(context: LogContext, view: ConsensusView, started: StartedMember) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
+    this.#dependencies = dependencies;
     this.#view = view;
     this.#started = started;
-    this.#survey = new DiskSurvey(context, started.links);
-    this.#damageWatch = new DamageWatch(context, view, new DiskSurvey(context, started.links));
+    this.#survey = new DiskSurvey(dependencies, started.links);
+    this.#damageWatch = new DamageWatch(dependencies, view, new DiskSurvey(dependencies, started.links));
   }
 
   get isLeader(): boolean {
@@ -47,7 +48,7 @@ export class Maintenance {
 
   /** @param outcome gets the id of the new leader. */
   transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
-    const { config, platform } = this.#context;
+    const { config, platform } = this.#dependencies;
     const task = within(
       platform.clock,
       config.leadershipTransferTimeoutNs,
@@ -58,9 +59,9 @@ export class Maintenance {
   }
 
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
-    const { snapshotCount = this.#context.config.retentionSnapshotCount, isDryRun = false } = options;
+    const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      this.#diskTasks.add(purge(this.#context, this.#survey, snapshotCount, isDryRun), outcome);
+      this.#diskTasks.add(purge(this.#dependencies, this.#survey, snapshotCount, isDryRun), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
@@ -73,8 +74,8 @@ export class Maintenance {
 
   onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
     if (message.type === 'DiskQuery') {
-      const { isRejoining } = this.#context.memberFiles.state;
-      reportDisk(this.#context, this.#started.links, message, { hasReferencePeer, isRejoining });
+      const { isRejoining } = this.#dependencies.memberFiles.state;
+      reportDisk(this.#dependencies, this.#started.links, message, { hasReferencePeer, isRejoining });
     } else {
       this.#survey.onMessage(message);
       this.#damageWatch.survey.onMessage(message);
@@ -110,7 +111,7 @@ export class Maintenance {
   }
 
   *#transferLeadership(transfereeId: number): Task<number> {
-    const { streams, submit } = this.#context;
+    const { streams, submit } = this.#dependencies;
     const view = this.#view;
     yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
     const { leadershipTermId } = view;
@@ -128,7 +129,7 @@ export class Maintenance {
   }
 
   #retain(nowNs: number): void {
-    const { config, counters, notice } = this.#context;
+    const { config, counters, notice } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
     if (
       config.retentionSnapshotCount === 0 ||
@@ -151,7 +152,7 @@ export class Maintenance {
 
   /** A long election may mean that the others were purged by hand, or that this member has an old copy of its disk. */
   #checkGap(nowNs: number): void {
-    const { config, onError, recording } = this.#context;
+    const { config, onError, recording } = this.#dependencies;
     this.#gapCheckAtNs ??= nowNs + config.leaderHeartbeatTimeoutNs;
     if (nowNs < this.#gapCheckAtNs) {
       return;
@@ -165,7 +166,7 @@ export class Maintenance {
           const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
           const reason = `member ${memberId} lacks a part of the log that this member needs: ${facts}`;
           if (canRepair(config) && canLeaveForRepair(config.members.length, reports)) {
-            throw requestRepair(this.#context, reason);
+            throw requestRepair(this.#dependencies, reason);
           }
           onError(new AeronError('CLUSTER', `${reason}; start all members, or let one with a longer log lead`));
         }
@@ -176,7 +177,7 @@ export class Maintenance {
 
   readonly #report = (error: Error): void => {
     if (!isAeronError(error, 'CLOSED')) {
-      this.#context.onError(error);
+      this.#dependencies.onError(error);
     }
   };
 }

@@ -7,7 +7,7 @@ import { completeSets } from '../../consensus/plan-recovery.ts';
 import { coveredPosition, planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { describeRecording, makeDurable, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 
 /** The options of `ConsensusModule.purge`. */
@@ -39,17 +39,17 @@ export interface PurgeResult {
 const LISTED_MAX = 20;
 
 export function* purge(
-  context: LogContext,
+  dependencies: LogDependencies,
   survey: DiskSurvey,
   snapshotCount: number,
   isDryRun: boolean,
 ): Task<PurgeResult> {
-  const { archive, config, recording, recordingLog } = context;
+  const { archive, config, recording, recordingLog } = dependencies;
   const { recordingId } = recording;
   const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
-  const positions = yield* usablePositions(context, snapshots, log.startPosition);
+  const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* survey.ask();
   const disks = config.members
     .filter(({ id }) => id !== config.clusterMemberId)
@@ -63,7 +63,7 @@ export function* purge(
   if (!isDryRun) {
     // A standby or the reference may have written the kept sets, without a sync of this log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
-    yield* deleteSnapshots(context, old);
+    yield* deleteSnapshots(dependencies, old);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);
     }
@@ -91,25 +91,25 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
 
 /** A set counts only if the archive really has it, and the services of this member are past it. */
 function* usablePositions(
-  context: LogContext,
+  dependencies: LogDependencies,
   snapshots: readonly RecordingLogEntry[],
   logStartPosition: number,
 ): Task<number[]> {
-  const commitPosition = context.counters.commitPosition.get();
+  const commitPosition = dependencies.counters.commitPosition.get();
   const present: RecordingLogEntry[] = [];
   for (const entry of snapshots) {
     const isUsable = entry.isValid && entry.logPosition >= logStartPosition && entry.logPosition <= commitPosition;
-    const found = isUsable ? yield* describeRecording(context.archive, entry.recordingId) : undefined;
+    const found = isUsable ? yield* describeRecording(dependencies.archive, entry.recordingId) : undefined;
     if (found !== undefined && found.stopPosition > found.startPosition) {
       present.push(entry);
     }
   }
-  return [...new Set(completeSets(present, context.config.serviceCount).map(({ logPosition }) => logPosition))];
+  return [...new Set(completeSets(present, dependencies.config.serviceCount).map(({ logPosition }) => logPosition))];
 }
 
 /** The order is safe against a crash: no valid entry lacks its recording, and the next purge deletes the rest. */
-function* deleteSnapshots(context: LogContext, old: readonly RecordingLogEntry[]): Task<void> {
-  const { archive, recordingLog } = context;
+function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
+  const { archive, recordingLog } = dependencies;
   if (old.length === 0) {
     return;
   }

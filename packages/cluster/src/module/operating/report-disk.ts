@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DiskQuery, DiskReport, ReportedSnapshot } from '../../consensus/messages.ts';
 import { completeSets } from '../../consensus/plan-recovery.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 
 /** The limit keeps a report with ten services within one message at the shortest term length. */
@@ -9,12 +9,12 @@ const NEWEST_SETS = 10;
 
 /** Tells another member what this one has. If the archive fails there is no answer, and the other one asks again. */
 export function reportDisk(
-  context: LogContext,
+  dependencies: LogDependencies,
   links: MemberLinks,
   query: DiskQuery,
   status: Pick<DiskReport, 'hasReferencePeer' | 'isRejoining'>,
 ): void {
-  const { archive, config, memberFiles, onError, recording, recordingLog } = context;
+  const { archive, config, memberFiles, onError, recording, recordingLog } = dependencies;
   const send = (logStartPosition: number): void =>
     links.send(query.memberId, {
       type: 'DiskReport',
@@ -24,7 +24,7 @@ export function reportDisk(
       logStartPosition,
       logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1,
       logPosition: recording.position,
-      snapshots: usableSnapshots(context, logStartPosition),
+      snapshots: usableSnapshots(dependencies, logStartPosition),
       ...recording.format,
       ...status,
     });
@@ -39,7 +39,7 @@ export function reportDisk(
 
 /** The oldest set from which the log goes on, and the newest ones. */
 function usableSnapshots(
-  { config, recording, recordingLog }: LogContext,
+  { config, recording, recordingLog }: LogDependencies,
   logStartPosition: number,
 ): ReportedSnapshot[] {
   const valid = recordingLog.entries.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid);

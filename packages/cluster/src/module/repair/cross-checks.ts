@@ -9,7 +9,7 @@ import { alignFrame, DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH } from '@a
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { LogTerm } from '../../consensus/log-terms.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 const FRAGMENT_LIMIT = 16_384;
 const TERM_EVENT_LENGTH = alignFrame(DATA_HEADER_BLOCK_LENGTH + NewLeadershipTermEventFlyweight.computeLength());
@@ -27,12 +27,12 @@ export interface Marker {
 
 /** @returns undefined if the recording does not begin with a snapshot marker. */
 export function* firstMarker(
-  services: ModuleServices,
+  dependencies: ModuleDependencies,
   archive: ArchiveSession,
   range: Range,
 ): Task<Marker | undefined> {
   let marker: Marker | undefined;
-  yield* read(services, archive, range, (position) => position > range.startPosition, {
+  yield* read(dependencies, archive, range, (position) => position > range.startPosition, {
     SnapshotMarker: ({ typeId, logPosition }) => {
       marker ??= { typeId, logPosition };
     },
@@ -42,12 +42,12 @@ export function* firstMarker(
 
 /** @returns the last term that begins in this range of the log. */
 export function* lastLoggedTerm(
-  services: ModuleServices,
+  dependencies: ModuleDependencies,
   archive: ArchiveSession,
   range: Range,
 ): Task<LogTerm | undefined> {
   let term: LogTerm | undefined;
-  yield* read(services, archive, range, () => false, {
+  yield* read(dependencies, archive, range, () => false, {
     NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) => {
       term = { leadershipTermId, termBaseLogPosition };
     },
@@ -57,12 +57,12 @@ export function* lastLoggedTerm(
 
 /** @returns the first term that begins in this range; 'padding' if it has only the padding before a term's event. */
 export function* firstLoggedTerm(
-  services: ModuleServices,
+  dependencies: ModuleDependencies,
   archive: ArchiveSession,
   range: Range,
 ): Task<LogTerm | 'padding' | undefined> {
   let term: LogTerm | undefined;
-  const fragmentCount = yield* read(services, archive, range, () => term !== undefined, {
+  const fragmentCount = yield* read(dependencies, archive, range, () => term !== undefined, {
     NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) => {
       term ??= { leadershipTermId, termBaseLogPosition };
     },
@@ -72,7 +72,7 @@ export function* firstLoggedTerm(
 
 /** Replays a range until `isEnough`, or to its end. @returns the number of fragments. */
 function* read(
-  { config: { replayChannel, replayStreamId } }: ModuleServices,
+  { config: { replayChannel, replayStreamId } }: ModuleDependencies,
   archive: ArchiveSession,
   { recordingId, startPosition, stopPosition }: Range,
   isEnough: (position: number) => boolean,

@@ -8,7 +8,7 @@ import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { ControlToggle } from '../control-toggle.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from '../operating/disk-survey.ts';
 import { TaskQueue } from '../operating/task-queue.ts';
 import { damageText, invalidateBase, recoveryBases } from './recovery-base.ts';
@@ -20,7 +20,7 @@ const SCRUB_INTERVAL_NS = 10_000_000_000;
 
 export class DamageWatch {
   readonly survey: DiskSurvey;
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   readonly #tasks = new TaskQueue();
   #askAtNs = 0;
@@ -29,8 +29,8 @@ export class DamageWatch {
   #joinedPosition = 0;
   #lastReason = '';
 
-  constructor(context: LogContext, view: ConsensusView, survey: DiskSurvey) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, view: ConsensusView, survey: DiskSurvey) {
+    this.#dependencies = dependencies;
     this.#view = view;
     this.survey = survey;
   }
@@ -42,16 +42,16 @@ export class DamageWatch {
       this.#tasks.add(this.#check(nowNs), {
         resolve: () => undefined,
         reject: (error) =>
-          isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#context.onError(error),
+          isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#dependencies.onError(error),
       });
     }
     this.#tasks.poll();
   }
 
   onElectionCompleted(): void {
-    this.#context.memberFiles.change({ isRejoining: false });
-    this.#context.readiness.clear(REPAIR_TOPIC);
-    this.#joinedPosition = this.#context.recording.position;
+    this.#dependencies.memberFiles.change({ isRejoining: false });
+    this.#dependencies.readiness.clear(REPAIR_TOPIC);
+    this.#joinedPosition = this.#dependencies.recording.position;
     this.#scrubAtNs = 0;
   }
 
@@ -60,11 +60,11 @@ export class DamageWatch {
   }
 
   *#check(nowNs: number): Task<void> {
-    const damages = yield* listDamage(this.#context.archive);
+    const damages = yield* listDamage(this.#dependencies.archive);
     if (damages.length > 0) {
       yield* this.#onDamage(damages);
     }
-    const { memberFiles } = this.#context;
+    const { memberFiles } = this.#dependencies;
     const isScrubDue = nowNs >= this.#scrubAtNs;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
@@ -76,7 +76,7 @@ export class DamageWatch {
   }
 
   *#checkDurable(): Task<void> {
-    const { archive, memberFiles, recording } = this.#context;
+    const { archive, memberFiles, recording } = this.#dependencies;
     const { commitPosition, electionState } = this.#view;
     if (electionState !== 'CLOSED') {
       return;
@@ -87,19 +87,19 @@ export class DamageWatch {
       memberFiles.state.retiredRecordingIds.length > 0 &&
       (position === undefined || position >= this.#joinedPosition)
     ) {
-      yield* purgeRetired(this.#context, archive);
+      yield* purgeRetired(this.#dependencies, archive);
     }
   }
 
   *#onDamage(damages: readonly RecordingDamage[]): Task<void> {
-    const context = this.#context;
-    const { archive, recording } = context;
+    const dependencies = this.#dependencies;
+    const { archive, recording } = dependencies;
     const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
-    const bases = () => recoveryBases(context, { startPosition, stopPosition: recording.position });
+    const bases = () => recoveryBases(dependencies, { startPosition, stopPosition: recording.position });
     for (const base of bases()) {
       const damage = damages.find(({ recordingId }) => base.recordingIds.includes(recordingId));
       if (damage !== undefined) {
-        invalidateBase(context, base, damageText('a snapshot', damage));
+        invalidateBase(dependencies, base, damageText('a snapshot', damage));
       }
     }
     const [base] = bases();
@@ -113,7 +113,7 @@ export class DamageWatch {
 
   /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
   *#repair(reason: string, isNeeded: boolean): Task<void> {
-    const { config, counters, onError, readiness } = this.#context;
+    const { config, counters, onError, readiness } = this.#dependencies;
     const isNew = reason !== this.#lastReason;
     this.#lastReason = reason;
     if (isNew) {
@@ -124,7 +124,7 @@ export class DamageWatch {
         yield* this.#transferLeadership();
       }
       if (canRepair(config) && canLeaveForRepair(config.members.length, yield* this.survey.ask())) {
-        throw requestRepair(this.#context, reason);
+        throw requestRepair(this.#dependencies, reason);
       }
     } else if (config.members.length === 1 && this.#view.electionState === 'CLOSED') {
       // The services have the only intact copy of the state.
@@ -138,7 +138,7 @@ export class DamageWatch {
 
   /** A leadership transfer saves the others from waiting for a timeout. */
   *#transferLeadership(): Task<void> {
-    const { config, platform, streams, submit } = this.#context;
+    const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;
     if (role === 'LEADER' && config.members.length > 1) {
       const deadlineNs = platform.clock.nanoTime() + config.electionTimeoutNs;

@@ -10,7 +10,7 @@ import type { LogExtent } from '../../consensus/plan-recovery.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
 import type { Damage } from '../../files/state-copy.ts';
 import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { SNAPSHOT_TYPE_ID } from '../snapshots/module-snapshot.ts';
 import { firstLoggedTerm, firstMarker, lastLoggedTerm } from './cross-checks.ts';
 import { damageText, invalidateBase, type RecoveryBase, recoveryBases } from './recovery-base.ts';
@@ -33,9 +33,9 @@ const MAX_UNSTORED_TERMS = 1024;
 const NO_LOG: StoredLog = { recordingId: -1, startPosition: 0, stopPosition: 0 };
 
 /** Falls back to older snapshots where that is enough. It deletes nothing. */
-export function* inspectDisk(services: ModuleServices, archive: ArchiveSession): Task<Finding | undefined> {
-  const { state } = services.memberFiles;
-  const term = services.recordingLog.terms.at(-1);
+export function* inspectDisk(dependencies: ModuleDependencies, archive: ArchiveSession): Task<Finding | undefined> {
+  const { state } = dependencies.memberFiles;
+  const term = dependencies.recordingLog.terms.at(-1);
   let log = NO_LOG;
   if (term !== undefined) {
     const { recordingId } = term;
@@ -45,30 +45,34 @@ export function* inspectDisk(services: ModuleServices, archive: ArchiveSession):
     }
     log = { ...descriptor, stopPosition: yield* stopRecording(archive, recordingId) };
   }
-  const damage = checkLength(services, log) ?? state.damage ?? (yield* checkContent(services, archive, log));
+  const damage = checkLength(dependencies, log) ?? state.damage ?? (yield* checkContent(dependencies, archive, log));
   const logEnd = { logLeadershipTermId: term?.leadershipTermId ?? -1, logPosition: log.stopPosition };
   return damage && { reason: damage.reason, logEnd: damage.isLogEndKnown && !state.isRejoining ? logEnd : undefined };
 }
 
 /** Finds an archive directory that is older than the cluster directory. */
-function checkLength({ memberFiles }: ModuleServices, { stopPosition }: StoredLog): Damage | undefined {
+function checkLength({ memberFiles }: ModuleDependencies, { stopPosition }: StoredLog): Damage | undefined {
   const { durablePosition } = memberFiles.state;
   const reason = `the log has lost committed entries: stopPosition=${stopPosition} expected=${durablePosition}`;
   return stopPosition < durablePosition ? { reason, isLogEndKnown: false } : undefined;
 }
 
-function* checkContent(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
+function* checkContent(
+  dependencies: ModuleDependencies,
+  archive: ArchiveSession,
+  log: StoredLog,
+): Task<Damage | undefined> {
   const unusable = new Map<RecoveryBase, string>();
-  for (const base of recoveryBases(services, log)) {
-    const problem = yield* checkSnapshots(services, archive, base);
+  for (const base of recoveryBases(dependencies, log)) {
+    const problem = yield* checkSnapshots(dependencies, archive, base);
     if (problem !== undefined) {
       unusable.set(base, problem);
       continue;
     }
     const tail = { ...log, startPosition: base.logPosition };
-    const damage = log === NO_LOG ? undefined : yield* checkTail(services, archive, tail);
+    const damage = log === NO_LOG ? undefined : yield* checkTail(dependencies, archive, tail);
     for (const [newer, reason] of damage === undefined ? unusable : []) {
-      invalidateBase(services, newer, reason);
+      invalidateBase(dependencies, newer, reason);
     }
     return damage;
   }
@@ -78,7 +82,7 @@ function* checkContent(services: ModuleServices, archive: ArchiveSession, log: S
 
 /** @returns the first problem. */
 function* checkSnapshots(
-  services: ModuleServices,
+  dependencies: ModuleDependencies,
   archive: ArchiveSession,
   base: RecoveryBase,
 ): Task<string | undefined> {
@@ -93,7 +97,7 @@ function* checkSnapshots(
     if (damage !== undefined) {
       return damageText('a snapshot', damage);
     }
-    const marker = yield* firstMarker(services, archive, { ...descriptor, stopPosition });
+    const marker = yield* firstMarker(dependencies, archive, { ...descriptor, stopPosition });
     const isOfOwner = marker !== undefined && (marker.typeId === SNAPSHOT_TYPE_ID) === (index === 0);
     // A snapshot at position 0 is from an earlier log.
     if (!isOfOwner || (logPosition > 0 && marker.logPosition !== logPosition)) {
@@ -105,12 +109,16 @@ function* checkSnapshots(
 }
 
 /** The log behind the snapshots to load. */
-function* checkTail(services: ModuleServices, archive: ArchiveSession, tail: StoredLog): Task<Damage | undefined> {
+function* checkTail(
+  dependencies: ModuleDependencies,
+  archive: ArchiveSession,
+  tail: StoredLog,
+): Task<Damage | undefined> {
   try {
     return (
-      (yield* checkLog(services, archive, tail)) ??
-      (yield* checkTermStart(services, archive, tail)) ??
-      (yield* checkLastTerm(services, archive, tail))
+      (yield* checkLog(dependencies, archive, tail)) ??
+      (yield* checkTermStart(dependencies, archive, tail)) ??
+      (yield* checkLastTerm(dependencies, archive, tail))
     );
   } catch (error) {
     if (error instanceof ArchiveError && error.errorCode === 'INVALID_POSITION') {
@@ -124,7 +132,7 @@ function* checkTail(services: ModuleServices, archive: ArchiveSession, tail: Sto
 }
 
 function* checkLog(
-  { config, memberFiles }: ModuleServices,
+  { config, memberFiles }: ModuleDependencies,
   archive: ArchiveSession,
   { recordingId, startPosition }: StoredLog,
 ): Task<Damage | undefined> {
@@ -141,12 +149,16 @@ function* checkLog(
 }
 
 /** Finds entries that the member had cut off, and that older files of the archive have brought back. See ADR 160. */
-function* checkTermStart(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
-  const stored = services.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
+function* checkTermStart(
+  dependencies: ModuleDependencies,
+  archive: ArchiveSession,
+  log: StoredLog,
+): Task<Damage | undefined> {
+  const stored = dependencies.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
     return undefined;
   }
-  const logged = yield* firstLoggedTerm(services, archive, { ...log, startPosition: stored.termBaseLogPosition });
+  const logged = yield* firstLoggedTerm(dependencies, archive, { ...log, startPosition: stored.termBaseLogPosition });
   if (logged === undefined) {
     const facts = `leadershipTermId=${stored.leadershipTermId} position=${stored.termBaseLogPosition}`;
     return {
@@ -154,20 +166,25 @@ function* checkTermStart(services: ModuleServices, archive: ArchiveSession, log:
       isLogEndKnown: false,
     };
   }
-  return logged === 'padding' ? undefined : compareTerm(services, logged, stored);
+  return logged === 'padding' ? undefined : compareTerm(dependencies, logged, stored);
 }
 
 /** Finds a cluster directory that is older than the archive directory, and a wrong term in a file of the reference. */
-function* checkLastTerm(services: ModuleServices, archive: ArchiveSession, log: StoredLog): Task<Damage | undefined> {
-  const startPosition = Math.max(log.startPosition, services.memberFiles.state.durablePosition);
-  const logged = yield* lastLoggedTerm(services, archive, { ...log, startPosition });
+function* checkLastTerm(
+  dependencies: ModuleDependencies,
+  archive: ArchiveSession,
+  log: StoredLog,
+): Task<Damage | undefined> {
+  const startPosition = Math.max(log.startPosition, dependencies.memberFiles.state.durablePosition);
+  const logged = yield* lastLoggedTerm(dependencies, archive, { ...log, startPosition });
   const stored =
-    logged && services.recordingLog.terms.findLast((term) => term.termBaseLogPosition <= logged.termBaseLogPosition);
-  return logged && stored && compareTerm(services, logged, stored);
+    logged &&
+    dependencies.recordingLog.terms.findLast((term) => term.termBaseLogPosition <= logged.termBaseLogPosition);
+  return logged && stored && compareTerm(dependencies, logged, stored);
 }
 
 function compareTerm(
-  { config, memberFiles, platform }: ModuleServices,
+  { config, memberFiles, platform }: ModuleDependencies,
   logged: LogTerm,
   stored: LogTerm,
 ): Damage | undefined {

@@ -5,7 +5,7 @@ import type { RecordingDamage } from '@aeron/archive/internal';
 import { AeronError } from '@aeron/core/internal';
 import { completeSets, type LogExtent } from '../../consensus/plan-recovery.ts';
 import { isSeed } from '../../files/judge-recording-log.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /** A set of snapshots, or the start of a log that has the whole history. */
 export interface RecoveryBase {
@@ -15,7 +15,7 @@ export interface RecoveryBase {
 }
 
 /** Returns the bases, newest first. */
-export function recoveryBases({ config, recordingLog }: ModuleServices, log: LogExtent): RecoveryBase[] {
+export function recoveryBases({ config, recordingLog }: ModuleDependencies, log: LogExtent): RecoveryBase[] {
   const { entries } = recordingLog;
   const sets = completeSets(
     entries.filter(({ isValid }) => isValid),
@@ -27,7 +27,11 @@ export function recoveryBases({ config, recordingLog }: ModuleServices, log: Log
 }
 
 /** Afterwards the member neither loads these snapshots nor offers them to others. */
-export function invalidateBase({ onError, recordingLog }: ModuleServices, base: RecoveryBase, reason: string): void {
+export function invalidateBase(
+  { onError, recordingLog }: ModuleDependencies,
+  base: RecoveryBase,
+  reason: string,
+): void {
   for (const entry of recordingLog.entries) {
     if (entry.type === 'SNAPSHOT' && entry.logPosition === base.logPosition) {
       recordingLog.invalidate(entry);

@@ -2,7 +2,7 @@
 import type { AgentTerminationError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { restartRequest } from '../../restart-request.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /** The topic of `Readiness` from the discovery of damage until the member has caught up. */
 export const REPAIR_TOPIC = 'repair';
@@ -12,7 +12,7 @@ export function canRepair({ members, rejoinEnabled }: ConsensusModuleConfig): bo
 }
 
 /** Lets the next start replace log and snapshots by those of the other members. @returns the error to throw. */
-export function requestRepair({ config, memberFiles }: ModuleServices, reason: string): AgentTerminationError {
+export function requestRepair({ config, memberFiles }: ModuleDependencies, reason: string): AgentTerminationError {
   if (canRepair(config)) {
     memberFiles.change({ damage: { reason, isLogEndKnown: true } });
   }

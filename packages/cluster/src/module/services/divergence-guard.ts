@@ -12,7 +12,7 @@ import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '..
 import { DivergedFile } from '../../files/diverged-file.ts';
 import { restartRequest } from '../../restart-request.ts';
 import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { requestRepair } from '../repair/request-repair.ts';
 
 const TOPIC = 'divergence';
@@ -38,7 +38,7 @@ interface GuardedMember {
 }
 
 /** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
-export function* pauseAfterDivergence({ config, platform, readiness }: ModuleServices): Task<void> {
+export function* pauseAfterDivergence({ config, platform, readiness }: ModuleDependencies): Task<void> {
   const { count } = new DivergedFile(platform.files, config.clusterDirectoryName);
   if (count > 0) {
     readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
@@ -48,7 +48,7 @@ export function* pauseAfterDivergence({ config, platform, readiness }: ModuleSer
 }
 
 export class DivergenceGuard {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   readonly #file: DivergedFile;
   /**
@@ -64,10 +64,10 @@ export class DivergenceGuard {
   #hasRequestedTransfer = false;
   #snapshotAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ModuleServices, member: GuardedMember) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, member: GuardedMember) {
+    this.#dependencies = dependencies;
     this.#member = member;
-    this.#file = new DivergedFile(services.platform.files, services.config.clusterDirectoryName);
+    this.#file = new DivergedFile(dependencies.platform.files, dependencies.config.clusterDirectoryName);
     member.digests.isRebuilding = this.#file.logPosition !== undefined;
   }
 
@@ -123,7 +123,7 @@ export class DivergenceGuard {
     ) {
       this.#file.set(undefined);
       digests.isRebuilding = false;
-      this.#services.readiness.clear(TOPIC);
+      this.#dependencies.readiness.clear(TOPIC);
     }
     // There is no majority to decide, but this member was wrong last time.
     if (
@@ -150,7 +150,7 @@ export class DivergenceGuard {
    */
   *approves(logPosition: number, isLast: boolean, onWait: () => void): Task<boolean> {
     const { digests, links } = this.#member;
-    const { clock } = this.#services.platform;
+    const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
@@ -183,12 +183,12 @@ export class DivergenceGuard {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
       const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      this.#services.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
     }
   }
 
   #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
-    const { onError, readiness, recordingLog } = this.#services;
+    const { onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
@@ -199,7 +199,7 @@ export class DivergenceGuard {
       this.#file.set(own.logPosition);
       // A majority must never discard its logs together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestRepair(this.#services, reason);
+        return requestRepair(this.#dependencies, reason);
       }
     } catch (error) {
       onError(toError(error));

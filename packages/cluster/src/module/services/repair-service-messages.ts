@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AeronError } from '@aeron/core/internal';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
  * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped
@@ -9,7 +9,7 @@ import type { ModuleServices } from '../module-services.ts';
  * to lead.
  */
 export function repairServiceMessages(
-  { counters, onError }: ModuleServices,
+  { counters, onError }: ModuleDependencies,
   { serviceMessages }: ReplicatedState,
 ): void {
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {

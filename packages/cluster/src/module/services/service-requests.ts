@@ -9,11 +9,11 @@ import type { DigestExchange } from '../../divergence/digest-exchange.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { MemberProgresses } from '../members/member-progress.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from './service-acks.ts';
 import type { ServiceLink, ServiceRequestHandlers } from './service-link.ts';
 
-export interface ServiceRequestTargets extends Pick<ModuleServices, 'config' | 'events' | 'platform'> {
+export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config' | 'events' | 'platform'> {
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;

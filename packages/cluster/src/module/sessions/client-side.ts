@@ -6,7 +6,7 @@ import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
-import type { SessionContext } from './session-context.ts';
+import type { SessionDependencies } from './session-dependencies.ts';
 
 export class ClientSide {
   readonly ingress: Ingress;
@@ -14,12 +14,12 @@ export class ClientSide {
   readonly #open: OpenClients;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(context: SessionContext, queries: Queries, trySnapshot: () => boolean) {
-    this.#open = new OpenClients(context);
-    this.connecting = new ConnectingClients(context, (client) => this.#open.add(client));
+  constructor(dependencies: SessionDependencies, queries: Queries, trySnapshot: () => boolean) {
+    this.#open = new OpenClients(dependencies);
+    this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
     this.ingress = new Ingress(
-      context,
-      new ClientRequests(context, { connecting: this.connecting, open: this.#open, queries }, trySnapshot),
+      dependencies,
+      new ClientRequests(dependencies, { connecting: this.connecting, open: this.#open, queries }, trySnapshot),
     );
   }
 

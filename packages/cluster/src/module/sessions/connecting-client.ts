@@ -2,7 +2,7 @@
 /** A client that asks for a session. It is authenticated, and then gets a session or a refusal. */
 
 import type { SessionProxy } from '@aeron/client';
-import { Authentication, type AuthenticationContext } from '@aeron/client/internal';
+import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
 import type { SessionState } from '../events/member-events.ts';
 import type { ResponseStream } from './response-stream.ts';
@@ -47,9 +47,14 @@ export class ConnectingClient implements SessionProxy {
   /** The state for the event log. */
   loggedState: SessionState = 'CONNECTING';
 
-  constructor(context: AuthenticationContext, request: ConnectRequest, stream: ResponseStream, deadlineMs: number) {
+  constructor(
+    dependencies: AuthenticationDependencies,
+    request: ConnectRequest,
+    stream: ResponseStream,
+    deadlineMs: number,
+  ) {
     this.request = request;
-    this.authentication = new Authentication(context, this);
+    this.authentication = new Authentication(dependencies, this);
     this.stream = stream;
     this.deadlineMs = deadlineMs;
     this.correlationId = request.correlationId;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { ConnectingClients } from './connecting-clients.ts';
-import type { SessionContext } from './session-context.ts';
+import type { SessionDependencies } from './session-dependencies.ts';
 
 it('an authenticator that fails does not stop the leader', () => {
   const errors: string[] = [];
-  const context = {
+  const dependencies = {
     config: { sessionTimeoutNs: 1e9 },
     state: { sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true } },
     platform: { clock: { epochMs: () => 0 } },
@@ -17,7 +17,7 @@ it('an authenticator that fails does not stop the leader', () => {
     },
     onError: ({ message }: Error) => errors.push(message),
   };
-  const clients = new ConnectingClients(context as unknown as SessionContext, () => undefined);
+  const clients = new ConnectingClients(dependencies as unknown as SessionDependencies, () => undefined);
   const request = {
     correlationId: 1,
     responseStreamId: 102,

@@ -14,7 +14,7 @@ import { replacedSession } from '../../state/replaced-session.ts';
 import { logEvent, logSessionState, type SessionState } from '../events/member-events.ts';
 import { ConnectingClient, type ConnectRequest, type Refusal } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type SessionContext, sessionEvent } from './session-context.ts';
+import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
@@ -23,13 +23,13 @@ const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cann
 const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 
 export class ConnectingClients {
-  readonly #context: SessionContext;
+  readonly #dependencies: SessionDependencies;
   /** Takes a client whose session is open. */
   readonly #onOpened: (client: ConnectingClient) => void;
   #clients: ConnectingClient[] = [];
 
-  constructor(context: SessionContext, onOpened: (client: ConnectingClient) => void) {
-    this.#context = context;
+  constructor(dependencies: SessionDependencies, onOpened: (client: ConnectingClient) => void) {
+    this.#dependencies = dependencies;
     this.#onOpened = onOpened;
   }
 
@@ -43,17 +43,17 @@ export class ConnectingClients {
     encodedCredentials: Uint8Array,
     nowMs: number,
   ): void {
-    const { config, state, view } = this.#context;
+    const { config, state, view } = this.#dependencies;
     if (this.#clients.length >= config.maxConcurrentSessions + REFUSED_CLIENTS_MAX) {
       return;
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const requester = request.sourceIdentity === 'aeron:ipc' ? 'client' : 'new-remote-client';
-    const stream = new ResponseStream(this.#context, request.responseChannel, request.responseStreamId, requester);
+    const stream = new ResponseStream(this.#dependencies, request.responseChannel, request.responseStreamId, requester);
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);
-    const client = new ConnectingClient(this.#context, { ...request, clusterSessionId }, stream, deadlineMs);
+    const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
     if (refusal === undefined) {
@@ -89,7 +89,7 @@ export class ConnectingClients {
 
   /** @returns whether the client has got its final answer. */
   #advance(client: ConnectingClient, nowNs: number): boolean {
-    const { counters } = this.#context;
+    const { counters } = this.#dependencies;
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;
     stream.poll(nowNs);
@@ -116,7 +116,7 @@ export class ConnectingClients {
       return client.principal !== undefined && this.#open(client, client.principal, nowMs);
     } catch (error) {
       // Refuse the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
-      this.#context.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       client.refusal = NOT_LOGGABLE;
       return false;
     }
@@ -124,7 +124,7 @@ export class ConnectingClients {
 
   #enter(client: ConnectingClient, state: SessionState, reason = ''): void {
     if (state !== client.loggedState) {
-      logSessionState(this.#context, client.sessionId, [client.loggedState, state], reason);
+      logSessionState(this.#dependencies, client.sessionId, [client.loggedState, state], reason);
       client.loggedState = state;
     }
   }
@@ -132,7 +132,7 @@ export class ConnectingClients {
   #refuse({ sessionId: clusterSessionId, correlationId, stream }: ConnectingClient, refusal: Refusal): boolean {
     const isSent = stream.send(
       'SessionEvent',
-      sessionEvent(this.#context, { clusterSessionId, correlationId, ...refusal }),
+      sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...refusal }),
     );
     if (isSent) {
       stream.close();
@@ -142,7 +142,7 @@ export class ConnectingClients {
 
   /** @returns whether the session is in the log. */
   #open(client: ConnectingClient, encodedPrincipal: Uint8Array, nowMs: number): boolean {
-    const { clusterClock, publisher, state, view } = this.#context;
+    const { clusterClock, publisher, state, view } = this.#dependencies;
     const { correlationId, request } = client;
     const { clusterSessionId, responseStreamId, clientInfo } = request;
     this.#enter(client, 'AUTHENTICATED');
@@ -165,7 +165,7 @@ export class ConnectingClients {
     if (openedLogPosition === undefined) {
       return false;
     }
-    logEvent(this.#context, 'APPEND_SESSION_OPEN', {
+    logEvent(this.#dependencies, 'APPEND_SESSION_OPEN', {
       ...entry,
       sessionId: clusterSessionId,
       logPosition: openedLogPosition,
@@ -182,7 +182,7 @@ export class ConnectingClients {
    * @returns whether there is room for the client.
    */
   #makeRoom(clientInfo: string, principal: Uint8Array): boolean {
-    const { sessions } = this.#context.state;
+    const { sessions } = this.#dependencies.state;
     const old = replacedSession(clientInfo, sessions);
     if (old === undefined) {
       return true;
@@ -195,7 +195,7 @@ export class ConnectingClients {
   }
 
   #refusal(version: number, replacedId: number): Refusal | undefined {
-    const { config, state, view } = this.#context;
+    const { config, state, view } = this.#dependencies;
     if (view.role !== 'LEADER') {
       return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(config.members) };
     }

@@ -31,11 +31,11 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isSessionSecret } from '../../state/session-secret.ts';
 import { isForeignMessage } from '../extension/foreign-message.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
-import type { SessionContext } from './session-context.ts';
+import type { SessionDependencies } from './session-dependencies.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -54,18 +54,18 @@ interface IngressStream {
 
 /** The subscriptions for clients. They are opened anew for each leadership term. */
 export class Ingress {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #requests: ClientRequests;
   #streams: IngressStream[] = [];
 
-  constructor(services: ModuleServices, requests: ClientRequests) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, requests: ClientRequests) {
+    this.#dependencies = dependencies;
     this.#requests = requests;
   }
 
   open(isLeader: boolean): void {
     this.close();
-    const { aeron, config } = this.#services;
+    const { aeron, config } = this.#dependencies;
     for (const channel of ingressChannels(config, isLeader)) {
       const assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
         this.#requests.onMessage(buffer, offset, length, header),
@@ -89,7 +89,7 @@ export class Ingress {
 
   /** @returns the number of fragments read. */
   poll(nowNs: number): number {
-    const { ingressFragmentLimit } = this.#services.config;
+    const { ingressFragmentLimit } = this.#dependencies.config;
     let count = 0;
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
@@ -125,7 +125,7 @@ export class Ingress {
       // The port may be in use for a moment. Without ingress a leader would serve nobody.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   }
 }
@@ -159,7 +159,7 @@ interface RequestTargets {
 
 /** Handles each message from a client. */
 export class ClientRequests {
-  readonly #context: SessionContext;
+  readonly #dependencies: SessionDependencies;
   readonly #open: OpenClients;
   readonly #queries: Queries;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
@@ -167,9 +167,13 @@ export class ClientRequests {
   readonly #trySnapshot: () => boolean;
 
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
-  constructor(context: SessionContext, { connecting, open, queries }: RequestTargets, trySnapshot: () => boolean) {
-    const nowMs = (): number => context.platform.clock.nanoTime() / NS_PER_MS;
-    this.#context = context;
+  constructor(
+    dependencies: SessionDependencies,
+    { connecting, open, queries }: RequestTargets,
+    trySnapshot: () => boolean,
+  ) {
+    const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
+    this.#dependencies = dependencies;
     this.#open = open;
     this.#queries = queries;
     this.#trySnapshot = trySnapshot;
@@ -185,19 +189,19 @@ export class ClientRequests {
       },
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
-          context.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
+          dependencies.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
         }
       },
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
-          context.state.sessions.onActivity(clusterSessionId, nowMs());
+          dependencies.state.sessions.onActivity(clusterSessionId, nowMs());
           open.onHeard(clusterSessionId, imageIdOf(header));
         }
       },
       ChallengeResponse: (message, header) => {
         connecting.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
         // An open session shows its secret to a new leader in this message.
-        if (context.state.sessions.get(message.clusterSessionId)?.correlationId === message.correlationId) {
+        if (dependencies.state.sessions.get(message.clusterSessionId)?.correlationId === message.correlationId) {
           open.onHeard(message.clusterSessionId, imageIdOf(header));
         }
       },
@@ -211,7 +215,7 @@ export class ClientRequests {
     if (isSessionMessage && CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
       return this.#onSessionMessage(buffer, offset, length, header);
     }
-    const { extension, view } = this.#context;
+    const { extension, view } = this.#dependencies;
     if (extension !== undefined && isForeignMessage(buffer, offset, length)) {
       return view.role === 'LEADER'
         ? extension.onIngressMessage(buffer, offset, length, header)
@@ -220,7 +224,7 @@ export class ClientRequests {
     try {
       this.#router.route(buffer, offset, length, header);
     } catch (error) {
-      this.#context.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
+      this.#dependencies.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
     }
     return ControlledAction.CONTINUE;
   }
@@ -231,7 +235,7 @@ export class ClientRequests {
 
   /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
   #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
-    const { clusterClock, platform, publisher, state, view } = this.#context;
+    const { clusterClock, platform, publisher, state, view } = this.#dependencies;
     const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
     if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return ControlledAction.CONTINUE;
@@ -260,7 +264,7 @@ export class ClientRequests {
 
   /** The session ends, because its next messages would follow a gap. */
   #refuseTooLong(clusterSessionId: number, length: number): void {
-    const { onError, publisher, state } = this.#context;
+    const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
     const facts = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
     const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${facts}`;
@@ -268,7 +272,7 @@ export class ClientRequests {
   }
 
   #isOpen(leadershipTermId: number, clusterSessionId: number, header: Header): boolean {
-    const { platform, state, view } = this.#context;
+    const { platform, state, view } = this.#dependencies;
     if (view.role !== 'LEADER') {
       return false;
     }
@@ -285,7 +289,7 @@ export class ClientRequests {
    * session is bound to the first publication that uses it.
    */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
-    const { authenticator, onError, state } = this.#context;
+    const { authenticator, onError, state } = this.#dependencies;
     if (authenticator === ALLOW_ALL_AUTHENTICATOR) {
       return true;
     }
@@ -322,7 +326,7 @@ export class ClientRequests {
     requestType: number,
     principal: Uint8Array | undefined,
   ): [keyof typeof AdminResponseCode, string] {
-    const { authenticator, authorisationService } = this.#context;
+    const { authenticator, authorisationService } = this.#dependencies;
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }

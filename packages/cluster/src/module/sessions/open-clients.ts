@@ -14,8 +14,8 @@ import type { SessionIdentity, SessionRecord } from '../../state/session-table.t
 import { logEvent, logSessionState } from '../events/member-events.ts';
 import type { ConnectingClient } from './connecting-client.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type SessionContext, sessionEvent } from './session-context.ts';
 import { SessionCounter } from './session-counter.ts';
+import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
 
 /** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;
@@ -46,7 +46,7 @@ interface CloseNotice {
 }
 
 export class OpenClients {
-  readonly #context: SessionContext;
+  readonly #dependencies: SessionDependencies;
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
   readonly #pendingEvents = new Map<number, OpenClient>();
@@ -54,8 +54,8 @@ export class OpenClients {
   readonly #unsentResponses: AdminResponseFields[] = [];
   #firstTermId: number | undefined;
 
-  constructor(context: SessionContext) {
-    this.#context = context;
+  constructor(dependencies: SessionDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** Whether all session events were sent. */
@@ -72,16 +72,16 @@ export class OpenClients {
 
   /** The member leads or follows. */
   onElectionCompleted(): void {
-    this.#firstTermId ??= this.#context.view.leadershipTermId;
+    this.#firstTermId ??= this.#dependencies.view.leadershipTermId;
   }
 
   /** This member leads from now on: it connects to the clients of its predecessor. */
   beginToLead(nowMs: number, isStartup: boolean): void {
-    const { state } = this.#context;
+    const { state } = this.#dependencies;
     state.sessions.refresh(nowMs, isStartup);
     for (const { clusterSessionId, responseChannel, responseStreamId, encodedPrincipal: principal } of state.sessions) {
       if (!this.#clients.has(clusterSessionId)) {
-        const stream = new ResponseStream(this.#context, responseChannel, responseStreamId);
+        const stream = new ResponseStream(this.#dependencies, responseChannel, responseStreamId);
         const pendingEvent: PendingEvent = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
         const client = { stream, principal, counter, imageId: undefined, pendingEvent };
@@ -102,17 +102,17 @@ export class OpenClients {
   onIngressLost(imageId: number): void {
     for (const [clusterSessionId, client] of this.#clients) {
       if (client.imageId === imageId) {
-        this.#context.state.sessions.close(clusterSessionId, 'TIMEOUT');
+        this.#dependencies.state.sessions.close(clusterSessionId, 'TIMEOUT');
       }
     }
   }
 
   /** A client still uses a closed session, so the close notice is sent again. */
   onClosedSessionUsed(clusterSessionId: number, nowMs: number): void {
-    const session = this.#context.state.sessions.former(clusterSessionId);
+    const session = this.#dependencies.state.sessions.former(clusterSessionId);
     const hasNotice = this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
     if (session !== undefined && !hasNotice) {
-      const stream = new ResponseStream(this.#context, session.responseChannel, session.responseStreamId);
+      const stream = new ResponseStream(this.#dependencies, session.responseChannel, session.responseStreamId);
       this.#closeNotices.push({
         session,
         stream,
@@ -150,7 +150,7 @@ export class OpenClients {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    for (const session of this.#context.state.sessions.closing(nowMs)) {
+    for (const session of this.#dependencies.state.sessions.closing(nowMs)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
@@ -193,13 +193,13 @@ export class OpenClients {
   }
 
   #newCounter(clusterSessionId: number, clientInfo: string, ingressSessionId: number | undefined): SessionCounter {
-    const { aeron, config } = this.#context;
+    const { aeron, config } = this.#dependencies;
     const { clusterId } = config;
     return new SessionCounter(aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId });
   }
 
   #sendEvent(clusterSessionId: number, { stream, pendingEvent, clientInfo = '' }: OpenClient): boolean {
-    const { config, state, view } = this.#context;
+    const { config, state, view } = this.#dependencies;
     const session = state.sessions.get(clusterSessionId);
     if (session === undefined) {
       return true;
@@ -211,7 +211,7 @@ export class OpenClients {
       const { correlationId } = session;
       const detail = openEventDetail(clientInfo, this.#firstTermId ?? view.leadershipTermId);
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
-      return stream.send('SessionEvent', sessionEvent(this.#context, event));
+      return stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
     }
     return (
       stream.isConnected &&
@@ -225,7 +225,7 @@ export class OpenClients {
   }
 
   #close(session: SessionRecord, nowMs: number): boolean {
-    const { clusterClock, counters, publisher, state, view } = this.#context;
+    const { clusterClock, counters, publisher, state, view } = this.#dependencies;
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
     const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
     const position = publisher.appendSessionClose({
@@ -236,8 +236,8 @@ export class OpenClients {
     if (position === undefined) {
       return false;
     }
-    logEvent(this.#context, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
-    logSessionState(this.#context, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
+    logEvent(this.#dependencies, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
+    logSessionState(this.#dependencies, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
     state.sessions.onClosed(clusterSessionId, position);
     if (closeReason === 'TIMEOUT') {
       counters.clientTimeouts.increment();
@@ -266,7 +266,7 @@ export class OpenClients {
       const isDone =
         nowNs / NS_PER_MS >= untilMs ||
         stream.hasFailed ||
-        stream.send('SessionEvent', sessionEvent(this.#context, event));
+        stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
       if (isDone) {
         stream.close();
       }

@@ -11,7 +11,7 @@ import { ReadBarrier } from '../../consensus/read-barrier.ts';
 import { copyOf } from '../../copy-of.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ServiceLink } from '../services/service-link.ts';
-import type { SessionContext } from './session-context.ts';
+import type { SessionDependencies } from './session-dependencies.ts';
 
 const MAX_WAITING_COUNT = 4096;
 const MAX_WAITING_LENGTH = 1024 * 1024;
@@ -32,7 +32,7 @@ interface QueryLinks {
 }
 
 export class Queries {
-  readonly #context: SessionContext;
+  readonly #dependencies: SessionDependencies;
   readonly #links: QueryLinks;
   readonly #otherIds: readonly number[];
   #barrier = new ReadBarrier([]);
@@ -42,9 +42,9 @@ export class Queries {
   #waitingLength = 0;
   #repeatAtNs = 0;
 
-  constructor(context: SessionContext, links: QueryLinks) {
-    const { members, clusterMemberId } = context.config;
-    this.#context = context;
+  constructor(dependencies: SessionDependencies, links: QueryLinks) {
+    const { members, clusterMemberId } = dependencies.config;
+    this.#dependencies = dependencies;
     this.#links = links;
     this.#otherIds = members.map(({ id }) => id).filter((id) => id !== clusterMemberId);
   }
@@ -58,14 +58,14 @@ export class Queries {
     const { serviceLink, hasReferencePeer } = this.#links;
     return (
       !hasReferencePeer() &&
-      serviceLink.acceptsQueries(this.#context.config.serviceCount) &&
+      serviceLink.acceptsQueries(this.#dependencies.config.serviceCount) &&
       QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength
     );
   }
 
   /** Only on a leader that appends. @returns false if the queue is full. */
   add(clusterSessionId: number, buffer: AtomicBuffer, offset: number, length: number): boolean {
-    const { publisher, view } = this.#context;
+    const { publisher, view } = this.#dependencies;
     if (this.#termId !== view.leadershipTermId) {
       this.#clear();
       this.#termId = view.leadershipTermId;
@@ -90,7 +90,7 @@ export class Queries {
    * else.
    */
   onHeartbeat({ leadershipTermId, round, memberId }: ReadHeartbeatFields): void {
-    const { config, view } = this.#context;
+    const { config, view } = this.#dependencies;
     if (view.role === 'FOLLOWER' && view.leaderMemberId === memberId && view.leadershipTermId === leadershipTermId) {
       const fields = { leadershipTermId, round, memberId: config.clusterMemberId };
       this.#links.links.send(memberId, { type: 'ReadHeartbeatAck', ...fields });
@@ -108,7 +108,7 @@ export class Queries {
     if (this.isIdle) {
       return 0;
     }
-    const { view } = this.#context;
+    const { view } = this.#dependencies;
     if (view.role !== 'LEADER' || view.leadershipTermId !== this.#termId) {
       this.#clear(); // clients repeat them with the next leader
       return 0;
@@ -128,7 +128,7 @@ export class Queries {
 
   /** One heartbeat serves all queries that have arrived while the one before was on its way. */
   #sendHeartbeat(nowNs: number): number {
-    const { config } = this.#context;
+    const { config } = this.#dependencies;
     const barrier = this.#barrier;
     if (barrier.isConfirmed(this.#waiting.at(-1)?.round ?? 0) || (barrier.isInFlight && nowNs < this.#repeatAtNs)) {
       return 0;
@@ -144,14 +144,14 @@ export class Queries {
   /** @returns whether the query has left the queue. */
   #pass(query: WaitingQuery): boolean {
     if (this.#barrier.isConfirmed(query.round)) {
-      return query.logPosition <= this.#context.view.commitPosition && this.#links.serviceLink.sendQuery(query);
+      return query.logPosition <= this.#dependencies.view.commitPosition && this.#links.serviceLink.sendQuery(query);
     }
     // A member of the reference has appeared. The quorum may depend on it, and it acknowledges no heartbeat.
     return this.#links.hasReferencePeer() && this.#append(query);
   }
 
   #append({ clusterSessionId, payload }: WaitingQuery): boolean {
-    const { clusterClock, publisher, state, view } = this.#context;
+    const { clusterClock, publisher, state, view } = this.#dependencies;
     if (!state.sessions.isOpen(clusterSessionId)) {
       return true;
     }

@@ -15,7 +15,7 @@ import { isSecure, withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
  * An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat,
@@ -37,15 +37,15 @@ const writer = new MessageWriter();
 export class ResponseStream {
   /** The client's channel with the parameters of `egressChannel`. Services get it through the log. */
   readonly channel: string;
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #hasFailed = false;
   #joinedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(services: ModuleServices, channel: string, streamId: number, requester: Requester = 'client') {
-    const { aeron, config } = services;
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, channel: string, streamId: number, requester: Requester = 'client') {
+    const { aeron, config } = dependencies;
+    this.#dependencies = dependencies;
     this.channel = channel;
     try {
       const isRestricted = requester !== 'member' && isSecure(aeron);
@@ -116,7 +116,7 @@ export class ResponseStream {
   #fail(error: unknown): void {
     this.#pending = undefined;
     this.#hasFailed = true;
-    this.#services.onError(toError(error));
+    this.#dependencies.onError(toError(error));
   }
 }
 

@@ -3,12 +3,12 @@
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { UNITS_PER_MS } from '../../state/cluster-clock.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
 
 export class SnapshotSchedule {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
@@ -16,14 +16,14 @@ export class SnapshotSchedule {
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
   /** @param trySnapshot returns false if the member is busy. */
-  constructor(services: ModuleServices, view: ConsensusView, trySnapshot: () => boolean) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, trySnapshot: () => boolean) {
+    this.#dependencies = dependencies;
     this.#view = view;
     this.#trySnapshot = trySnapshot;
   }
 
   poll(nowNs: number): void {
-    const { clusterClock, config, recordingLog } = this.#services;
+    const { clusterClock, config, recordingLog } = this.#dependencies;
     const { snapshotLogLength, snapshotIntervalNs } = config;
     if ((snapshotLogLength === 0 && snapshotIntervalNs === 0) || nowNs < this.#checkAtNs || !this.#view.isAppending) {
       return;

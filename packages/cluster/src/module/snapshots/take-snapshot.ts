@@ -5,7 +5,7 @@ import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
 import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DivergenceGuard } from '../services/divergence-guard.ts';
 import { repairServiceMessages } from '../services/repair-service-messages.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
@@ -22,19 +22,19 @@ type Contents = (write: WriteMessage) => Task<void>;
  * @param onBackground called while the set waits for services or other members. The log can go on then.
  */
 export function* takeSnapshotSet(
-  context: LogContext,
+  dependencies: LogDependencies,
   { state, divergence }: { readonly state: ReplicatedState; readonly divergence: DivergenceGuard },
   { leadershipTermId, logPosition, snapshotRecordingIds, isLast }: TakeSnapshot,
   onBackground: () => void,
 ): Task<void> {
-  const { archive, clusterClock, config, counters, extension, recordingLog, serviceAcks } = context;
+  const { archive, clusterClock, config, counters, extension, recordingLog, serviceAcks } = dependencies;
   const term = recordingLog.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
   assert(
     term !== undefined,
     `the recording log does not have the term of the snapshot: leadershipTermId=${leadershipTermId}`,
   );
   state.onCommit(logPosition);
-  repairServiceMessages(context, state);
+  repairServiceMessages(dependencies, state);
   const target = { channel: config.snapshotChannel, streamId: config.snapshotStreamId };
   const facts = { leadershipTermId, logPosition, appVersion: config.appVersion, timeUnit: config.timeUnit };
   const { termBaseLogPosition } = term;
@@ -54,7 +54,7 @@ export function* takeSnapshotSet(
     yield* makeSnapshotDurable(archive, recordingId);
   }
   // Otherwise a power cut could leave the snapshot of a log that no longer exists.
-  yield* makeDurable(archive, context.recording.recordingId, logPosition);
+  yield* makeDurable(archive, dependencies.recording.recordingId, logPosition);
   if (!(yield* divergence.approves(logPosition, isLast, onBackground))) {
     for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
       yield* purgeRecording(archive, recordingId);

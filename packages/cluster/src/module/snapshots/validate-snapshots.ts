@@ -4,7 +4,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { logEvent } from '../events/member-events.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
  * Marks snapshots as invalid whose recordings the archive does not have any more. An operator asks for it after
@@ -12,8 +12,8 @@ import type { ModuleServices } from '../module-services.ts';
  *
  * @source aeron-cluster/RecordingLogValidator
  */
-export function* validateSnapshots(services: ModuleServices, archive: ArchiveSession): Task<void> {
-  const { notice, recordingLog } = services;
+export function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
+  const { notice, recordingLog } = dependencies;
   const isCandidate = ({ type, isValid }: (typeof recordingLog.entries)[number]): boolean =>
     type === 'SNAPSHOT' && isValid;
   for (const entry of recordingLog.entries.filter(isCandidate)) {
@@ -21,7 +21,7 @@ export function* validateSnapshots(services: ModuleServices, archive: ArchiveSes
     const descriptor = yield* describeRecording(archive, recordingId);
     if (descriptor === undefined && recordingLog.entries.includes(entry)) {
       const entryIndex = recordingLog.entries.indexOf(entry);
-      logEvent(services, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
+      logEvent(dependencies, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
       recordingLog.invalidate(entry);
       notice(
         `snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,

@@ -13,18 +13,18 @@ import { describeRecording, stopRecording } from '../../recordings/archive-calls
 import { Recording } from '../../recordings/recording.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 export interface FoundLog {
   readonly recording: LogRecording;
   readonly startPosition: number;
 }
 
-export function* findLog(services: ModuleServices, archive: ArchiveSession): Task<FoundLog> {
-  const recordingId = services.recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(services, archive));
+export function* findLog(dependencies: ModuleDependencies, archive: ArchiveSession): Task<FoundLog> {
+  const recordingId = dependencies.recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(dependencies, archive));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
-  explainOtherFormat(services, descriptor);
+  explainOtherFormat(dependencies, descriptor);
   const position = yield* stopRecording(archive, recordingId);
   const { startPosition } = descriptor;
   return { recording: new LogRecording(archive, recordingId, formatOf(descriptor), position), startPosition };
@@ -32,7 +32,7 @@ export function* findLog(services: ModuleServices, archive: ArchiveSession): Tas
 
 /** Records a publication of the same kind as that of a leader, on which nothing is published. */
 export function* createLog(
-  { aeron, config, platform }: ModuleServices,
+  { aeron, config, platform }: ModuleDependencies,
   archive: ArchiveSession,
   position = 0,
   format?: LogFormat,
@@ -49,7 +49,7 @@ export function* createLog(
 }
 
 /** A recording has one format for good, so a changed setting has no effect. */
-function explainOtherFormat({ config, notice }: ModuleServices, { termBufferLength, mtuLength }: LogFormat): void {
+function explainOtherFormat({ config, notice }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
     const wanted = uri.get(key);

@@ -19,7 +19,7 @@ import { memberSource } from '../../recordings/replicate.ts';
 import { consensusSettings } from '../consensus-settings.ts';
 import { MemberInbox } from '../members/member-inbox.ts';
 import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { DiskSurvey, EMPTY_DISK } from '../operating/disk-survey.ts';
 import type { Finding } from '../repair/inspect-disk.ts';
 import { REPAIR_TOPIC } from '../repair/request-repair.ts';
@@ -40,7 +40,7 @@ interface NewStart {
 
 export class Rejoin {
   readonly #finding: Finding | undefined;
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
   readonly #links: MemberLinks;
   readonly #inbox: MemberInbox;
@@ -50,16 +50,20 @@ export class Rejoin {
   #lastText = '';
 
   /** @param finding undefined for an empty disk. */
-  constructor(services: ModuleServices, { archive, links, subscription }: Connections, finding: Finding | undefined) {
+  constructor(
+    dependencies: ModuleDependencies,
+    { archive, links, subscription }: Connections,
+    finding: Finding | undefined,
+  ) {
     this.#finding = finding;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#archive = archive;
     this.#links = links;
-    this.#inbox = new MemberInbox(subscription, services.config, services.onError, (message) =>
+    this.#inbox = new MemberInbox(subscription, dependencies.config, dependencies.onError, (message) =>
       this.#onMessage(message),
     );
-    this.#survey = new DiskSurvey(services, links);
-    this.#startNs = services.platform.clock.nanoTime();
+    this.#survey = new DiskSurvey(dependencies, links);
+    this.#startNs = dependencies.platform.clock.nanoTime();
   }
 
   /** Call it between the steps of `run`. */
@@ -68,13 +72,13 @@ export class Rejoin {
     if (this.#archive.state !== 'CONNECTED') {
       throw new AeronError('CLUSTER', 'the archive of this member is gone');
     }
-    this.#links.poll(this.#services.platform.clock.nanoTime());
+    this.#links.poll(this.#dependencies.platform.clock.nanoTime());
     this.#inbox.poll();
   }
 
   /** @returns whether the member has waited for others in vain. */
   *run(): Task<boolean> {
-    const { config, platform } = this.#services;
+    const { config, platform } = this.#dependencies;
     for (;;) {
       this.#checkDirectory();
       const askedNs = platform.clock.nanoTime();
@@ -89,7 +93,7 @@ export class Rejoin {
 
   /** Only a new start of the archive creates its directory and its mark file again. */
   #checkDirectory(): void {
-    const { config, platform } = this.#services;
+    const { config, platform } = this.#dependencies;
     const path = config.storageDirectoryName;
     if (this.#finding !== undefined && path !== undefined && platform.files.kind(path) === 'none') {
       const text = `the directory of the archive is gone; the next start repairs the member: path=${path}`;
@@ -98,7 +102,7 @@ export class Rejoin {
   }
 
   #plan(disks: readonly DiskReport[], waitedMs: number): RejoinPlan | undefined {
-    const { config } = this.#services;
+    const { config } = this.#dependencies;
     const settings = consensusSettings(config, EMPTY_DISK, () => 0);
     const hasReferenceMember = this.#inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
     const survey = { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
@@ -112,7 +116,7 @@ export class Rejoin {
   }
 
   #explainWait(disks: readonly DiskReport[]): void {
-    const { config, notice, onError, readiness } = this.#services;
+    const { config, notice, onError, readiness } = this.#dependencies;
     const silentIds = config.members
       .map(({ id }) => id)
       .filter((id) => id !== config.clusterMemberId && !disks.some(({ memberId }) => memberId === id));
@@ -134,13 +138,13 @@ export class Rejoin {
 
   /** @returns false if no member has delivered the snapshots. */
   *#carryOut(plan: RejoinPlan, disks: readonly DiskReport[]): Task<boolean> {
-    const { memberFiles, platform } = this.#services;
+    const { memberFiles, platform } = this.#dependencies;
     const finding = this.#finding;
     if (finding !== undefined && memberFiles.state.damage === undefined) {
       // An archive that has lost recordings may give their ids to the copies. That would hide the damage.
       memberFiles.change({ damage: { reason: finding.reason, isLogEndKnown: finding.logEnd !== undefined } });
     }
-    const retiredRecordingIds = yield* recordingsToRetire(this.#services, this.#archive);
+    const retiredRecordingIds = yield* recordingsToRetire(this.#dependencies, this.#archive);
     const start = yield* this.#fetch(disks, plan.logPosition);
     if (start !== undefined) {
       const candidateTermId = Math.max(plan.candidateTermId, memberFiles.candidateTermId);
@@ -154,7 +158,7 @@ export class Rejoin {
   }
 
   #replaceEntries({ snapshots, logRecordingId: recordingId }: NewStart): void {
-    const { recordingLog } = this.#services;
+    const { recordingLog } = this.#dependencies;
     recordingLog.truncate(NULL_VALUE, 0);
     for (const snapshot of snapshots) {
       recordingLog.appendSnapshot(snapshot);
@@ -167,12 +171,12 @@ export class Rejoin {
 
   /** Position 0 has snapshots only if the log was seeded with them. */
   *#fetch(disks: readonly DiskReport[], logPosition: number): Task<NewStart | undefined> {
-    const { config, notice } = this.#services;
+    const { config, notice } = this.#dependencies;
     const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
     for (const disk of sources) {
       const snapshots = yield* this.#copy(disk, logPosition);
       if (snapshots.length > 0) {
-        const logRecordingId = yield* createLog(this.#services, this.#archive, logPosition, disk);
+        const logRecordingId = yield* createLog(this.#dependencies, this.#archive, logPosition, disk);
         notice(
           `member ${config.clusterMemberId} has copied the snapshots of member ${disk.memberId}: logPosition=${logPosition}`,
         );
@@ -185,18 +189,18 @@ export class Rejoin {
   *#copy({ memberId, snapshots }: DiskReport, logPosition: number): Task<readonly ReportedSnapshot[]> {
     try {
       const set = snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
-      const source = memberSource(this.#services.config, this.#archive, memberId);
-      return yield* copySnapshots(this.#archive, source, set, new PendingCopies(this.#services, this.#archive));
+      const source = memberSource(this.#dependencies.config, this.#archive, memberId);
+      return yield* copySnapshots(this.#archive, source, set, new PendingCopies(this.#dependencies, this.#archive));
     } catch (cause) {
       const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
-      this.#services.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
       return [];
     }
   }
 
   #onMessage(message: MemberMessage): void {
     if (message.type === 'DiskQuery') {
-      const { config, memberFiles } = this.#services;
+      const { config, memberFiles } = this.#dependencies;
       this.#links.send(message.memberId, {
         ...EMPTY_DISK,
         correlationId: message.correlationId,

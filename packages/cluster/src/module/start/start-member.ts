@@ -16,7 +16,7 @@ import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import { MemberLinks } from '../members/member-links.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
@@ -43,7 +43,7 @@ export interface StartedMember {
 
 /** @param connect polls the connection to the archive of this member. */
 export function* startMember(
-  services: ModuleServices,
+  dependencies: ModuleDependencies,
   {
     consensusSubscription,
     state,
@@ -57,21 +57,21 @@ export function* startMember(
   },
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
-  const { aeron, config, counters, memberFiles, platform, recordingLog } = services;
+  const { aeron, config, counters, memberFiles, platform, recordingLog } = dependencies;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const syncLevel = yield* polling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
-    services.notice(UNPROTECTED_WARNING);
+    dependencies.notice(UNPROTECTED_WARNING);
   }
-  const links = new MemberLinks(services);
-  const hasAwaitedMembers = yield* prepareDisk(services, archive, links, consensusSubscription);
-  const { recording, startPosition } = yield* polling(archive, findLog(services, archive));
-  invalidateLostSnapshots(services, recording.position);
-  yield* polling(archive, fetchStandbySnapshots(services, archive));
-  yield* polling(archive, new PendingCopies(services, archive).sweep());
+  const links = new MemberLinks(dependencies);
+  const hasAwaitedMembers = yield* prepareDisk(dependencies, archive, links, consensusSubscription);
+  const { recording, startPosition } = yield* polling(archive, findLog(dependencies, archive));
+  invalidateLostSnapshots(dependencies, recording.position);
+  yield* polling(archive, fetchStandbySnapshots(dependencies, archive));
+  yield* polling(archive, new PendingCopies(dependencies, archive).sweep());
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
-  removeLostTerms(services, plan.recovered);
+  removeLostTerms(dependencies, plan.recovered);
   const { snapshots } = plan;
   const recovered = {
     ...plan.recovered,
@@ -80,7 +80,7 @@ export function* startMember(
   };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
-    services.clusterClock.advanceTo(snapshotTime(services, plan));
+    dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
     const target = {
       state,
       format: config,
@@ -89,12 +89,12 @@ export function* startMember(
     };
     const loading = loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target);
     const trailing = yield* polling(archive, restartOnDamage(archive, loading));
-    if (services.extension !== undefined) {
-      services.extension.loadedSnapshot = trailing;
+    if (dependencies.extension !== undefined) {
+      dependencies.extension.loadedSnapshot = trailing;
     }
   }
-  if (services.extension !== undefined) {
-    yield* polling(archive, services.extension.connectArchive(archive));
+  if (dependencies.extension !== undefined) {
+    yield* polling(archive, dependencies.extension.connectArchive(archive));
     return {
       archive,
       syncLevel,
@@ -104,7 +104,7 @@ export function* startMember(
       serviceWatch: new ServiceWatch(aeron.countersReader, []),
     };
   }
-  const counter = yield* addRecoveryCounter(services, plan);
+  const counter = yield* addRecoveryCounter(dependencies, plan);
   try {
     const { logPosition, relevantIds } = yield* polling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
@@ -117,7 +117,7 @@ export function* startMember(
     }
     // A single member has nobody to transfer leadership to.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
-    const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, services.onError);
+    const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
     return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links };
   } finally {
     counter.close();
@@ -125,7 +125,7 @@ export function* startMember(
 }
 
 /** Invalidates snapshots beyond the end of the log, which may continue with other entries than they hold. */
-function invalidateLostSnapshots({ notice, recordingLog }: ModuleServices, stopPosition: number): void {
+function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
   const lost = recordingLog.entries.filter(
     ({ type, isValid, logPosition }) => type === 'SNAPSHOT' && isValid && logPosition > stopPosition,
   );
@@ -141,7 +141,7 @@ function invalidateLostSnapshots({ notice, recordingLog }: ModuleServices, stopP
 }
 
 /** The machine has lost power before the log of these terms was on the disk. */
-function removeLostTerms({ recordingLog }: ModuleServices, { terms, appendPosition }: RecoveredState): void {
+function removeLostTerms({ recordingLog }: ModuleDependencies, { terms, appendPosition }: RecoveredState): void {
   const known = terms.at(-1);
   const stored = recordingLog.terms.at(-1);
   if (known !== undefined && stored !== undefined && stored.leadershipTermId > known.leadershipTermId) {
@@ -150,13 +150,13 @@ function removeLostTerms({ recordingLog }: ModuleServices, { terms, appendPositi
 }
 
 /** Tells the services what to load. It exists until they have done so. */
-function* addRecoveryCounter(services: ModuleServices, plan: RecoveryPlan): Task<Counter> {
-  const { aeron, config } = services;
+function* addRecoveryCounter(dependencies: ModuleDependencies, plan: RecoveryPlan): Task<Counter> {
+  const { aeron, config } = dependencies;
   const { snapshots, recovered } = plan;
   const details = recoveryCounter(config.clusterId, {
     leadershipTermId: snapshots?.leadershipTermId ?? NULL_VALUE,
     logPosition: recovered.commitPosition,
-    timestamp: snapshotTime(services, plan),
+    timestamp: snapshotTime(dependencies, plan),
     snapshotRecordingIds: snapshots?.serviceRecordingIds ?? [],
     serviceCount: config.serviceCount,
   });
@@ -165,7 +165,7 @@ function* addRecoveryCounter(services: ModuleServices, plan: RecoveryPlan): Task
 }
 
 /** The cluster time of the snapshots to load; 0 without any. */
-function snapshotTime({ recordingLog }: ModuleServices, { snapshots }: RecoveryPlan): number {
+function snapshotTime({ recordingLog }: ModuleDependencies, { snapshots }: RecoveryPlan): number {
   const entry = recordingLog.entries.find(
     ({ type, recordingId }) => type === 'SNAPSHOT' && recordingId === snapshots?.moduleRecordingId,
   );

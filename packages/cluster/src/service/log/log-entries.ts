@@ -46,7 +46,7 @@ export interface SnapshotRequest {
   readonly flags: number;
 }
 
-export interface LogEntriesParts {
+export interface LogEntriesDependencies {
   readonly service: ClusteredService;
   readonly callbacks: ServiceCallbacks;
   readonly tap: ServiceTap;
@@ -61,18 +61,18 @@ export class LogEntries {
   /** Set by an entry. The caller must take the snapshot before it reads the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
   readonly versions: VersionWatch;
-  readonly #parts: LogEntriesParts;
+  readonly #dependencies: LogEntriesDependencies;
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>;
 
-  constructor(parts: LogEntriesParts) {
-    this.#parts = parts;
-    this.versions = new VersionWatch(parts.config, parts.onError);
-    const { service, callbacks } = parts;
+  constructor(dependencies: LogEntriesDependencies) {
+    this.#dependencies = dependencies;
+    this.versions = new VersionWatch(dependencies.config, dependencies.onError);
+    const { service, callbacks } = dependencies;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       TimerEvent: ({ correlationIdExact, timestamp }, header) => {
         this.#advance(header, timestamp);
-        parts.link.onTimerEvent(header.position);
+        dependencies.link.onTimerEvent(header.position);
         this.versions.check(header.position);
         const id = exactValue(correlationIdExact);
         callbacks.applyEntry('onTimerEvent', id, () => service.onTimerEvent?.(id, timestamp));
@@ -100,7 +100,7 @@ export class LogEntries {
       this.#router.route(buffer, offset, length, header);
       return;
     }
-    const { service, callbacks, sessions, state, tap } = this.#parts;
+    const { service, callbacks, sessions, state, tap } = this.#dependencies;
     const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, timestamp);
     this.versions.check(state.logPosition);
@@ -115,13 +115,13 @@ export class LogEntries {
   }
 
   #advance({ position }: Header, timestamp: number): void {
-    const { state } = this.#parts;
+    const { state } = this.#dependencies;
     state.logPosition = position;
     state.time = timestamp;
   }
 
   #onSessionOpen(event: SessionOpenEventFlyweight, header: Header): void {
-    const { service, callbacks, sessions, state, config } = this.#parts;
+    const { service, callbacks, sessions, state, config } = this.#dependencies;
     const { clusterSessionId, timestamp, responseStreamId, responseChannel, encodedPrincipal } = event;
     this.#advance(header, timestamp);
     const facts = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
@@ -136,7 +136,7 @@ export class LogEntries {
   }
 
   #onSessionClose(event: SessionCloseEventFlyweight, header: Header): void {
-    const { service, callbacks, sessions, onError } = this.#parts;
+    const { service, callbacks, sessions, onError } = this.#dependencies;
     const { clusterSessionId, timestamp } = event;
     const reason = closeReasonName(event.closeReason) ?? 'SERVICE_ACTION';
     this.#advance(header, timestamp);
@@ -160,7 +160,7 @@ export class LogEntries {
   }
 
   #onNewLeadershipTerm(event: NewLeadershipTermEventFlyweight, header: Header): void {
-    const { service, callbacks, state, config } = this.#parts;
+    const { service, callbacks, state, config } = this.#dependencies;
     const { leadershipTermId, timestamp, appVersion } = event;
     if (!acceptsAppVersion(config, appVersion)) {
       const versions = `appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;

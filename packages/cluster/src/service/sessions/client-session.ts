@@ -88,7 +88,7 @@ export class ClientSession {
 const CLOSE_TIMEOUT_NS = 10e9;
 
 /** The dependencies that all sessions of a service share. */
-export interface EgressServices {
+export interface EgressDependencies {
   readonly aeron: Aeron;
   readonly state: LogState;
   readonly claims: Claims;
@@ -113,7 +113,7 @@ interface WaitingMessage {
 
 /** Sends the messages of a service to one client. It is connected only on the leader. */
 export class SessionEgress {
-  readonly #services: EgressServices;
+  readonly #dependencies: EgressDependencies;
   readonly #facts: ClientSessionFacts;
   readonly #header = newSessionHeader();
   #pending: PendingResource<Publication> | undefined;
@@ -123,8 +123,8 @@ export class SessionEgress {
   /** Set while the end of the session waits for `count` messages. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
-  constructor(services: EgressServices, facts: ClientSessionFacts) {
-    this.#services = services;
+  constructor(dependencies: EgressDependencies, facts: ClientSessionFacts) {
+    this.#dependencies = dependencies;
     this.#facts = facts;
     this.#header.clusterSessionId = facts.clusterSessionId;
   }
@@ -132,13 +132,13 @@ export class SessionEgress {
   /** Opens the egress publication, because this member leads now. */
   connect(): void {
     const { responseChannel, responseStreamId } = this.#facts;
-    const { aeron } = this.#services;
+    const { aeron } = this.#dependencies;
     this.#pending ??= addConcurrentPublication(
       aeron,
       withSecurity(aeron, responseChannel, 'clients'),
       responseStreamId,
     );
-    this.#services.busy.add(this);
+    this.#dependencies.busy.add(this);
   }
 
   /** Closes the egress publication, because this member no longer leads or the client has gone. */
@@ -148,7 +148,7 @@ export class SessionEgress {
     this.#publication = undefined;
     this.#waiting = [];
     this.#waitingLength = 0;
-    this.#services.busy.delete(this);
+    this.#dependencies.busy.delete(this);
     if (this.#closing !== undefined) {
       this.#postClose();
     }
@@ -164,7 +164,7 @@ export class SessionEgress {
   }
 
   send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
-    const { claims, tap } = this.#services;
+    const { claims, tap } = this.#dependencies;
     claims.checkNotWriting();
     const bytes = viewOf(message);
     tap.onOutput('send', this.#facts.clusterSessionId, bytes, offset, length);
@@ -175,8 +175,8 @@ export class SessionEgress {
     if (this.#pending === undefined) {
       return;
     }
-    const { leadershipTermId, time: timestamp } = this.#services.state;
-    if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#services.hold.isHolding) {
+    const { leadershipTermId, time: timestamp } = this.#dependencies.state;
+    if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#dependencies.hold.isHolding) {
       this.#stamp(leadershipTermId, timestamp);
       if (this.#offer(this.#publication, message, offset, length)) {
         return;
@@ -184,17 +184,22 @@ export class SessionEgress {
     }
     const bytes = copyOf(message, offset, length);
     this.#waitingLength += bytes.length;
-    if (this.#waitingLength > this.#services.maxWaitingLength) {
+    if (this.#waitingLength > this.#dependencies.maxWaitingLength) {
       this.#giveUp('a client does not read what the service sends', `waiting=${this.#waitingLength} bytes`);
     } else {
-      this.#waiting.push({ bytes, leadershipTermId, timestamp, failedPosition: this.#services.hold.failedPosition });
-      this.#services.busy.add(this);
+      this.#waiting.push({
+        bytes,
+        leadershipTermId,
+        timestamp,
+        failedPosition: this.#dependencies.hold.failedPosition,
+      });
+      this.#dependencies.busy.add(this);
     }
   }
 
   claim(length: number, write: ClaimWriter): void {
-    const { claims, tap, state } = this.#services;
-    const maySend = this.#waiting.length === 0 && !this.#services.hold.isHolding;
+    const { claims, tap, state } = this.#dependencies;
+    const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
     this.#stamp(state.leadershipTermId, state.time);
     const tapped = tap.claimWriter('send', this.#facts.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
@@ -222,7 +227,7 @@ export class SessionEgress {
 
   #postClose(): void {
     this.#closing = undefined;
-    this.#services.postClose(this.#facts.clusterSessionId);
+    this.#dependencies.postClose(this.#facts.clusterSessionId);
   }
 
   #sendWaiting(nowNs: number): number {
@@ -234,7 +239,7 @@ export class SessionEgress {
     let sent = 0;
     for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#waiting) {
       this.#stamp(leadershipTermId, timestamp);
-      if (failedPosition > this.#services.hold.releasedPosition || !this.#offer(publication, bytes)) {
+      if (failedPosition > this.#dependencies.hold.releasedPosition || !this.#offer(publication, bytes)) {
         break;
       }
       if (this.#publication === undefined) {
@@ -245,7 +250,7 @@ export class SessionEgress {
     }
     this.#waiting.splice(0, sent);
     if (this.#waiting.length === 0) {
-      this.#services.busy.delete(this);
+      this.#dependencies.busy.delete(this);
     }
     return sent;
   }
@@ -292,6 +297,6 @@ export class SessionEgress {
     const facts = `clusterSessionId=${clusterSessionId} ${details}`;
     this.#postClose();
     this.disconnect();
-    this.#services.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
+    this.#dependencies.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
   }
 }

@@ -4,7 +4,7 @@
 import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import type { ModuleLink } from '../module-link.ts';
-import { ClientSession, type ClientSessionFacts, type EgressServices, SessionEgress } from './client-session.ts';
+import { ClientSession, type ClientSessionFacts, type EgressDependencies, SessionEgress } from './client-session.ts';
 
 interface Entry {
   readonly session: ClientSession;
@@ -12,16 +12,16 @@ interface Entry {
 }
 
 export class ClientSessions {
-  readonly #egressServices: EgressServices;
+  readonly #egressDependencies: EgressDependencies;
   /** Sorted by id. */
   #entries = new Map<number, Entry>();
   #highestId = -1;
   /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
 
-  constructor(link: ModuleLink, services: Omit<EgressServices, 'postClose' | 'busy' | 'claims' | 'hold'>) {
-    this.#egressServices = {
-      ...services,
+  constructor(link: ModuleLink, dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'claims' | 'hold'>) {
+    this.#egressDependencies = {
+      ...dependencies,
       busy: this.#busy,
       claims: link.claims,
       hold: link.hold,
@@ -54,7 +54,7 @@ export class ClientSessions {
     if (this.#entries.has(clusterSessionId)) {
       throw new AeronError('CLUSTER', `the log opens a session twice: clusterSessionId=${clusterSessionId}`);
     }
-    const egress = new SessionEgress(this.#egressServices, facts);
+    const egress = new SessionEgress(this.#egressDependencies, facts);
     const session = new ClientSession(facts, egress);
     this.#entries.set(clusterSessionId, { session, egress });
     if (clusterSessionId < this.#highestId) {

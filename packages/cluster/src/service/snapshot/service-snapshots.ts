@@ -4,7 +4,7 @@
 import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { withArchive } from '../../recordings/with-archive.ts';
-import type { ServiceParts } from '../service-parts.ts';
+import type { ServiceDependencies } from '../service-dependencies.ts';
 import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snapshot-contents.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 
@@ -15,7 +15,7 @@ const REST_FACTOR = 2;
 const LONGEST_REST_NS = 1_000_000;
 
 export class ServiceSnapshots {
-  readonly #parts: ServiceParts;
+  readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
   #step = '';
   #writtenCount = 0;
@@ -25,8 +25,8 @@ export class ServiceSnapshots {
   /** The recording with which the current snapshot was acknowledged; undefined until then. */
   #acknowledgedId: number | undefined;
 
-  constructor(parts: ServiceParts) {
-    this.#parts = parts;
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
   }
 
   get isWriting(): boolean {
@@ -52,7 +52,7 @@ export class ServiceSnapshots {
     if (this.#task === undefined) {
       return 0;
     }
-    const { clock } = this.#parts;
+    const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
     if (this.#isInBackground && startNs < this.#restUntilNs) {
       return 0;
@@ -73,9 +73,9 @@ export class ServiceSnapshots {
   }
 
   *#write(): Task<void> {
-    const { aeron, archiveConfig, clock, config, link, onError, sessions, snapshotTracker, state } = this.#parts;
+    const { aeron, archiveConfig, clock, config, link, onError, sessions, snapshotTracker, state } = this.#dependencies;
     const startNs = clock.nanoTime();
-    const { service, tap } = this.#parts;
+    const { service, tap } = this.#dependencies;
     const { logPosition } = state;
     tap.onSnapshotBegin();
     let recordingId = FAILED;
@@ -126,7 +126,7 @@ export class ServiceSnapshots {
   }
 
   #contents(recordingId: number): SnapshotSequence {
-    const { callbacks, link, service } = this.#parts;
+    const { callbacks, link, service } = this.#dependencies;
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
     if (!isBackgroundSnapshot(snapshot)) {
       return sequenceOf(snapshot);
@@ -141,7 +141,7 @@ export class ServiceSnapshots {
   }
 
   #acknowledge(recordingId: number): void {
-    const { link, state } = this.#parts;
+    const { link, state } = this.#dependencies;
     this.#acknowledgedId = recordingId;
     link.acknowledge(state.logPosition, state.time, recordingId);
   }

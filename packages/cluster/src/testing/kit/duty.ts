@@ -8,7 +8,7 @@
 const MAX_SLEEP_MS = 20;
 const SLEEP_FACTOR = 4;
 
-export interface DutyParts {
+export interface DutyDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
   /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
@@ -16,23 +16,23 @@ export interface DutyParts {
 }
 
 export class Duty {
-  readonly #parts: DutyParts;
+  readonly #dependencies: DutyDependencies;
   #seenNews = 0;
   #sleepMs = 0;
   #dueMs = 0;
 
-  constructor(parts: DutyParts) {
-    this.#parts = parts;
+  constructor(dependencies: DutyDependencies) {
+    this.#dependencies = dependencies;
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#dueMs || this.#parts.news() !== this.#seenNews;
+    return nowMs >= this.#dueMs || this.#dependencies.news() !== this.#seenNews;
   }
 
   /** @returns the work count. */
   run(nowMs: number, stepMs: number): number {
-    const workCount = this.#parts.work();
-    const news = this.#parts.news();
+    const workCount = this.#dependencies.work();
+    const news = this.#dependencies.news();
     const lastSleepMs = news === this.#seenNews ? Math.max(stepMs, this.#sleepMs) : stepMs;
     this.#seenNews = news;
     this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);

@@ -14,8 +14,8 @@ import { endingOnlyByFailure, startRestartable } from '../../launcher/restartabl
 import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
 import {
+  type ConsensusModuleDependencies,
   type ConsensusModuleOptions,
-  type ConsensusModuleWiring,
   planConsensusModule,
 } from '../../module/consensus-module-options.ts';
 import { assembleContainer } from '../../service/assemble-container.ts';
@@ -33,7 +33,7 @@ export type PartName = 'driver' | 'archive' | 'module' | 'service';
 /** The user's code for one start of module and services. */
 export interface MemberCode {
   readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver }[];
-  readonly module: ConsensusModuleWiring | undefined;
+  readonly module: ConsensusModuleDependencies | undefined;
 }
 
 type InvokedPart = Part & { readonly invoker: AgentInvoker };

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The components and settings of a simulated cluster. */
 
-import type { ConsensusModuleWiring } from '../../module/consensus-module-options.ts';
+import type { ConsensusModuleDependencies } from '../../module/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 
-/** Returns the wiring of the consensus module of a member. */
+/** Returns the dependencies of the consensus module of a member. */
 export type ModuleFactory = (
   memberId: number,
-) => Pick<ConsensusModuleWiring, 'authenticator' | 'authorisationService' | 'extension' | 'appVersionValidator'>;
+) => Pick<ConsensusModuleDependencies, 'authenticator' | 'authorisationService' | 'extension' | 'appVersionValidator'>;
 
 /** Creates a service with its initial state. It is called for each start of each node. */
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;

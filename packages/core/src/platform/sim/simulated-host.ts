@@ -6,7 +6,7 @@ import type { SimulatedDisk, UnsyncedFate } from './disk.ts';
 const FIRST_PID = 1000;
 
 /** What a host gets from its world. */
-export interface SimulatedHostParts {
+export interface SimulatedHostDependencies {
   readonly name: string;
   readonly disk: SimulatedDisk;
   readonly interfaces: readonly NetworkInterface[];
@@ -34,13 +34,13 @@ export class SimulatedHost {
   #nextPid = FIRST_PID;
   #bootCount = 1;
 
-  constructor(parts: SimulatedHostParts) {
-    this.name = parts.name;
-    this.disk = parts.disk;
-    this.interfaces = parts.interfaces;
-    this.epochMs = parts.epochMs;
-    this.#nowNs = parts.nowNs;
-    this.#clock = parts.clock;
+  constructor(dependencies: SimulatedHostDependencies) {
+    this.name = dependencies.name;
+    this.disk = dependencies.disk;
+    this.interfaces = dependencies.interfaces;
+    this.epochMs = dependencies.epochMs;
+    this.#nowNs = dependencies.nowNs;
+    this.#clock = dependencies.clock;
   }
 
   get interfaces(): readonly NetworkInterface[] {

@@ -32,7 +32,7 @@ import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
 
 /** What all processes of a world share. */
-export interface SharedParts {
+export interface SharedDependencies {
   readonly events: EventQueue;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
@@ -66,7 +66,12 @@ export class SimulatedPlatform implements Platform {
   readonly doorbells: SimulatedDoorbells;
   readonly diagnostics: Diagnostics = new SimulatedDiagnostics();
 
-  constructor(owner: SimulatedProcess, shared: SharedParts, random: SeededRandom, options: SimulatedProcessOptions) {
+  constructor(
+    owner: SimulatedProcess,
+    shared: SharedDependencies,
+    random: SeededRandom,
+    options: SimulatedProcessOptions,
+  ) {
     this.process = owner;
     this.clock = {
       epochMs: () => owner.host.epochMs(),
@@ -115,10 +120,10 @@ export class SimulatedPlatform implements Platform {
 
 class SimulatedScheduler implements Scheduler {
   readonly #process: SimulatedProcess;
-  readonly #shared: SharedParts;
+  readonly #shared: SharedDependencies;
   readonly #minTimerMs: (() => number) | undefined;
 
-  constructor(owner: SimulatedProcess, shared: SharedParts, minTimerMs: (() => number) | undefined) {
+  constructor(owner: SimulatedProcess, shared: SharedDependencies, minTimerMs: (() => number) | undefined) {
     this.#process = owner;
     this.#shared = shared;
     this.#minTimerMs = minTimerMs;
@@ -151,9 +156,9 @@ class SimulatedDatagrams implements Datagrams {
   readonly name = 'sim';
   readonly wait = undefined;
   readonly #process: SimulatedProcess;
-  readonly #shared: SharedParts;
+  readonly #shared: SharedDependencies;
 
-  constructor(owner: SimulatedProcess, shared: SharedParts) {
+  constructor(owner: SimulatedProcess, shared: SharedDependencies) {
     this.#process = owner;
     this.#shared = shared;
   }

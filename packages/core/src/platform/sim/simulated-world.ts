@@ -16,7 +16,7 @@ import { SimulatedNetwork } from './network.ts';
 import { NonceLedger } from './simulated-cryptography.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { SimulatedNameService } from './simulated-names.ts';
-import { type SharedParts, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
+import { type SharedDependencies, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
 import type { BufferBounds } from './simulated-socket.ts';
 import type { SimulatedThreadFunction } from './simulated-threads.ts';
 import type { VolumeOptions } from './volume.ts';
@@ -54,7 +54,7 @@ export class SimulatedWorld {
   readonly names: SimulatedNameService;
   readonly nonces = new NonceLedger();
   readonly #events = new EventQueue();
-  readonly #shared: SharedParts;
+  readonly #shared: SharedDependencies;
   readonly #portRandom: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #threadFunctions = new Map<string, SimulatedThreadFunction>();

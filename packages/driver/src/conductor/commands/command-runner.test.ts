@@ -12,7 +12,7 @@ import {
 } from '@aeron/core/internal';
 import { NO_DRIVER_EVENTS } from '../../events/driver-events.ts';
 import { ClientProxy } from '../client-proxy.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { CommandRunner } from './command-runner.ts';
 import { commandHandlers } from './command-table.ts';
@@ -25,7 +25,7 @@ function fixture() {
   const commands: Steps[] = [];
   const errors: Error[] = [];
   const state = { isBackPressured: false };
-  const services = {
+  const dependencies = {
     resources: { toDriver: ring },
     clientProxy: new ClientProxy(new BroadcastTransmitter(toClients), NO_DRIVER_EVENTS),
     events: NO_DRIVER_EVENTS,
@@ -35,12 +35,12 @@ function fixture() {
     onError: (error: Error) => {
       errors.push(error);
     },
-  } as Partial<ConductorServices> as ConductorServices;
+  } as Partial<ConductorDependencies> as ConductorDependencies;
   const handlers = {
     ...commandHandlers(),
     ADD_PUBLICATION: { flyweight: new AddPublicationFlyweight(), run: () => commands.shift() },
   };
-  const runner = new CommandRunner(services, handlers);
+  const runner = new CommandRunner(dependencies, handlers);
   const send = (correlationId: number) => {
     const message = new AddPublicationFlyweight().wrap(AtomicBuffer.allocate(64), 0);
     message.channel = 'aeron:ipc';

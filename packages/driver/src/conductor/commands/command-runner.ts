@@ -8,7 +8,7 @@ import { commandById, ErrorCode } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type MessageHandler, toError } from '@aeron/core/internal';
 import { COMMAND_DRAIN_LIMIT } from '../../agents/agent-commands.ts';
 import { logClientMessage } from '../../events/command-events.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { clientErrorText, errorAnswer } from '../error-answer.ts';
 import { commandHandlers } from './command-table.ts';
@@ -20,15 +20,15 @@ const CORRELATED_LENGTH = 16;
 const UNKNOWN_CORRELATION_ID = 0;
 
 export class CommandRunner {
-  readonly #services: ConductorServices;
+  readonly #dependencies: ConductorDependencies;
   readonly #handlers: ReturnType<typeof commandHandlers>;
   /** The command in progress. */
   #steps: Steps | undefined;
   /** Of the last command. */
   #correlationId = UNKNOWN_CORRELATION_ID;
 
-  constructor(services: ConductorServices, handlers = commandHandlers()) {
-    this.#services = services;
+  constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
+    this.#dependencies = dependencies;
     this.#handlers = handlers;
   }
 
@@ -40,8 +40,8 @@ export class CommandRunner {
   /** @returns the amount of work done. */
   doWork(): number {
     let workCount = 0;
-    if (this.#steps === undefined && !this.#services.isApplyingBackPressure) {
-      workCount = this.#services.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
+    if (this.#steps === undefined && !this.#dependencies.isApplyingBackPressure) {
+      workCount = this.#dependencies.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
     }
     if (this.#steps !== undefined) {
       workCount++;
@@ -57,13 +57,13 @@ export class CommandRunner {
     try {
       steps?.return();
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   }
 
   readonly #onMessage: MessageHandler = (typeId, buffer, offset, length) => {
     this.#correlationId = correlationIdOf(buffer, offset, length);
-    logClientMessage(this.#services.events, typeId, buffer, offset, length);
+    logClientMessage(this.#dependencies.events, typeId, buffer, offset, length);
     try {
       this.#steps = this.#run(typeId, buffer, offset, length);
     } catch (error) {
@@ -81,7 +81,7 @@ export class CommandRunner {
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, `command=${typeId} ${problem}`);
     }
-    return run(this.#services, length);
+    return run(this.#dependencies, length);
   }
 
   #step(steps: Steps): void {
@@ -100,9 +100,9 @@ export class CommandRunner {
     const { errorCode } = answer;
     // The client is expected to retry, which is not worth an entry in the error log.
     if (errorCode !== ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
-    this.#services.clientProxy.onError(this.#correlationId, errorCode, clientErrorText(answer));
+    this.#dependencies.clientProxy.onError(this.#correlationId, errorCode, clientErrorText(answer));
   }
 }
 

@@ -22,7 +22,7 @@ import {
   TerminateDriverFlyweight,
 } from '@aeron/codecs/internal';
 import { addIpcLink, addSpyLink } from '../add-local-subscription.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { addIpcPublication } from '../ipc/add-ipc-publication.ts';
 import { addNetworkPublication } from '../network/add-network-publication.ts';
 import { addNetworkSubscription } from '../network/add-network-subscription.ts';
@@ -43,26 +43,26 @@ export interface CommandHandler {
    * @param length of the message.
    * @returns the remaining work if the command has to wait for other agents.
    */
-  readonly run: (services: ConductorServices, length: number) => Steps | undefined;
+  readonly run: (dependencies: ConductorDependencies, length: number) => Steps | undefined;
 }
 
 /** Undefined when the command is complete. */
 type Remaining = Steps | undefined;
-type Run<F extends Flyweight, Result> = (message: F, services: ConductorServices, length: number) => Result;
+type Run<F extends Flyweight, Result> = (message: F, dependencies: ConductorDependencies, length: number) => Result;
 
 function handler<F extends Flyweight>(flyweight: F, run: Run<F, Remaining>): CommandHandler {
-  return { flyweight, run: (services, length) => run(flyweight, services, length) };
+  return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
 }
 
 /** A command that never waits. */
 function immediate<F extends Flyweight>(flyweight: F, run: Run<F, void>): CommandHandler {
-  return handler(flyweight, (message, services, length) => {
-    run(message, services, length);
+  return handler(flyweight, (message, dependencies, length) => {
+    run(message, dependencies, length);
     return undefined;
   });
 }
 
-type StreamCommand<Request> = (request: Request, services: ConductorServices) => Remaining;
+type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => Remaining;
 
 interface Media<Request> {
   readonly ipc: StreamCommand<Request>;
@@ -80,22 +80,22 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Reques
 function addPublication(isExclusive: boolean): CommandHandler {
   // Publishing as a spy is refused when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
-  return handler(new AddPublicationFlyweight(), ({ clientId, correlationId, streamId, channel }, services) =>
-    forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, services),
+  return handler(new AddPublicationFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+    forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
   );
 }
 
 function addSubscription(): CommandHandler {
   const media = { ipc: addIpcLink, spy: addSpyLink, network: addNetworkSubscription };
-  return handler(new AddSubscriptionFlyweight(), ({ clientId, correlationId, streamId, channel }, services) =>
-    forMedium(channel, media)({ clientId, correlationId, streamId, channel }, services),
+  return handler(new AddSubscriptionFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+    forMedium(channel, media)({ clientId, correlationId, streamId, channel }, dependencies),
   );
 }
 
 function destination(media: Media<DestinationRequest>): CommandHandler {
-  return handler(new DestinationCommandFlyweight(), (message, services) => {
+  return handler(new DestinationCommandFlyweight(), (message, dependencies) => {
     const { correlationId, resourceRegistrationId: registrationId, channel } = message;
-    return forMedium(channel, media)({ correlationId, registrationId, channel }, services);
+    return forMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);
   });
 }
 

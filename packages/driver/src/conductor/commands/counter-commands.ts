@@ -7,14 +7,14 @@ import {
   type RemoveCounterFlyweight,
 } from '@aeron/codecs/internal';
 import { MAX_COUNTER_KEY_LENGTH, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from '@aeron/core/internal';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { CounterLink } from '../registry/counter-link.ts';
 
 /** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
 export function addCounter(
   { clientId, correlationId, typeId, key, label }: AddCounterFlyweight,
-  { clients, clientProxy, counters, counterLinks }: ConductorServices,
+  { clients, clientProxy, counters, counterLinks }: ConductorDependencies,
 ): void {
   checkKey(key);
   const client = clients.getOrAdd(clientId);
@@ -30,17 +30,17 @@ export function addCounter(
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */
-export function addStaticCounter(message: AddStaticCounterFlyweight, services: ConductorServices): void {
+export function addStaticCounter(message: AddStaticCounterFlyweight, dependencies: ConductorDependencies): void {
   checkKey(message.key);
-  services.clients.getOrAdd(message.clientId);
-  const counterId = findStaticCounter(message, services) ?? newStaticCounter(message, services);
-  services.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
+  dependencies.clients.getOrAdd(message.clientId);
+  const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
+  dependencies.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveCounter) */
 export function removeCounter(
   { correlationId, registrationId }: RemoveCounterFlyweight,
-  { clientProxy, counterLinks }: ConductorServices,
+  { clientProxy, counterLinks }: ConductorDependencies,
 ): void {
   const link = counterLinks.take((candidate) => candidate.registrationId === registrationId);
   if (link === undefined) {
@@ -62,7 +62,7 @@ function checkKey(key: Uint8Array): void {
 
 function findStaticCounter(
   { typeId, registrationId }: AddStaticCounterFlyweight,
-  { counters }: ConductorServices,
+  { counters }: ConductorDependencies,
 ): number | undefined {
   const counterId = counters.findByTypeIdAndRegistrationId(typeId, registrationId);
   if (counterId === NULL_COUNTER_ID) {
@@ -80,7 +80,7 @@ function findStaticCounter(
 
 function newStaticCounter(
   { typeId, registrationId, key, label }: AddStaticCounterFlyweight,
-  { counters }: ConductorServices,
+  { counters }: ConductorDependencies,
 ): number {
   const counterId = counters.allocate(label, typeId, (target) => target.putUint8Array(0, key));
   counters.setCounterRegistrationId(counterId, registrationId);

@@ -3,8 +3,8 @@
  * Work of the conductor that waits for other agents, written as a generator function. `yield` ends the duty cycle; the function continues
  * in the next one. `finally` blocks release what it holds, also when it is abandoned.
  *
- *     function* addSomething(channel: string, services: ConductorServices): Steps {
- *       const udpChannel = yield* resultOf(services.natives.resolveChannel(channel, false));
+ *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
+ *       const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
  *       …
  *     }
  */

@@ -7,7 +7,7 @@ import {
   type RemovePublicationFlyweight,
   type RemoveSubscriptionFlyweight,
 } from '@aeron/codecs/internal';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { notifyUnavailable } from '../streams/link-subscriptions.ts';
 import type { DestinationRequest } from './requests.ts';
@@ -20,7 +20,7 @@ const NOTHING_TO_REMOVE =
 /** @source aeron-driver/DriverConductor (onRemovePublication) */
 export function removePublication(
   message: RemovePublicationFlyweight,
-  { clientProxy, publicationLinks }: ConductorServices,
+  { clientProxy, publicationLinks }: ConductorDependencies,
   length: number,
 ): void {
   const { correlationId, registrationId } = message;
@@ -41,7 +41,7 @@ export function removePublication(
 /** Removes all its destinations, too. The client closes the images by itself. @source aeron-driver/DriverConductor (onRemoveSubscription) */
 export function removeSubscription(
   { correlationId, registrationId }: RemoveSubscriptionFlyweight,
-  { clientProxy, subscriptionLinks }: ConductorServices,
+  { clientProxy, subscriptionLinks }: ConductorDependencies,
 ): void {
   const next = () => subscriptionLinks.take((candidate) => candidate.registrationId === registrationId);
   let link = next();
@@ -61,9 +61,9 @@ export function removeSubscription(
  */
 export function removeLocalDestination(
   { correlationId, registrationId, channel }: DestinationRequest,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): undefined {
-  const { clientProxy, subscriptionLinks } = services;
+  const { clientProxy, subscriptionLinks } = dependencies;
   const link = subscriptionLinks.take(
     (candidate) => candidate.registrationId === registrationId && candidate.channel === channel,
   );
@@ -74,14 +74,14 @@ export function removeLocalDestination(
   link.close();
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
   for (const stream of streams) {
-    notifyUnavailable(stream, link, services);
+    notifyUnavailable(stream, link, dependencies);
   }
 }
 
 /** Ends the stream for this image. The position is ignored. @source aeron-driver/DriverConductor (onRejectImage) */
 export function rejectImage(
   { correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
   if (reason.length > REASON_MAX_LENGTH) {
     throw new ControlProtocolError(
@@ -89,19 +89,19 @@ export function rejectImage(
       `Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}`,
     );
   }
-  const ipcPublication = services.ipcPublications.byId(imageCorrelationId);
+  const ipcPublication = dependencies.ipcPublications.byId(imageCorrelationId);
   if (ipcPublication !== undefined) {
-    ipcPublication.reject(reason, services.clock.nanoTime());
-  } else if (services.images.byId(imageCorrelationId) !== undefined) {
-    services.receiver.send({ kind: 'reject-image', correlationId: imageCorrelationId, reason });
+    ipcPublication.reject(reason, dependencies.clock.nanoTime());
+  } else if (dependencies.images.byId(imageCorrelationId) !== undefined) {
+    dependencies.receiver.send({ kind: 'reject-image', correlationId: imageCorrelationId, reason });
   } else {
     throw new ControlProtocolError(
       ErrorCode.GENERIC_ERROR,
       `Unable to resolve image for correlationId=${imageCorrelationId}`,
     );
   }
-  services.increment('IMAGES_REJECTED');
-  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  dependencies.increment('IMAGES_REJECTED');
+  dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 function unknownSubscription(registrationId: number): ControlProtocolError {

@@ -14,7 +14,7 @@ import {
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { AddPublicationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/publication-params.ts';
 import { linkSubscriptions } from '../streams/link-subscriptions.ts';
@@ -22,28 +22,28 @@ import { ipcLogParameters } from '../streams/log-parameters.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 
 /** @source aeron-driver/DriverConductor (AddIpcPublicationCommand) */
-export function* addIpcPublication(request: AddPublicationRequest, services: ConductorServices): Steps {
+export function* addIpcPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { streamId, channel, isExclusive, correlationId } = request;
-  const { ipcPublications, natives, sessionIds } = services;
+  const { ipcPublications, natives, sessionIds } = dependencies;
   const uri = parseChannel(channel, 'ipc');
-  const params = readPublicationParams(uri, streamId, ipcPublications, services);
+  const params = readPublicationParams(uri, streamId, ipcPublications, dependencies);
   const shared = isExclusive
     ? undefined
     : ipcPublications.find((publication) => isShareable(publication, streamId, params));
   if (shared !== undefined) {
     checkSharedPublication(uri, params, shared);
-    linkPublication(request, shared, services);
+    linkPublication(request, shared, dependencies);
     return;
   }
-  const session = newSession(request, params, IPC_CANONICAL_CHANNEL, services);
+  const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
   const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
-  const publication = newPublication(request, params, session, log, services);
+  const publication = newPublication(request, params, session, log, dependencies);
   ipcPublications.add(publication);
   sessionIds.add(publication.sessionId, streamId, IPC_CANONICAL_CHANNEL);
-  bindResponseSubscription(publication, services);
-  linkPublication(request, publication, services);
-  linkSubscriptions(publication, services);
+  bindResponseSubscription(publication, dependencies);
+  linkPublication(request, publication, dependencies);
+  linkSubscriptions(publication, dependencies);
 }
 
 /** Owns the log from now on. */
@@ -52,9 +52,9 @@ function newPublication(
   params: PublicationParams,
   { sessionId, start }: Session,
   log: MappedLog,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): IpcPublication {
-  const { clients, config, counters, natives } = services;
+  const { clients, config, counters, natives } = dependencies;
   const stream = { registrationId, sessionId, streamId, channel };
   return allOrNothing((keep) => {
     keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
@@ -66,14 +66,14 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const fields = { ...stream, isExclusive, params, start, log, counters: { publisherPosition, publisherLimit } };
-    return new IpcPublication(fields, services);
+    return new IpcPublication(fields, dependencies);
   });
 }
 
 /** A request publication created this response publication. Its response subscription gets the images of this session only. */
 function bindResponseSubscription(
   { params: { responseCorrelationId }, sessionId }: IpcPublication,
-  { ipcPublications, subscriptionLinks }: ConductorServices,
+  { ipcPublications, subscriptionLinks }: ConductorDependencies,
 ): void {
   if (responseCorrelationId !== NO_RESPONSE_CORRELATION_ID) {
     const subscriptionId = ipcPublications.byId(responseCorrelationId)?.params.responseCorrelationId;

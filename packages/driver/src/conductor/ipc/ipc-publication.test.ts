@@ -4,7 +4,7 @@ import { endOfStreamPosition, isConnected, LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET
 import { AtomicBuffer, CountersManager, ManagedResources } from '@aeron/core/internal';
 import { NO_DRIVER_EVENTS } from '../../events/driver-events.ts';
 import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../../testing/ipc-log.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { SubscriptionLink } from '../registry/subscription-link.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { IpcPublication } from './ipc-publication.ts';
@@ -17,14 +17,14 @@ const LIVENESS_NS = 10 * SECOND;
 class Environment {
   readonly errors: Error[] = [];
   readonly subscriptionLinks = new ManagedResources<SubscriptionLink>(() => undefined);
-  readonly services: ConductorServices;
+  readonly dependencies: ConductorDependencies;
   readonly #log: string[] = [];
 
   constructor() {
     const note = (what: string) => () => void this.#log.push(what);
     const clock = { nanoTime: () => 0, epochMs: () => 0 };
     const [metadata, values] = [AtomicBuffer.allocate(16 * 512), AtomicBuffer.allocate(16 * 128)];
-    const services = {
+    const dependencies = {
       config: { publicationUnblockTimeoutNs: UNBLOCK_NS, imageLivenessTimeoutNs: LIVENESS_NS },
       clock,
       events: NO_DRIVER_EVENTS,
@@ -44,7 +44,7 @@ class Environment {
         this.errors.push(error);
       },
     };
-    this.services = services as unknown as ConductorServices;
+    this.dependencies = dependencies as unknown as ConductorDependencies;
   }
 
   /** What was logged since the last call. */
@@ -69,7 +69,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       log: log.mapped,
       counters: { publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
     },
-    environment.services,
+    environment.dependencies,
   );
   publication.incRef(true);
   const subscribe = (params: Partial<SubscriptionParams> = {}) => {

@@ -6,7 +6,7 @@ import { AeronError } from '@aeron/core/internal';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { linkSubscriptions, notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
-import type { StreamServices } from '../streams/stream-services.ts';
+import type { StreamDependencies } from '../streams/stream-dependencies.ts';
 import { IpcFlow } from './ipc-flow.ts';
 
 /** All IPC channels are the same channel. */
@@ -21,8 +21,8 @@ export class IpcPublication extends Publication<IpcFlow> {
   /** After a rejection no subscription is linked until then. */
   #coolDownDeadlineNs: number | undefined;
 
-  constructor(fields: PublicationFields, services: StreamServices) {
-    super(fields, new IpcFlow(publisherFlowFields(fields)), services);
+  constructor(fields: PublicationFields, dependencies: StreamDependencies) {
+    super(fields, new IpcFlow(publisherFlowFields(fields)), dependencies);
   }
 
   override get isAcceptingSubscriptions(): boolean {
@@ -43,15 +43,15 @@ export class IpcPublication extends Publication<IpcFlow> {
 
   /** A client rejects the image. All subscriptions lose it, and get it again after the image liveness timeout. */
   reject(reason: string, nowNs: number): void {
-    const { services } = this;
+    const { dependencies } = this;
     this.#notifyPublisher(reason);
     if (this.#coolDownDeadlineNs === undefined) {
       this.setConnected(false);
-      notifyAllUnavailable(this, services);
-      unlinkSubscriptions(this, services);
+      notifyAllUnavailable(this, dependencies);
+      unlinkSubscriptions(this, dependencies);
       this.subscribers.closeAll();
     }
-    this.#coolDownDeadlineNs = nowNs + services.config.imageLivenessTimeoutNs;
+    this.#coolDownDeadlineNs = nowNs + dependencies.config.imageLivenessTimeoutNs;
   }
 
   protected override get hasConsumers(): boolean {
@@ -62,7 +62,7 @@ export class IpcPublication extends Publication<IpcFlow> {
     super.onActiveTick(nowNs);
     if (this.state === 'ACTIVE' && this.#coolDownDeadlineNs !== undefined && this.#coolDownDeadlineNs < nowNs) {
       this.#coolDownDeadlineNs = undefined;
-      linkSubscriptions(this, this.services);
+      linkSubscriptions(this, this.dependencies);
     }
   }
 
@@ -80,9 +80,9 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   protected override end(): void {
-    const { services } = this;
-    services.sessionIds.remove(this.sessionId, this.streamId, IPC_CANONICAL_CHANNEL);
-    notifyAllUnavailable(this, services);
+    const { dependencies } = this;
+    dependencies.sessionIds.remove(this.sessionId, this.streamId, IPC_CANONICAL_CHANNEL);
+    notifyAllUnavailable(this, dependencies);
     this.linger();
   }
 
@@ -95,12 +95,12 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   #notifyPublisher(reason: string): void {
-    const { registrationId, sessionId, streamId, services } = this;
+    const { registrationId, sessionId, streamId, dependencies } = this;
     const text =
       `image rejected: registrationId=${registrationId} sessionId=${sessionId} streamId=${streamId} ` +
       `errorCode=${ErrorCode.IMAGE_REJECTED} errorMessage=${reason}`;
-    services.onError(new AeronError('AERON', text, { category: 'WARN' }));
-    services.clientProxy.onPublicationError({
+    dependencies.onError(new AeronError('AERON', text, { category: 'WARN' }));
+    dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: NULL_VALUE,
       sessionId,

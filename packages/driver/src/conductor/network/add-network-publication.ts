@@ -12,7 +12,7 @@ import {
 } from '../add-publication.ts';
 import type { AddPublicationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { checkSecuredMtu, securedMtuLength, securityOf, sessionScopeOf } from '../rules/channel-security.ts';
 import {
   checkPublicationChannel,
@@ -35,47 +35,47 @@ import type { PublicationImage } from './publication-image.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
-export function* addNetworkPublication(request: AddPublicationRequest, services: ConductorServices): Steps {
+export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId: registrationId, streamId, isExclusive } = request;
-  const { natives, networkPublications, resources, sendEndpoints } = services;
+  const { natives, networkPublications, resources, sendEndpoints } = dependencies;
   const channel = yield* resultOf(natives.resolveChannel(request.channel, false));
   const uri = parseChannel(request.channel, 'udp');
-  const { config } = services;
+  const { config } = dependencies;
   const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
-  const stated = readPublicationParams(uri, streamId, networkPublications, services, { ...config, mtuLength });
+  const stated = readPublicationParams(uri, streamId, networkPublications, dependencies, { ...config, mtuLength });
   checkPublicationChannel(channel);
-  checkResponseSubscription(stated, (id) => services.subscriptionLinks.find((link) => link.registrationId === id));
+  checkResponseSubscription(stated, (id) => dependencies.subscriptionLinks.find((link) => link.registrationId === id));
   const flowControl = flowControlParameter(uri, channel);
-  const shared = findShared(request, channel, stated, services);
+  const shared = findShared(request, channel, stated, dependencies);
   if (shared !== undefined) {
     checkSharedPublication(uri, stated, shared);
     checkSpiesSimulateConnection(channel.uri, stated, shared);
-    answer(request, shared, findResponseImage(stated, services), services);
+    answer(request, shared, findResponseImage(stated, dependencies), dependencies);
     return;
   }
 
   const params = newPublicationParams(stated);
   const canonicalChannel = sessionScopeOf(channel);
-  const session = newSession(request, params, canonicalChannel, services);
+  const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
   const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
-    findResponseImage(params, services);
+    findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
-    checkMtu(channel, params, endpoint, services);
+    checkMtu(channel, params, endpoint, dependencies);
     const stream = { registrationId, streamId, isExclusive, params, ...session };
-    const bufferLengths = bufferLengthsOf(endpoint?.channel ?? channel, services);
+    const bufferLengths = bufferLengthsOf(endpoint?.channel ?? channel, dependencies);
     const parameters = networkLogParameters(stream, hasGroupSemantics(channel), bufferLengths, resources);
     initialiseLog(log.metadata, parameters);
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
-    const image = findResponseImage(params, services);
+    const image = findResponseImage(params, dependencies);
     const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log };
-    publication = createNetworkPublication(spec, services);
-    answer(request, publication, image, services);
-    linkSubscriptions(publication, services);
+    publication = createNetworkPublication(spec, dependencies);
+    answer(request, publication, image, dependencies);
+    linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
       natives.free(logId, log);
@@ -91,18 +91,18 @@ function findShared(
   { streamId, isExclusive }: AddPublicationRequest,
   channel: UdpChannel,
   params: PublicationParams,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): NetworkPublication | undefined {
-  const endpoint = services.sendEndpoints.find(channel);
+  const endpoint = dependencies.sendEndpoints.find(channel);
   if (endpoint === undefined) {
     return undefined;
   }
   checkSendTimestampOffset(channel, endpoint.channel);
-  checkMtu(channel, params, endpoint, services);
+  checkMtu(channel, params, endpoint, dependencies);
   checkSameSocketBuffers(channel, endpoint.channel, endpoint.bufferLengths);
   return isExclusive
     ? undefined
-    : services.networkPublications.find(
+    : dependencies.networkPublications.find(
         (publication) => publication.endpoint === endpoint && isShareable(publication, streamId, params),
       );
 }
@@ -111,16 +111,16 @@ function checkMtu(
   channel: UdpChannel,
   { mtuLength }: PublicationParams,
   endpoint: SendEndpointRecord | undefined,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
-  const lengths = bufferLengthsOf(endpoint?.channel ?? channel, services);
+  const lengths = bufferLengthsOf(endpoint?.channel ?? channel, dependencies);
   const channels = { channel, existing: endpoint?.channel };
-  checkSecuredMtu(endpoint?.channel ?? channel, mtuLength, services.config);
-  checkMtuFitsSendBuffer(mtuLength, lengths, services.resources.socketBufferLimits, channels);
+  checkSecuredMtu(endpoint?.channel ?? channel, mtuLength, dependencies.config);
+  checkMtuFitsSendBuffer(mtuLength, lengths, dependencies.resources.socketBufferLimits, channels);
 }
 
 /** If the publication sends responses: the image that contains the requests. */
-function findResponseImage(params: PublicationParams, { images }: ConductorServices): PublicationImage | undefined {
+function findResponseImage(params: PublicationParams, { images }: ConductorDependencies): PublicationImage | undefined {
   return responseImage(params, (correlationId) => images.byId(correlationId));
 }
 
@@ -128,11 +128,11 @@ function answer(
   request: AddPublicationRequest,
   publication: NetworkPublication,
   responseTo: PublicationImage | undefined,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
-  linkPublication(request, publication, services);
+  linkPublication(request, publication, dependencies);
   if (responseTo !== undefined) {
-    services.receiver.send({
+    dependencies.receiver.send({
       kind: 'response-session',
       correlationId: responseTo.registrationId,
       responseSessionId: publication.sessionId,

@@ -4,7 +4,7 @@
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import type { AddSubscriptionRequest } from '../commands/requests.ts';
 import { resultOf, type Steps, whenOpen } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { SubscriptionLink } from '../registry/subscription-link.ts';
 import {
   checkReceiveTimestampOffset,
@@ -21,41 +21,46 @@ import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
 
 /** @source aeron-driver/DriverConductor (AddNetworkSubscriptionCommand) */
-export function* addNetworkSubscription(request: AddSubscriptionRequest, services: ConductorServices): Steps {
+export function* addNetworkSubscription(request: AddSubscriptionRequest, dependencies: ConductorDependencies): Steps {
   const { clientId, correlationId: registrationId, streamId, channel } = request;
-  const { clients, clientProxy, config, events, receiveEndpoints, images, subscriptionLinks } = services;
-  const udpChannel = yield* resultOf(services.natives.resolveChannel(channel, false));
+  const { clients, clientProxy, config, events, receiveEndpoints, images, subscriptionLinks } = dependencies;
+  const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
   const uri = parseChannel(channel, 'udp');
   checkSubscriptionChannel(uri, udpChannel);
   congestionControlName(uri, config.congestionControlSupplier);
   const params = subscriptionParams(uri, config);
   const existing = receiveEndpoints.find(udpChannel);
-  const lengths = bufferLengthsOf(existing?.channel ?? udpChannel, services);
+  const lengths = bufferLengthsOf(existing?.channel ?? udpChannel, dependencies);
   const channels = { channel: udpChannel, existing: existing?.channel };
-  checkWindowFitsReceiveBuffer(params.receiverWindowLength, lengths, services.resources.socketBufferLimits, channels);
+  checkWindowFitsReceiveBuffer(
+    params.receiverWindowLength,
+    lengths,
+    dependencies.resources.socketBufferLimits,
+    channels,
+  );
   if (existing !== undefined) {
     checkReceiveTimestampOffset(udpChannel, existing.channel);
     checkSameSocketBuffers(udpChannel, existing.channel, existing.bufferLengths);
-    checkClash(existing, udpChannel, streamId, params, services);
+    checkClash(existing, udpChannel, streamId, params, dependencies);
   }
   const endpoint = existing ?? receiveEndpoints.open(udpChannel, registrationId);
   try {
     yield* whenOpen(endpoint.status);
     const client = clients.getOrAdd(clientId);
     const onRemoved = (removed: SubscriptionLink) => {
-      removeFromReceiver(removed, endpoint, services);
+      removeFromReceiver(removed, endpoint, dependencies);
       receiveEndpoints.closeIfUnused(endpoint);
     };
     const fields = { kind: 'network', registrationId, streamId, channel, client, params, endpoint, onRemoved } as const;
     const link = new SubscriptionLink(fields, events);
     subscriptionLinks.add(link);
-    addToReceiver(link, endpoint, services);
+    addToReceiver(link, endpoint, dependencies);
     // The client must know the subscription before its images.
     clientProxy.send('ON_SUBSCRIPTION_READY', {
       correlationId: registrationId,
       channelStatusCounterId: endpoint.status.counterId,
     });
-    linkStreams(link, images.items, services);
+    linkStreams(link, images.items, dependencies);
   } finally {
     receiveEndpoints.closeIfUnused(endpoint);
   }
@@ -67,7 +72,7 @@ function checkClash(
   channel: UdpChannel,
   streamId: number,
   params: SubscriptionParams,
-  { subscriptionLinks }: ConductorServices,
+  { subscriptionLinks }: ConductorDependencies,
 ): void {
   if (channel.tag !== undefined && !endpoint.matchesTag(channel)) {
     return;

@@ -11,7 +11,7 @@ import type { ConductorCommand } from '../../agents/agent-commands.ts';
 import type { DriverQueues } from '../../agents/driver-queues.ts';
 import { withSocketAdvice } from '../../media/socket-problem.ts';
 import type { Steps } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { createImage } from './create-image.ts';
 import { reResolve } from './re-resolve.ts';
 import { bindResponseSession } from './receiver-interest.ts';
@@ -23,13 +23,13 @@ type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { rea
 
 export class AgentEvents {
   readonly #inboxes: readonly AgentInbox<ConductorCommand>[];
-  readonly #services: ConductorServices;
+  readonly #dependencies: ConductorDependencies;
   /** In progress. Bounded by the requests of the agents that are not answered yet. */
   readonly #tasks: Steps[] = [];
 
-  constructor(queues: DriverQueues, services: ConductorServices) {
+  constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
     this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
-    this.#services = services;
+    this.#dependencies = dependencies;
   }
 
   get hasPendingWork(): boolean {
@@ -64,18 +64,18 @@ export class AgentEvents {
     try {
       this.#dispatch(event);
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   };
 
   readonly #onLastEvent = (event: ConductorCommand): void => {
     if (event.kind === 'agent-error') {
-      this.#services.onError(errorFromData(event));
+      this.#dependencies.onError(errorFromData(event));
     }
   };
 
   #dispatch(event: ConductorCommand): void {
-    const { sendEndpoints, receiveEndpoints, networkPublications, images, receiver, onError } = this.#services;
+    const { sendEndpoints, receiveEndpoints, networkPublications, images, receiver, onError } = this.#dependencies;
     switch (event.kind) {
       case 'endpoint-opened':
         sendEndpoints.onOpened(event);
@@ -98,10 +98,10 @@ export class AgentEvents {
         images.byId(event.correlationId)?.onReceiverReleased();
         break;
       case 'create-image':
-        this.#tasks.push(createImage(event, this.#services));
+        this.#tasks.push(createImage(event, this.#dependencies));
         break;
       case 're-resolve':
-        this.#tasks.push(reResolve(event, this.#services));
+        this.#tasks.push(reResolve(event, this.#dependencies));
         break;
       case 'send-endpoint-moved':
         sendEndpoints.byId(event.endpointId)?.status.onMoved(event.isConnected);
@@ -126,7 +126,7 @@ export class AgentEvents {
   }
 
   #onEndpointFailed({ endpointId, destinationId, message, osCode }: Event<'endpoint-failed'>): void {
-    const { sendEndpoints, receiveEndpoints } = this.#services;
+    const { sendEndpoints, receiveEndpoints } = this.#dependencies;
     const problem = withSocketAdvice(message, osCode);
     if (!sendEndpoints.onOpenFailed(endpointId, problem)) {
       receiveEndpoints.onFailed(endpointId, destinationId, problem);
@@ -140,8 +140,8 @@ export class AgentEvents {
       `onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId}, ` +
       `sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag}, ` +
       `errorCode=${errorCode}, errorMessage=${event.message}`;
-    this.#services.onError(new AeronError('AERON', text, { category: 'WARN' }));
-    this.#services.clientProxy.onPublicationError({
+    this.#dependencies.onError(new AeronError('AERON', text, { category: 'WARN' }));
+    this.#dependencies.clientProxy.onPublicationError({
       registrationId,
       destinationRegistrationId: destinationId,
       sessionId,
@@ -160,7 +160,7 @@ export class AgentEvents {
    * session comes from a restarted responder. It counts once the previous responder is gone, so that nobody can take its place.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
-    const { subscriptionLinks, receiver } = this.#services;
+    const { subscriptionLinks, receiver } = this.#dependencies;
     const link = subscriptionLinks.find((candidate) => candidate.registrationId === responseCorrelationId);
     const endpoint = link?.endpoint;
     if (link === undefined || endpoint === undefined) {
@@ -169,11 +169,11 @@ export class AgentEvents {
     const { linked, streamId, sessionId } = link;
     const { isResponse } = link.params;
     if (sessionId === undefined && isResponse) {
-      bindResponseSession(link, endpoint, responseSessionId, this.#services);
+      bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     } else if (sessionId === responseSessionId) {
       receiver.send({ kind: 'request-setup', endpointId: endpoint.endpointId, streamId, sessionId });
     } else if (isResponse && !linked.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
-      bindResponseSession(link, endpoint, responseSessionId, this.#services);
+      bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
     }
   }
 
@@ -194,7 +194,7 @@ export class AgentEvents {
     try {
       return task.next().done === true;
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       return true;
     }
   }
@@ -203,7 +203,7 @@ export class AgentEvents {
     try {
       task.return();
     } catch (error) {
-      this.#services.onError(toError(error));
+      this.#dependencies.onError(toError(error));
     }
   }
 }

@@ -8,7 +8,7 @@ import { parameterProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import type { ImageSetup } from '../../agents/agent-commands.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
@@ -18,28 +18,31 @@ import type { PublicationImage } from './publication-image.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
-export function* createImage(request: ImageSetup, services: ConductorServices): Steps {
+export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
   let image: PublicationImage | undefined;
   try {
-    image = yield* createIfWanted(request, services);
+    image = yield* createIfWanted(request, dependencies);
   } finally {
     if (image === undefined) {
       const { endpointId, streamId, sessionId } = request;
-      services.receiver.send({ kind: 'image-refused', endpointId, streamId, sessionId });
+      dependencies.receiver.send({ kind: 'image-refused', endpointId, streamId, sessionId });
     }
   }
 }
 
-function* createIfWanted(request: ImageSetup, services: ConductorServices): Steps<PublicationImage | undefined> {
+function* createIfWanted(
+  request: ImageSetup,
+  dependencies: ConductorDependencies,
+): Steps<PublicationImage | undefined> {
   const { endpointId, termLength, setupFlags } = request;
-  const { config, natives } = services;
-  const endpoint = services.receiveEndpoints.byId(endpointId);
+  const { config, natives } = dependencies;
+  const endpoint = dependencies.receiveEndpoints.byId(endpointId);
   if (endpoint === undefined) {
     return undefined;
   }
   const params = subscriptionParams(parseChannel(endpoint.channel.uri, 'udp'), config, termLength);
   checkRequest(request, params);
-  const firstLinks = matchingSubscriptions(endpoint, request, services);
+  const firstLinks = matchingSubscriptions(endpoint, request, dependencies);
   if (firstLinks[0] === undefined) {
     return undefined;
   }
@@ -47,22 +50,22 @@ function* createIfWanted(request: ImageSetup, services: ConductorServices): Step
   const isGroup = hasMulticastSemantics(endpoint.channel, group, setupFlags);
   const oldest = firstLinks.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
   const { isSparse } = oldest.params;
-  const correlationId = services.nextId();
+  const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
   const log = yield* resultOf(natives.newLog(logId, termLength, isSparse));
-  const links = matchingSubscriptions(endpoint, request, services);
+  const links = matchingSubscriptions(endpoint, request, dependencies);
   if (links.length === 0) {
     natives.free(logId, log);
     return undefined;
   }
   const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, links };
-  return newPublicationImage(spec, services);
+  return newPublicationImage(spec, dependencies);
 }
 
 function matchingSubscriptions(
   endpoint: ReceiveEndpointRecord,
   { streamId, sessionId }: ImageSetup,
-  { subscriptionLinks }: ConductorServices,
+  { subscriptionLinks }: ConductorDependencies,
 ): readonly SubscriptionLink[] {
   return endpoint.status.state === 'ACTIVE'
     ? subscriptionLinks.items.filter((link) => link.matchesImage(endpoint, streamId, sessionId))

@@ -3,7 +3,7 @@
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { SocketBufferLengths } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { EndpointStatus } from './endpoint-status.ts';
 
 export abstract class EndpointRecord {
@@ -14,11 +14,11 @@ export abstract class EndpointRecord {
   /** Whether no stream uses it. */
   abstract readonly isUnused: boolean;
 
-  constructor(channel: UdpChannel, status: AtomicCounter, services: BaseServices) {
-    this.endpointId = services.nextId();
+  constructor(channel: UdpChannel, status: AtomicCounter, dependencies: BaseDependencies) {
+    this.endpointId = dependencies.nextId();
     this.channel = channel;
     this.status = new EndpointStatus(status, channel.uri);
-    this.bufferLengths = bufferLengthsOf(channel, services);
+    this.bufferLengths = bufferLengthsOf(channel, dependencies);
   }
 
   /**
@@ -32,7 +32,7 @@ export abstract class EndpointRecord {
 }
 
 /** The lengths that an endpoint of this channel has: those in the URI, else the settings. */
-export function bufferLengthsOf(channel: UdpChannel, { config }: BaseServices): SocketBufferLengths {
+export function bufferLengthsOf(channel: UdpChannel, { config }: BaseDependencies): SocketBufferLengths {
   return {
     socketSendBufferLength: channel.socketSendBufferLength || config.socketSendBufferLength,
     socketReceiveBufferLength: channel.socketReceiveBufferLength || config.socketReceiveBufferLength,

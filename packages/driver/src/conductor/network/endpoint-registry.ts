@@ -7,20 +7,20 @@
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { closeEach } from '../all-or-nothing.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { checkSameSecurity } from '../rules/channel-security.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
-  protected readonly services: BaseServices;
+  protected readonly dependencies: BaseDependencies;
   readonly #name: string;
   readonly #endpoints: Endpoint[] = [];
 
   /** @param name of an endpoint in error messages. */
-  constructor(services: BaseServices, name: string) {
-    this.services = services;
+  constructor(dependencies: BaseDependencies, name: string) {
+    this.dependencies = dependencies;
     this.#name = name;
   }
 
@@ -41,7 +41,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     const found = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
     if (found !== undefined) {
       this.refuseIfClosing(found);
-      checkSameSecurity(channel, found.channel, this.services.config);
+      checkSameSecurity(channel, found.channel, this.dependencies.config);
     }
     return found;
   }
@@ -67,7 +67,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   onClosed(endpointId: number): void {
     const endpoint = this.#remove(endpointId);
     if (endpoint !== undefined) {
-      closeEach([endpoint], this.services.onError);
+      closeEach([endpoint], this.dependencies.onError);
     }
   }
 
@@ -80,7 +80,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
       endpoint.status.onClosing();
       this.closeSockets(endpoint);
     } else if (endpoint.status.state === 'ERRORED') {
-      closeEach([endpoint], this.services.onError);
+      closeEach([endpoint], this.dependencies.onError);
     }
   }
 
@@ -92,7 +92,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
 
   /** Logs in the format of the reference. */
   protected log(event: `${'SEND' | 'RECEIVE'}_CHANNEL_${'CREATION' | 'CLOSE'}`, channel: UdpChannel): void {
-    const { events } = this.services;
+    const { events } = this.dependencies;
     if (events.isOn[event]) {
       const { localData, remoteData, multicastTtl } = channel;
       const local = formatAddressAndPort(localData.address, localData.port);

@@ -17,7 +17,7 @@ import {
   StaticDelayGenerator,
 } from '../../loss/feedback-delay.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { congestionControlName } from '../rules/network-subscription-rules.ts';
 import { parseChannel } from '../rules/parse-channel.ts';
 import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
@@ -62,8 +62,8 @@ export type CongestionStream = Omit<CongestionControlRequest, 'maxWindowLength' 
 
 type CubicCounterRow = typeof DRIVER_COUNTERS.CUBIC_RTT | typeof DRIVER_COUNTERS.CUBIC_WINDOW;
 
-interface CongestionServices extends Pick<BaseServices, 'config' | 'clock'> {
-  readonly resources: Pick<BaseServices['resources'], 'suppliers'>;
+interface CongestionDependencies extends Pick<BaseDependencies, 'config' | 'clock'> {
+  readonly resources: Pick<BaseDependencies['resources'], 'suppliers'>;
 }
 
 /**
@@ -73,7 +73,7 @@ interface CongestionServices extends Pick<BaseServices, 'config' | 'clock'> {
  */
 export function createCongestionControl(
   stream: CongestionStream,
-  { config, clock, resources }: CongestionServices,
+  { config, clock, resources }: CongestionDependencies,
   newCounter: (row: CubicCounterRow) => AtomicCounter,
 ): CongestionControl {
   const { termLength, mtuLength, channel } = stream;

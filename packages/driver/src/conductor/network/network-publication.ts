@@ -12,7 +12,7 @@ import type { SharedPublicationState } from '../../shared-state/shared-publicati
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import { notifyAllUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import { Publication, type PublicationFields, publisherFlowFields } from '../streams/publication.ts';
-import type { StreamServices } from '../streams/stream-services.ts';
+import type { StreamDependencies } from '../streams/stream-dependencies.ts';
 import { PublicationFlow } from './publication-flow.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
@@ -42,14 +42,14 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   #lingerDeadlineNs = 0;
   #isSenderReleased = false;
 
-  constructor(fields: NetworkPublicationFields, services: StreamServices) {
+  constructor(fields: NetworkPublicationFields, dependencies: StreamDependencies) {
     const { counters, state } = fields;
     const flow = new PublicationFlow({
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
     });
-    super(fields, flow, services);
+    super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;
     this.stateIndex = fields.stateIndex;
     this.#shared = state;
@@ -88,7 +88,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
 
   override close(): void {
     super.close();
-    this.services.stateSlots.free(this.stateIndex);
+    this.dependencies.stateSlots.free(this.stateIndex);
   }
 
   protected override get hasConsumers(): boolean {
@@ -136,18 +136,18 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   protected override onDone(): void {
-    const { endpoint, registrationId, services, sessionId, streamId } = this;
-    services.sender.send({ kind: 'remove-publication', registrationId });
+    const { endpoint, registrationId, dependencies, sessionId, streamId } = this;
+    dependencies.sender.send({ kind: 'remove-publication', registrationId });
     endpoint.decRef();
-    services.sendEndpoints.closeIfUnused(endpoint);
-    services.sessionIds.remove(sessionId, streamId, endpoint.channel.canonicalForm);
+    dependencies.sendEndpoints.closeIfUnused(endpoint);
+    dependencies.sessionIds.remove(sessionId, streamId, endpoint.channel.canonicalForm);
   }
 
   /** The spies are done. Receivers can still ask for retransmits. */
   #startLinger(nowNs: number): void {
-    const { services } = this;
-    notifyAllUnavailable(this, services);
-    unlinkSubscriptions(this, services);
+    const { dependencies } = this;
+    notifyAllUnavailable(this, dependencies);
+    unlinkSubscriptions(this, dependencies);
     this.subscribers.closeAll();
     this.#lingerDeadlineNs = nowNs + this.params.lingerTimeoutNs;
     this.linger();

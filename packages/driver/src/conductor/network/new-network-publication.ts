@@ -14,7 +14,7 @@ import { SharedPublicationState } from '../../shared-state/shared-publication-st
 import { stateSlot } from '../../shared-state/state-table.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import { allOrNothing, type Keep } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { PublicationFields } from '../streams/publication.ts';
 import { NetworkPublication, type NetworkPublicationCounters } from './network-publication.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
@@ -33,12 +33,12 @@ const NO_CLIENT = -1;
 /** @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use. */
 export function createNetworkPublication(
   spec: NetworkPublicationSpec,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): NetworkPublication {
-  const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = services;
+  const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
   return allOrNothing((keep) => {
     clients.getOrAdd(spec.clientId); // first, because it may fail, and nobody would remove a publication without a client
-    const counters = allocateCounters(spec, services, keep);
+    const counters = allocateCounters(spec, dependencies, keep);
     const { termId, termOffset, initialTermId } = spec.start;
     const startPosition = computePosition(termId, termOffset, spec.params.termLength, initialTermId);
     counters.senderPosition.set(startPosition);
@@ -46,7 +46,7 @@ export function createNetworkPublication(
     const stateIndex = stateSlots.allocate();
     keep({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedPublicationState(stateSlot(resources.stateMemory, stateIndex));
-    const publication = new NetworkPublication({ ...spec, counters, stateIndex, state }, services);
+    const publication = new NetworkPublication({ ...spec, counters, stateIndex, state }, dependencies);
     spec.endpoint.incRef();
     networkPublications.add(publication);
     sessionIds.add(spec.sessionId, spec.streamId, spec.canonicalChannel);
@@ -58,7 +58,7 @@ export function createNetworkPublication(
 /** In the order of the reference, because users see the counter ids. */
 function allocateCounters(
   spec: NetworkPublicationSpec,
-  { counters, config }: ConductorServices,
+  { counters, config }: ConductorDependencies,
   keep: Keep,
 ): NetworkPublicationCounters {
   const { clientId, isExclusive } = spec;

@@ -12,7 +12,7 @@ import { SharedImageState } from '../../shared-state/shared-image-state.ts';
 import { stateSlot } from '../../shared-state/state-table.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import { allOrNothing, type Keep } from '../all-or-nothing.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { linkAt, newPosition } from '../streams/link-subscriptions.ts';
 import { imageLogParameters } from '../streams/log-parameters.ts';
 import { ImageFlow } from './image-flow.ts';
@@ -29,8 +29,8 @@ const INT32_RANGE = 2 ** 32;
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use.
  */
-export function newPublicationImage(spec: NewImageSpec, services: ConductorServices): PublicationImage {
-  const { images, natives, receiver, resources, stateSlots } = services;
+export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependencies): PublicationImage {
+  const { images, natives, receiver, resources, stateSlots } = dependencies;
   const { setup, correlationId, endpoint, log, links } = spec;
   const { sessionId, initialTermId } = setup;
   return allOrNothing((keep) => {
@@ -39,18 +39,18 @@ export function newPublicationImage(spec: NewImageSpec, services: ConductorServi
     const joinPosition = computePosition(setup.activeTermId, setup.termOffset, setup.termLength, initialTermId);
     const positions = links.map((link) => ({
       link,
-      position: keep(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, services)),
+      position: keep(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
     }));
-    const { counters, naksSent, ...parts } = allocateCounters(spec, services, keep);
+    const { counters, naksSent, ...parts } = allocateCounters(spec, dependencies, keep);
     const stateIndex = stateSlots.allocate();
     keep({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
     // As in the reference, without brackets around IPv6 addresses.
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
-    const lossDetector = createLossDetector(spec, state, sourceIdentity, services);
+    const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
     const { terms, termLength } = log;
     const flow = new ImageFlow({ ...parts, terms, termLength, initialTermId, joinPosition, state, lossDetector });
-    const image = new PublicationImage({ ...spec, sourceIdentity, state, stateIndex, flow, counters }, services);
+    const image = new PublicationImage({ ...spec, sourceIdentity, state, stateIndex, flow, counters }, dependencies);
     endpoint.addImage();
     images.add(image);
     const receiverSpec: ReceiverImageSpec = {
@@ -67,14 +67,14 @@ export function newPublicationImage(spec: NewImageSpec, services: ConductorServi
     };
     receiver.send({ kind: 'add-image', image: receiverSpec });
     for (const { link, position } of positions) {
-      linkAt(position, image, link, services);
+      linkAt(position, image, link, dependencies);
     }
     return image;
   });
 }
 
 /** In the order of the reference, because users see the counter ids. Congestion control may add its own counters. */
-function allocateCounters(spec: NewImageSpec, services: ConductorServices, keep: Keep) {
+function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: Keep) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;
   const [first] = links;
@@ -85,14 +85,14 @@ function allocateCounters(spec: NewImageSpec, services: ConductorServices, keep:
     channel = first?.channel ?? '',
   ): AtomicCounter => {
     const identity = { registrationId: correlationId, sessionId, streamId, channel };
-    const counter = keep(newStreamCounter(services.counters, row, ownerId, identity));
+    const counter = keep(newStreamCounter(dependencies.counters, row, ownerId, identity));
     counters.push(counter);
     return counter;
   };
   const { channel } = endpoint;
   const stream = { channel, streamId, sessionId, correlationId, termLength, mtuLength };
   return {
-    congestionControl: createCongestionControl(stream, services, (row) => newCounter(row, NO_CLIENT, channel.uri)),
+    congestionControl: createCongestionControl(stream, dependencies, (row) => newCounter(row, NO_CLIENT, channel.uri)),
     hwmPosition: newCounter(DRIVER_COUNTERS.RECEIVER_HWM),
     rebuildPosition: newCounter(DRIVER_COUNTERS.RECEIVER_POSITION),
     naksSent: newCounter(DRIVER_COUNTERS.RECEIVER_NAKS_SENT),
@@ -100,13 +100,18 @@ function allocateCounters(spec: NewImageSpec, services: ConductorServices, keep:
   };
 }
 
-function createLossDetector(spec: NewImageSpec, state: SharedImageState, source: string, services: ConductorServices) {
-  const { config, clock, resources } = services;
+function createLossDetector(
+  spec: NewImageSpec,
+  state: SharedImageState,
+  source: string,
+  dependencies: ConductorDependencies,
+) {
+  const { config, clock, resources } = dependencies;
   const { sessionId, streamId } = spec.setup;
   const { channel } = spec.endpoint;
   const lossStream = { sessionId, streamId, channel: channel.uri, source };
   const record = new ImageLossRecord(state, resources.lossReport, lossStream, clock);
-  const delays = feedbackDelay(spec, channel, config, () => (services.randomInt32() >>> 0) / INT32_RANGE);
+  const delays = feedbackDelay(spec, channel, config, () => (dependencies.randomInt32() >>> 0) / INT32_RANGE);
   return requestsAllGaps(spec, config)
     ? new WindowLossDetector(delays, record)
     : new LossDetector(delays, (termId, offset, length) => record.onGap(termId, offset, length));

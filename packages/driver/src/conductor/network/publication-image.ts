@@ -19,15 +19,15 @@ import { closeEach } from '../all-or-nothing.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
+import type { StreamDependencies } from '../streams/stream-dependencies.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
-import type { StreamServices } from '../streams/stream-services.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
 import { StreamTopics } from '../streams/stream-topics.ts';
 import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
-interface ImageServices extends StreamServices {
+interface ImageDependencies extends StreamDependencies {
   readonly images: { readonly items: readonly PublicationImage[] };
 }
 
@@ -78,7 +78,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly log: MappedLog;
   readonly stateIndex: number;
   idlePasses = 0;
-  readonly #services: ImageServices;
+  readonly #dependencies: ImageDependencies;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
@@ -94,7 +94,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   #isEndOfStream = false;
   #isReceiverReleased = false;
 
-  constructor(fields: PublicationImageFields, services: ImageServices) {
+  constructor(fields: PublicationImageFields, dependencies: ImageDependencies) {
     this.registrationId = fields.correlationId;
     this.endpoint = fields.endpoint;
     this.streamId = fields.setup.streamId;
@@ -103,14 +103,14 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.isResponseRequested = (fields.setup.setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#shared = fields.state;
     this.#flow = fields.flow;
-    this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, services);
+    this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
     this.#counters = fields.counters;
-    this.#topics = new StreamTopics(this, fields.log.metadata, services);
+    this.#topics = new StreamTopics(this, fields.log.metadata, dependencies);
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
-    this.#timeOfLastStateChangeNs = services.clock.nanoTime();
+    this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
   }
 
@@ -186,9 +186,9 @@ export class PublicationImage implements TrackedStream, Subscribable {
   close(): void {
     this.#topics.close();
     this.#subscribers.closeAll();
-    closeEach(this.#counters, this.#services.onError);
-    this.#services.stateSlots.free(this.stateIndex);
-    this.#services.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
+    closeEach(this.#counters, this.#dependencies.onError);
+    this.#dependencies.stateSlots.free(this.stateIndex);
+    this.#dependencies.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
   }
 
   #followReceiver(now: CycleTime): void {
@@ -222,7 +222,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   #onDrainingTick(nowNs: number): void {
     this.#subscribers.checkUntetheredDraining(nowNs);
-    const eosIntervalNs = SM_EOS_MULTIPLE * this.#services.config.statusMessageTimeoutNs;
+    const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
     const isEndSent = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
     if (this.#shared.isRevoked || (isEndSent && this.#flow.isDrained())) {
       this.#shared.isClosing = true;
@@ -232,20 +232,20 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   #onLingerTick(nowNs: number): void {
-    const { imageLivenessTimeoutNs } = this.#services.config;
+    const { imageLivenessTimeoutNs } = this.#dependencies.config;
     if (this.#subscribers.isEmpty || this.#timeOfLastStateChangeNs + imageLivenessTimeoutNs - nowNs < 0) {
       this.#logCleanup();
-      unlinkSubscriptions(this, this.#services);
+      unlinkSubscriptions(this, this.#dependencies);
       this.#enter('DONE', nowNs);
     }
   }
 
   #onLinger(): void {
     const { endpoint, sessionId, streamId } = this;
-    const { receiver, receiveEndpoints } = this.#services;
-    const links = linksOf(this, this.#services);
+    const { receiver, receiveEndpoints } = this.#dependencies;
+    const links = linksOf(this, this.#dependencies);
     for (const link of links) {
-      notifyUnavailable(this, link, this.#services);
+      notifyUnavailable(this, link, this.#dependencies);
     }
     const isRejoin = links.at(-1)?.isRejoin ?? true;
     if (isRejoin && !this.#isReplaced()) {
@@ -258,7 +258,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   /** Whether the session has another image, which ends the cool-down when it lingers itself. */
   #isReplaced(): boolean {
     const { endpoint, sessionId, streamId } = this;
-    return this.#services.images.items.some(
+    return this.#dependencies.images.items.some(
       (other) =>
         other !== this &&
         other.endpoint === endpoint &&
@@ -270,7 +270,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   #logCleanup(): void {
-    const { events } = this.#services;
+    const { events } = this.#dependencies;
     if (events.isOn.REMOVE_IMAGE_CLEANUP) {
       const { endpoint, sessionId, streamId, registrationId: correlationId } = this;
       events.log('REMOVE_IMAGE_CLEANUP', { channel: endpoint.channel.uri, sessionId, streamId, correlationId });

@@ -10,15 +10,15 @@ import type { ConductorCommand } from '../../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../../agents/agent-commands.ts';
 import { isSameSocketAddress } from '../../media/ip-addresses.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 
 export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're-resolve' }>;
 
 /** Resolves the name again, and notifies the agent if its address has changed. */
-export function* reResolve(request: ReResolutionRequest, services: ConductorServices): Steps {
+export function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
   const { side, endpoint: text, address: before, endpointId, destinationId } = request;
   const parameter = side === 'send' ? 'endpoint' : 'control';
-  const { address } = yield* resultOf(services.natives.resolveAddress(text, parameter, true));
+  const { address } = yield* resultOf(dependencies.natives.resolveAddress(text, parameter, true));
   if (address === undefined) {
     throw new AeronError('AERON', `could not re-resolve: ${parameter}=${text}`, { category: 'WARN' });
   }
@@ -27,16 +27,16 @@ export function* reResolve(request: ReResolutionRequest, services: ConductorServ
   }
   const isEndpointItself = destinationId === ENDPOINT_ITSELF;
   if (side === 'send') {
-    const endpoint = services.sendEndpoints.byId(endpointId);
+    const endpoint = dependencies.sendEndpoints.byId(endpointId);
     if (endpoint?.status.state === 'ACTIVE') {
       endpoint.remoteAddress = isEndpointItself ? address : endpoint.remoteAddress;
-      services.sender.send({ kind: 'send-endpoint-resolved', endpointId, endpoint: text, address });
+      dependencies.sender.send({ kind: 'send-endpoint-resolved', endpointId, endpoint: text, address });
     }
   } else {
-    const endpoint = services.receiveEndpoints.byId(endpointId);
+    const endpoint = dependencies.receiveEndpoints.byId(endpointId);
     if (endpoint?.status.state === 'ACTIVE') {
       endpoint.controlAddress = isEndpointItself ? address : endpoint.controlAddress;
-      services.receiver.send({ kind: 'receive-endpoint-resolved', endpointId, destinationId, address });
+      dependencies.receiver.send({ kind: 'receive-endpoint-resolved', endpointId, destinationId, address });
     }
   }
 }

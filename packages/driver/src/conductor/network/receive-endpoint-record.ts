@@ -8,7 +8,7 @@ import { type AtomicCounter, assert, type SocketAddress } from '@aeron/core/inte
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
 import type { Keep } from '../all-or-nothing.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
 import { EndpointRecord } from './endpoint-record.ts';
 import type { ReceiveDestination } from './receive-destination.ts';
@@ -25,10 +25,10 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   #imageCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, services: BaseServices, keep: Keep) {
-    const { counters } = services;
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+    const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
-    super(channel, status, services);
+    super(channel, status, dependencies);
     this.controlAddress = channel.localControl;
     this.localAddress = this.hasDestinationControl
       ? undefined

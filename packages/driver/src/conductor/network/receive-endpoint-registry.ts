@@ -8,7 +8,7 @@ import { type ConductorCommand, ENDPOINT_ITSELF } from '../../agents/agent-comma
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { ReceiveDestination } from './receive-destination.ts';
 import { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -21,9 +21,10 @@ const INT32_BITS = 32n;
 export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRecord> {
   #nextReceiverId: bigint;
 
-  constructor(services: BaseServices) {
-    super(services, 'ReceiveChannelEndpoint');
-    this.#nextReceiverId = (BigInt(services.randomInt32()) << INT32_BITS) | BigInt(services.randomInt32() >>> 0);
+  constructor(dependencies: BaseDependencies) {
+    super(dependencies, 'ReceiveChannelEndpoint');
+    this.#nextReceiverId =
+      (BigInt(dependencies.randomInt32()) << INT32_BITS) | BigInt(dependencies.randomInt32() >>> 0);
   }
 
   /**
@@ -33,8 +34,10 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
-    const { receiver } = this.services;
-    const endpoint = allOrNothing((keep) => new ReceiveEndpointRecord(channel, registrationId, this.services, keep));
+    const { receiver } = this.dependencies;
+    const endpoint = allOrNothing(
+      (keep) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, keep),
+    );
     const { endpointId, bufferLengths } = endpoint;
     const receiverId = this.#nextReceiverId;
     this.#nextReceiverId = BigInt.asIntN(64, receiverId + 1n);
@@ -50,7 +53,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   openDestination(endpoint: ReceiveEndpointRecord, channel: UdpChannel, registrationId: number): ReceiveDestination {
-    const { counters, receiver } = this.services;
+    const { counters, receiver } = this.dependencies;
     const { endpointId, status } = endpoint;
     const localAddress = newLocalSocketAddress(
       counters,
@@ -58,7 +61,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
       registrationId,
       status.counterId,
     );
-    const destination = new ReceiveDestination(this.services.nextId(), channel, localAddress);
+    const destination = new ReceiveDestination(this.dependencies.nextId(), channel, localAddress);
     endpoint.destinations.push(destination);
     receiver.send({ kind: 'add-receive-destination', endpointId, destinationId: destination.destinationId, channel });
     return destination;
@@ -69,12 +72,12 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     const destination = destinations.find(({ channel }) => channel.canonicalForm === canonicalForm);
     if (destination !== undefined) {
       const { destinationId } = destination;
-      this.services.receiver.send({ kind: 'remove-receive-destination', endpointId, destinationId });
+      this.dependencies.receiver.send({ kind: 'remove-receive-destination', endpointId, destinationId });
     }
   }
 
   onOpened({ endpointId, destinationId, localAddress }: Opened): void {
-    const { counters } = this.services;
+    const { counters } = this.dependencies;
     const endpoint = this.byId(endpointId);
     const boundAddress = formatSocketAddress(localAddress);
     if (destinationId !== ENDPOINT_ITSELF) {
@@ -113,6 +116,6 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
 
   protected override closeSockets({ endpointId, channel }: ReceiveEndpointRecord): void {
     this.log('RECEIVE_CHANNEL_CLOSE', channel);
-    this.services.receiver.send({ kind: 'close-receive-endpoint', endpointId });
+    this.dependencies.receiver.send({ kind: 'close-receive-endpoint', endpointId });
   }
 }

@@ -5,20 +5,20 @@
  *
  * @source aeron-driver/DriverConductor (addNetworkSubscriptionToReceiver, cleanupSubscriptionLink)
  */
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 
 export function addToReceiver(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
   const { streamId, sessionId } = link;
   if (isWaitingForResponse(link)) {
     endpoint.addWaitingResponse();
   } else if (endpoint.addInterest(streamId, sessionId)) {
-    services.receiver.send({ kind: 'add-interest', endpointId: endpoint.endpointId, streamId, sessionId });
+    dependencies.receiver.send({ kind: 'add-interest', endpointId: endpoint.endpointId, streamId, sessionId });
   }
 }
 
@@ -27,17 +27,17 @@ export function bindResponseSession(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,
   sessionId: number,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
-  removeFromReceiver(link, endpoint, services);
+  removeFromReceiver(link, endpoint, dependencies);
   link.bindSession(sessionId);
-  addToReceiver(link, endpoint, services);
+  addToReceiver(link, endpoint, dependencies);
 }
 
 export function removeFromReceiver(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,
-  { receiver }: ConductorServices,
+  { receiver }: ConductorDependencies,
 ): void {
   const { streamId, sessionId } = link;
   if (isWaitingForResponse(link)) {

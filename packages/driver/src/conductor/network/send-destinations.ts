@@ -3,7 +3,7 @@
 import { ErrorCode, type RemoveDestinationByIdFlyweight } from '@aeron/codecs/internal';
 import type { DestinationRequest } from '../commands/requests.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import { checkDestinationSecurity } from '../rules/channel-security.ts';
 import { checkAllowsManualControl, sendDestinationEndpoint } from '../rules/destination-rules.ts';
@@ -11,46 +11,46 @@ import { parseChannel } from '../rules/parse-channel.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
 /** An unknown name is accepted. The sender has it resolved again later. @source aeron-driver/DriverConductor (AddSendDestinationCommand) */
-export function* addSendDestination(request: DestinationRequest, services: ConductorServices): Steps {
+export function* addSendDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = sendDestinationEndpoint(uri);
-  findManualEndpoint(registrationId, services);
-  const { address } = yield* resultOf(services.natives.resolveAddress(endpointText, 'endpoint', false));
-  const { endpointId, channel } = findManualEndpoint(registrationId, services);
-  checkDestinationSecurity({ uri, address }, channel, services.config);
-  services.sender.send({ kind: 'add-send-destination', endpointId, destinationId: correlationId, uri, address });
-  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  findManualEndpoint(registrationId, dependencies);
+  const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { endpointId, channel } = findManualEndpoint(registrationId, dependencies);
+  checkDestinationSecurity({ uri, address }, channel, dependencies.config);
+  dependencies.sender.send({ kind: 'add-send-destination', endpointId, destinationId: correlationId, uri, address });
+  dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (RemoveSendDestinationCommand) */
-export function* removeSendDestination(request: DestinationRequest, services: ConductorServices): Steps {
+export function* removeSendDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = parseChannel(uri, 'udp').get('endpoint', '');
-  findManualEndpoint(registrationId, services);
-  const { address } = yield* resultOf(services.natives.resolveAddress(endpointText, 'endpoint', false));
-  const { endpointId } = findManualEndpoint(registrationId, services);
-  services.sender.send({ kind: 'remove-send-destination', endpointId, uri, address });
-  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  findManualEndpoint(registrationId, dependencies);
+  const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { endpointId } = findManualEndpoint(registrationId, dependencies);
+  dependencies.sender.send({ kind: 'remove-send-destination', endpointId, uri, address });
+  dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveSendDestination) */
 export function removeSendDestinationById(
   { correlationId, resourceRegistrationId, destinationRegistrationId }: RemoveDestinationByIdFlyweight,
-  services: ConductorServices,
+  dependencies: ConductorDependencies,
 ): void {
-  const { endpointId } = findManualEndpoint(resourceRegistrationId, services);
-  services.sender.send({
+  const { endpointId } = findManualEndpoint(resourceRegistrationId, dependencies);
+  dependencies.sender.send({
     kind: 'remove-send-destination-by-id',
     endpointId,
     destinationId: destinationRegistrationId,
   });
-  services.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (findExistingManualSendChannelEndpoint) */
 function findManualEndpoint(
   registrationId: number,
-  { networkPublications, sendEndpoints }: ConductorServices,
+  { networkPublications, sendEndpoints }: ConductorDependencies,
 ): SendEndpointRecord {
   const publication = networkPublications.byId(registrationId);
   if (publication === undefined) {

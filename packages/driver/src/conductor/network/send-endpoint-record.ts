@@ -8,7 +8,7 @@ import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
 import { isMultiDestination, type UdpChannel } from '../../media/udp-channel.ts';
 import { newChannelCounter, newLocalSocketAddress } from '../../status/endpoint-counters.ts';
 import type { Keep } from '../all-or-nothing.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { isTagMatch } from '../rules/channel-tags.ts';
 import { EndpointRecord } from './endpoint-record.ts';
 
@@ -24,10 +24,10 @@ export class SendEndpointRecord extends EndpointRecord {
   #refCount = 0;
 
   /** Allocates the counters. */
-  constructor(channel: UdpChannel, registrationId: number, services: BaseServices, keep: Keep) {
-    const { counters } = services;
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+    const { counters } = dependencies;
     const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
-    super(channel, status, services);
+    super(channel, status, dependencies);
     this.remoteAddress = channel.remoteData;
     this.localAddress = keep(newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
     this.destinationCount = isMultiDestination(channel)

@@ -5,7 +5,7 @@ import { type ConductorCommand, NO_COUNTER } from '../../agents/agent-commands.t
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
 import { securityOf } from '../rules/channel-security.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
@@ -15,8 +15,8 @@ type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 /** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
 export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
-  constructor(services: BaseServices) {
-    super(services, 'SendChannelEndpoint');
+  constructor(dependencies: BaseDependencies) {
+    super(dependencies, 'SendChannelEndpoint');
   }
 
   /** @throws AeronError INVALID_URI if the channel consists of a tag that no endpoint has. */
@@ -36,8 +36,8 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
-    const { sender } = this.services;
-    const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.services, keep));
+    const { sender } = this.dependencies;
+    const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep));
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
     this.log('SEND_CHANNEL_CREATION', channel);
@@ -50,7 +50,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     const endpoint = this.byId(endpointId);
     if (endpoint?.status.state === 'OPENING') {
       const boundAddress = formatSocketAddress(localAddress);
-      showBoundAddress(this.services.counters, endpoint.localAddress, boundAddress);
+      showBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
       endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
     }
@@ -58,12 +58,12 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
 
   /** A client can name any address for its replies. That must not keep the members from publishing to it. */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
-    const { config } = this.services;
+    const { config } = this.dependencies;
     return securityOf(channel, config) !== securityOf(existing, config);
   }
 
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {
     this.log('SEND_CHANNEL_CLOSE', channel);
-    this.services.sender.send({ kind: 'close-send-endpoint', endpointId });
+    this.dependencies.sender.send({ kind: 'close-send-endpoint', endpointId });
   }
 }

@@ -6,7 +6,7 @@
  */
 import { hasClientThreadEnded } from '@aeron/codecs/internal';
 import { type AtomicCounter, type ManagedResource, NO_TOPIC, NS_PER_MS, type Watch } from '@aeron/core/internal';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
@@ -18,7 +18,7 @@ export class AeronClient implements ManagedResource {
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
   readonly #heartbeat: AtomicCounter;
-  readonly #services: BaseServices;
+  readonly #dependencies: BaseDependencies;
   /** The heartbeat when it was last looked at. */
   #heartbeatMs: number;
   #lookedAtNs: number;
@@ -28,15 +28,15 @@ export class AeronClient implements ManagedResource {
   #isClosedByCommand = false;
   #hasThreadEnded = false;
 
-  constructor(clientId: number, heartbeat: AtomicCounter, services: BaseServices) {
+  constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
-    this.isSignalling = services.resources.wakeFile?.isClientDeclared(clientId) === true;
-    this.#polling = this.isSignalling ? undefined : services.watches?.add(NO_TOPIC);
-    this.#livenessTimeoutNs = services.config.clientLivenessTimeoutNs;
+    this.isSignalling = dependencies.resources.wakeFile?.isClientDeclared(clientId) === true;
+    this.#polling = this.isSignalling ? undefined : dependencies.watches?.add(NO_TOPIC);
+    this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#heartbeatMs = heartbeat.get();
-    this.#lookedAtNs = this.#aliveAtNs = services.clock.nanoTime();
+    this.#lookedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
   }
 
   /** Whether its resources must be released. */
@@ -60,7 +60,7 @@ export class AeronClient implements ManagedResource {
 
   /** Looks for the client's thread. @returns whether it has ended since the last call. */
   checkThread(): boolean {
-    const { counters, resources } = this.#services;
+    const { counters, resources } = this.#dependencies;
     if (this.#hasThreadEnded || !hasClientThreadEnded(counters, this.#heartbeat.id, resources.platform.host)) {
       return false;
     }
@@ -74,10 +74,10 @@ export class AeronClient implements ManagedResource {
     if (!isGone && nowNs - this.#aliveAtNs <= this.#livenessTimeoutNs) {
       return;
     }
-    const { clientProxy } = this.#services;
+    const { clientProxy } = this.#dependencies;
     this.#hasTimedOut = true;
     if (!this.#isClosedByCommand) {
-      this.#services.increment('CLIENT_TIMEOUTS');
+      this.#dependencies.increment('CLIENT_TIMEOUTS');
       clientProxy.send('ON_CLIENT_TIMEOUT', { clientId: this.clientId });
     }
     clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: this.clientId, counterId: this.#heartbeat.id });

@@ -2,15 +2,15 @@
 /** The clients of the driver. A client is added with its first command that needs it. Conductor only. */
 import { ManagedResources } from '@aeron/core/internal';
 import { newClientHeartbeat } from '../../status/driver-counters.ts';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 import { AeronClient } from './aeron-client.ts';
 
 export class Clients extends ManagedResources<AeronClient> {
-  readonly #services: BaseServices;
+  readonly #dependencies: BaseDependencies;
 
-  constructor(services: BaseServices) {
-    super(services.onError);
-    this.#services = services;
+  constructor(dependencies: BaseDependencies) {
+    super(dependencies.onError);
+    this.#dependencies = dependencies;
   }
 
   /** Looks for the threads of all clients. @returns whether one has ended since the last call. */
@@ -36,9 +36,9 @@ export class Clients extends ManagedResources<AeronClient> {
     if (existing !== undefined) {
       return existing;
     }
-    const { counters, clock, clientProxy } = this.#services;
+    const { counters, clock, clientProxy } = this.#dependencies;
     const heartbeat = newClientHeartbeat(counters, clientId, clock.epochMs());
-    const client = new AeronClient(clientId, heartbeat, this.#services);
+    const client = new AeronClient(clientId, heartbeat, this.#dependencies);
     this.add(client);
     clientProxy.send('ON_COUNTER_READY', { correlationId: clientId, counterId: heartbeat.id });
     return client;

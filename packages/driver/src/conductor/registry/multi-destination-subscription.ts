@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ErrorCode } from '@aeron/codecs/internal';
-import type { ConductorServices } from '../conductor-services.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { ControlProtocolError } from '../control-protocol-error.ts';
 import type { ReceiveEndpointRecord } from '../network/receive-endpoint-record.ts';
 import type { AeronClient } from './aeron-client.ts';
@@ -20,7 +20,7 @@ export interface MultiDestinationSubscription {
  */
 export function findMultiDestinationSubscription(
   registrationId: number,
-  { subscriptionLinks }: ConductorServices,
+  { subscriptionLinks }: ConductorDependencies,
 ): MultiDestinationSubscription {
   for (const { registrationId: id, streamId, client, endpoint } of subscriptionLinks.items) {
     if (id === registrationId && endpoint?.hasDestinationControl) {

@@ -32,14 +32,14 @@ const resolver = new DefaultNameResolver(platform);
 let uniqueNumber = 0;
 
 function channelOf(parameters: string): UdpChannel {
-  const context = {
+  const dependencies = {
     resolver,
     hostResolver: resolver,
     interfaces: () => platform.datagrams.interfaces(),
     multicastTtl: 0,
     nextUniqueNumber: () => uniqueNumber++,
   };
-  const channel = new UdpChannelResolution(`aeron:udp?${parameters}`, false, context).step();
+  const channel = new UdpChannelResolution(`aeron:udp?${parameters}`, false, dependencies).step();
   if (channel === 'pending') {
     throw new Error('numeric addresses resolve at once');
   }

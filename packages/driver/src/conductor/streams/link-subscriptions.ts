@@ -3,16 +3,16 @@
 import { type AtomicCounter, toError } from '@aeron/core/internal';
 import { newSubscriberPosition } from '../../status/driver-counters.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
-import type { StreamServices } from './stream-services.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
 
 /**
  * Links the stream to all subscriptions that match it.
  *
  * @source aeron-driver/DriverConductor (linkIpcSubscriptions, linkSpies)
  */
-export function linkSubscriptions(stream: Subscribable, services: StreamServices): void {
-  for (const link of services.subscriptionLinks.items) {
-    linkIfMatching(stream, link, services);
+export function linkSubscriptions(stream: Subscribable, dependencies: StreamDependencies): void {
+  for (const link of dependencies.subscriptionLinks.items) {
+    linkIfMatching(stream, link, dependencies);
   }
 }
 
@@ -21,21 +21,25 @@ export function linkSubscriptions(stream: Subscribable, services: StreamServices
  *
  * @source aeron-driver/DriverConductor (linkMatchingImages, linkSpies)
  */
-export function linkStreams(link: SubscriptionLink, streams: readonly Subscribable[], services: StreamServices): void {
+export function linkStreams(
+  link: SubscriptionLink,
+  streams: readonly Subscribable[],
+  dependencies: StreamDependencies,
+): void {
   for (const stream of streams) {
-    linkIfMatching(stream, link, services);
+    linkIfMatching(stream, link, dependencies);
   }
 }
 
-function linkIfMatching(stream: Subscribable, link: SubscriptionLink, services: StreamServices): void {
+function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependencies: StreamDependencies): void {
   if (!stream.isWantedBy(link) || link.isLinked(stream) || !stream.isAcceptingSubscriptions) {
     return;
   }
   try {
-    linkAt(newPosition(stream, link, stream.joinPosition, services), stream, link, services);
+    linkAt(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
   } catch (error) {
     // All counters are in use: this subscription does not get the stream, but the others do.
-    services.onError(toError(error));
+    dependencies.onError(toError(error));
   }
 }
 
@@ -44,7 +48,7 @@ export function newPosition(
   { registrationId: referenceId, sessionId }: Pick<Subscribable, 'registrationId' | 'sessionId'>,
   { client, registrationId, streamId, channel }: SubscriptionLink,
   joinPosition: number,
-  { counters }: StreamServices,
+  { counters }: StreamDependencies,
 ): AtomicCounter {
   const identity = { registrationId, sessionId, streamId, channel, joinPosition, referenceId };
   const position = newSubscriberPosition(counters, client.clientId, identity);
@@ -56,28 +60,28 @@ export function linkAt(
   position: AtomicCounter,
   stream: Subscribable,
   link: SubscriptionLink,
-  services: StreamServices,
+  dependencies: StreamDependencies,
 ): void {
   link.link(stream, position);
   stream.addSubscriber(link, position);
-  notifyAvailable(position, stream, link, services);
+  notifyAvailable(position, stream, link, dependencies);
 }
 
 /** Tells all subscriptions of the stream that it has ended. They stay linked, so that they can read the rest. */
-export function notifyAllUnavailable(stream: Subscribable, services: StreamServices): void {
-  for (const link of linksOf(stream, services)) {
-    notifyUnavailable(stream, link, services);
+export function notifyAllUnavailable(stream: Subscribable, dependencies: StreamDependencies): void {
+  for (const link of linksOf(stream, dependencies)) {
+    notifyUnavailable(stream, link, dependencies);
   }
 }
 
 /** @source aeron-driver/DriverConductor (unlinkIpcSubscriptions, cleanupImage) */
-export function unlinkSubscriptions(stream: Subscribable, services: StreamServices): void {
-  for (const link of linksOf(stream, services)) {
+export function unlinkSubscriptions(stream: Subscribable, dependencies: StreamDependencies): void {
+  for (const link of linksOf(stream, dependencies)) {
     link.unlink(stream);
   }
 }
 
-export function linksOf(stream: Subscribable, { subscriptionLinks }: StreamServices): readonly SubscriptionLink[] {
+export function linksOf(stream: Subscribable, { subscriptionLinks }: StreamDependencies): readonly SubscriptionLink[] {
   return subscriptionLinks.items.filter((link) => link.isLinked(stream));
 }
 
@@ -86,7 +90,7 @@ export function notifyAvailable(
   position: AtomicCounter,
   stream: Subscribable,
   link: SubscriptionLink,
-  { clientProxy }: StreamServices,
+  { clientProxy }: StreamDependencies,
 ): void {
   clientProxy.send('ON_AVAILABLE_IMAGE', {
     correlationId: stream.registrationId,
@@ -103,7 +107,7 @@ export function notifyAvailable(
 export function notifyUnavailable(
   { registrationId: correlationId }: Subscribable,
   { registrationId: subscriptionRegistrationId, streamId, channel }: SubscriptionLink,
-  { clientProxy }: StreamServices,
+  { clientProxy }: StreamDependencies,
 ): void {
   clientProxy.send('ON_UNAVAILABLE_IMAGE', { correlationId, subscriptionRegistrationId, streamId, channel });
 }

@@ -24,8 +24,8 @@ import { BlockedPublisherCheck } from './blocked-publisher-check.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
 import type { TrackedStream } from './stream-list.ts';
-import type { StreamServices } from './stream-services.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import { StreamTopics } from './stream-topics.ts';
 
@@ -67,7 +67,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly publisherLimitCounterId: number;
   readonly sourceIdentity = 'aeron:ipc';
   idlePasses = 0;
-  protected readonly services: StreamServices;
+  protected readonly dependencies: StreamDependencies;
   protected readonly flow: Flow;
   protected readonly subscribers: StreamSubscribers;
   protected readonly blockedCheck: BlockedPublisherCheck;
@@ -81,9 +81,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   #silentCount = 0;
   #isConnected = false;
 
-  constructor(fields: PublicationFields, flow: Flow, services: StreamServices) {
+  constructor(fields: PublicationFields, flow: Flow, dependencies: StreamDependencies) {
     const { registrationId, params, log } = fields;
-    const { config, clock } = services;
+    const { config, clock } = dependencies;
     this.registrationId = registrationId;
     this.channel = fields.channel;
     this.streamId = fields.streamId;
@@ -92,9 +92,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.params = params;
     this.log = log;
     this.publisherLimitCounterId = fields.counters.publisherLimit.id;
-    this.services = services;
+    this.dependencies = dependencies;
     this.flow = flow;
-    this.subscribers = new StreamSubscribers(this, flow, params.untethered, services);
+    this.subscribers = new StreamSubscribers(this, flow, params.untethered, dependencies);
     this.blockedCheck = new BlockedPublisherCheck(
       log,
       config.publicationUnblockTimeoutNs,
@@ -102,7 +102,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
-    this.#topics = new StreamTopics(this, log.metadata, services);
+    this.#topics = new StreamTopics(this, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
   }
@@ -227,8 +227,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     const { registrationId, log } = this;
     this.#topics.close();
     this.subscribers.closeAll();
-    closeEach(this.#counters, this.services.onError);
-    this.services.natives.free({ logKind: 'publication', registrationId }, log);
+    closeEach(this.#counters, this.dependencies.onError);
+    this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
   }
 
   protected onActiveTick(nowNs: number): void {
@@ -246,7 +246,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   protected onUnblocked(): void {
-    this.services.increment('UNBLOCKED_PUBLICATIONS');
+    this.dependencies.increment('UNBLOCKED_PUBLICATIONS');
     this.#topics.data.signal();
   }
 
@@ -267,7 +267,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     if (isConnected(this.log.metadata) !== value) {
       putIsConnected(this.log.metadata, value);
       this.#topics.window.signal();
-      this.services.clientProxy.wakeClients();
+      this.dependencies.clientProxy.wakeClients();
     }
   }
 
@@ -287,11 +287,11 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   #onRevoked(nowNs: number): void {
     const { channel, sessionId, streamId } = this;
-    const { events } = this.services;
+    const { events } = this.dependencies;
     const revokedPos = this.endStream();
     this.setConnected(false);
     this.end(nowNs);
-    this.services.increment('PUBLICATIONS_REVOKED');
+    this.dependencies.increment('PUBLICATIONS_REVOKED');
     if (events.isOn.PUBLICATION_REVOKE) {
       events.log('PUBLICATION_REVOKE', { revokedPos, sessionId, streamId, channel });
     }
@@ -299,16 +299,16 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   #finish(): void {
     this.#state.transition('DONE');
-    const { channel, sessionId, streamId, services } = this;
-    if (services.events.isOn.REMOVE_PUBLICATION_CLEANUP) {
-      services.events.log('REMOVE_PUBLICATION_CLEANUP', { channel, sessionId, streamId });
+    const { channel, sessionId, streamId, dependencies } = this;
+    if (dependencies.events.isOn.REMOVE_PUBLICATION_CLEANUP) {
+      dependencies.events.log('REMOVE_PUBLICATION_CLEANUP', { channel, sessionId, streamId });
     }
-    unlinkSubscriptions(this, this.services);
+    unlinkSubscriptions(this, this.dependencies);
     this.onDone();
   }
 
   #onCorrupt(error: unknown): void {
     this.isCorrupt = true;
-    this.services.onError(toError(error));
+    this.dependencies.onError(toError(error));
   }
 }

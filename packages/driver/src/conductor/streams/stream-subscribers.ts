@@ -9,7 +9,7 @@ import { closeEach } from '../all-or-nothing.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
 import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
-import type { StreamServices } from './stream-services.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
 import type { SubscribedFlow } from './subscribed-flow.ts';
 import { UntetheredSubscriptions } from './untethered-subscriptions.ts';
 
@@ -17,25 +17,30 @@ import { UntetheredSubscriptions } from './untethered-subscriptions.ts';
 export class StreamSubscribers {
   readonly #stream: Subscribable;
   readonly #flow: SubscribedFlow;
-  readonly #services: StreamServices;
+  readonly #dependencies: StreamDependencies;
   readonly #timeouts: UntetheredTimeouts;
   readonly #untethered: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
   /** Includes resting subscribers, which flow control ignores. */
   readonly #positions = new Set<AtomicCounter>();
 
   /** @param timeouts apply to untethered subscriptions whose URI does not set them. */
-  constructor(stream: Subscribable, flow: SubscribedFlow, timeouts: UntetheredTimeouts, services: StreamServices) {
+  constructor(
+    stream: Subscribable,
+    flow: SubscribedFlow,
+    timeouts: UntetheredTimeouts,
+    dependencies: StreamDependencies,
+  ) {
     this.#stream = stream;
     this.#flow = flow;
-    this.#services = services;
+    this.#dependencies = dependencies;
     this.#timeouts = timeouts;
     this.#untethered = new UntetheredSubscriptions({
-      notifyUnavailable: (link) => notifyUnavailable(stream, link, services),
+      notifyUnavailable: (link) => notifyUnavailable(stream, link, dependencies),
       stopFlowControl: (position) => flow.removeSubscriber(position),
       release: (link, position) => this.#release(link, position),
       rejoin: (link, position) => this.#rejoin(link, position),
       onStateChange: ({ registrationId: subscriptionId }, oldState, newState) => {
-        const { events } = services;
+        const { events } = dependencies;
         const { streamId, sessionId } = stream;
         if (events.isOn.UNTETHERED_SUBSCRIPTION_STATE_CHANGE) {
           const values = { oldState, newState, subscriptionId, streamId, sessionId };
@@ -54,8 +59,8 @@ export class StreamSubscribers {
     this.#positions.add(position);
     this.#flow.addSubscriber(position);
     const timeouts = combinedTimeouts(link.params.ownUntethered, this.#timeouts);
-    this.#untethered.add(link, position, timeouts, this.#services.clock.nanoTime());
-    this.#services.tickWithin(this.#untethered.checkIntervalNs);
+    this.#untethered.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
+    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
   }
 
   /** Frees the counter of the position. */
@@ -75,7 +80,7 @@ export class StreamSubscribers {
     const { windowLength, consumerPosition, endPosition } = this.#flow;
     const windowEnd = this.#untethered.count === this.#positions.size ? endPosition : consumerPosition;
     this.#untethered.check(windowEnd - windowLength + Math.floor(windowLength / 4), nowNs);
-    this.#services.tickWithin(this.#untethered.checkIntervalNs);
+    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
   }
 
   /** Replaces `checkUntethered` while the stream drains. */
@@ -99,12 +104,12 @@ export class StreamSubscribers {
   #rejoin(link: SubscriptionLink, position: AtomicCounter): void {
     position.set(this.#flow.joinPosition());
     this.#flow.addSubscriber(position);
-    notifyAvailable(position, this.#stream, link, this.#services);
+    notifyAvailable(position, this.#stream, link, this.#dependencies);
   }
 
   #close(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
     this.#positions.delete(position);
-    closeEach([position], this.#services.onError);
+    closeEach([position], this.#dependencies.onError);
   }
 }

@@ -2,7 +2,7 @@
 /** The topics of a publication or an image, as the conductor uses them. Conductor only. */
 import { logTopic } from '@aeron/codecs/internal';
 import type { AtomicBuffer, Topic, Watch } from '@aeron/core/internal';
-import type { BaseServices } from '../base-services.ts';
+import type { BaseDependencies } from '../base-dependencies.ts';
 
 export class StreamTopics {
   readonly data: Topic;
@@ -10,7 +10,7 @@ export class StreamTopics {
   readonly #consumed: Watch | undefined;
 
   /** @param stream is updated in the next duty cycle after a subscriber has signalled. */
-  constructor(stream: { idlePasses: number }, metadata: AtomicBuffer, { resources, watches }: BaseServices) {
+  constructor(stream: { idlePasses: number }, metadata: AtomicBuffer, { resources, watches }: BaseDependencies) {
     const consumed = logTopic(resources.wakeFile, metadata, 'consumed');
     this.data = logTopic(resources.wakeFile, metadata, 'data');
     this.window = logTopic(resources.wakeFile, metadata, 'window');

@@ -25,7 +25,7 @@ import type { SocketOpener } from './socket-opener.ts';
 import type { TargetNames } from './target-names.ts';
 
 /** What all sockets of a thread share. */
-export interface BatchParts {
+export interface BatchDependencies {
   readonly native: NativeSockets;
   readonly opener: SocketOpener;
   readonly targets: TargetNames;
@@ -61,7 +61,7 @@ export class BatchSocket implements DatagramSocket {
   sendBufferLength: number;
   readonly droppedCount = 0; // the kernel drops datagrams if the receive buffer is full
   readonly runLimit = RUN_LIMIT;
-  readonly #parts: BatchParts;
+  readonly #dependencies: BatchDependencies;
   #descriptor: number;
   #isConnected: boolean;
   #watch: Watch | undefined;
@@ -69,23 +69,23 @@ export class BatchSocket implements DatagramSocket {
   #hasBacklog = false;
   #segmentLengthMax: number;
 
-  constructor(options: DatagramOptions, parts: BatchParts) {
+  constructor(options: DatagramOptions, dependencies: BatchDependencies) {
     this.state = 'failed';
     this.error = undefined;
     this.localAddress = undefined;
     this.reconnectError = undefined;
     this.receiveBufferLength = 0;
     this.sendBufferLength = 0;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#descriptor = -1;
     this.#isConnected = options.connect !== undefined;
     this.#watch = undefined;
-    this.#segmentLengthMax = parts.segmentLengthMax;
+    this.#segmentLengthMax = dependencies.segmentLengthMax;
     this.#open(options);
   }
 
   get burstLength(): number {
-    const { segmentLengthMax } = this.#parts;
+    const { segmentLengthMax } = this.#dependencies;
     return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : BURST_LENGTH;
   }
 
@@ -93,7 +93,7 @@ export class BatchSocket implements DatagramSocket {
     if (this.state !== 'open') {
       return 0;
     }
-    const { readiness, receiveBatch } = this.#parts;
+    const { readiness, receiveBatch } = this.#dependencies;
     this.#watch ??= readiness.add(this.#descriptor);
     if (!this.#hasBacklog && readiness.isEmpty(this.#watch)) {
       return 0;
@@ -107,7 +107,7 @@ export class BatchSocket implements DatagramSocket {
     if (this.state !== 'open') {
       return 0;
     }
-    const { native, sendBatch } = this.#parts;
+    const { native, sendBatch } = this.#dependencies;
     this.#prepare(source, offset, length, target);
     return sendBatch.sendOne(this.#descriptor, length) ? length : this.#onRefused(native.errno(), length);
   }
@@ -116,7 +116,7 @@ export class BatchSocket implements DatagramSocket {
     if (this.state !== 'open') {
       return 0;
     }
-    const { native, sendBatch } = this.#parts;
+    const { native, sendBatch } = this.#dependencies;
     this.#prepare(source, offset, totalLength(lengths, count), target);
     let sentCount = 0;
     while (sentCount < count) {
@@ -135,7 +135,7 @@ export class BatchSocket implements DatagramSocket {
       return;
     }
     try {
-      this.#parts.opener.connect(this.#descriptor, target);
+      this.#dependencies.opener.connect(this.#descriptor, target);
       this.#isConnected = true;
       this.reconnectError = undefined;
     } catch (error) {
@@ -146,8 +146,8 @@ export class BatchSocket implements DatagramSocket {
   /** @cold */
   close(): void {
     if (this.#descriptor >= 0) {
-      this.#parts.native.close(this.#descriptor);
-      this.#parts.readiness.forget(this.#descriptor);
+      this.#dependencies.native.close(this.#descriptor);
+      this.#dependencies.readiness.forget(this.#descriptor);
       this.#descriptor = -1;
     }
     this.state = 'closed';
@@ -155,7 +155,7 @@ export class BatchSocket implements DatagramSocket {
 
   /** @cold */
   #open(options: DatagramOptions): void {
-    const { opener, isCoalescing } = this.#parts;
+    const { opener, isCoalescing } = this.#dependencies;
     try {
       this.#descriptor = opener.open(options, isCoalescing && (options.isBulkReceiver ?? false));
       this.localAddress = opener.localAddress(this.#descriptor);
@@ -171,7 +171,7 @@ export class BatchSocket implements DatagramSocket {
 
   /** Sets the registers for a send. */
   #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
-    const { addresses, targets, sendBatch } = this.#parts;
+    const { addresses, targets, sendBatch } = this.#dependencies;
     addresses.locate(source, offset, length, sendBatch.registers, CONTENT);
     if (this.#isConnected) {
       sendBatch.nameLength = 0;
@@ -184,7 +184,7 @@ export class BatchSocket implements DatagramSocket {
   }
 
   #onNothingReceived(count: number): number {
-    const errno = count < 0 ? this.#parts.native.errno() : 0;
+    const errno = count < 0 ? this.#dependencies.native.errno() : 0;
     if (errno !== 0 && !isTransient(errno)) {
       throwSystemCallError('recvmmsg', errno, 0);
     }
@@ -206,7 +206,7 @@ export class BatchSocket implements DatagramSocket {
    * @cold
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
-    if (this.#parts.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
+    if (this.#dependencies.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
       // The path does not support packets of this length, or the device can't compute their checksums. That does not change for this socket.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;

@@ -13,7 +13,7 @@ import type {
 } from '../../../ports.ts';
 import { probeBufferLimits } from '../buffer-limits.ts';
 import { listInterfaces } from '../interfaces.ts';
-import { type BatchParts, BatchSocket } from './batch-socket.ts';
+import { type BatchDependencies, BatchSocket } from './batch-socket.ts';
 import { MemoryAddresses } from './memory-addresses.ts';
 import { type NativeSockets, nativeSockets } from './native-sockets.ts';
 import { exchange, probeOffload } from './probe.ts';
@@ -36,7 +36,7 @@ export interface BatchTransportOptions {
 /** @source aeron-driver/UdpChannelTransport */
 export class BatchTransport implements Datagrams {
   readonly name: BatchTransportKind;
-  readonly #parts: BatchParts;
+  readonly #dependencies: BatchDependencies;
 
   /** @throws AeronError CONFIGURATION if the system calls or the offload can't be used. */
   constructor(kind: BatchTransportKind, options: BatchTransportOptions = {}) {
@@ -44,18 +44,18 @@ export class BatchTransport implements Datagrams {
     if (native instanceof Error) {
       throw unusable(kind, native.message, native);
     }
-    const parts = createParts(native);
+    const dependencies = createDependencies(native);
     try {
       this.name = kind;
-      this.#parts = kind === 'offload' ? { ...parts, ...probeOffload(parts) } : parts;
-      exchange(this.#parts);
+      this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;
+      exchange(this.#dependencies);
     } catch (cause) {
       throw unusable(kind, (cause as Error).message, cause);
     }
   }
 
   open(options: DatagramOptions): DatagramSocket {
-    return new BatchSocket(options, this.#parts);
+    return new BatchSocket(options, this.#dependencies);
   }
 
   interfaces(): readonly NetworkInterface[] {
@@ -67,16 +67,16 @@ export class BatchTransport implements Datagrams {
   }
 
   prepareWait(): number {
-    return this.#parts.readiness.prepareWait();
+    return this.#dependencies.readiness.prepareWait();
   }
 
   readonly wait = (timeoutNs: number): void => {
-    this.#parts.readiness.wait(timeoutNs);
+    this.#dependencies.readiness.wait(timeoutNs);
   };
 }
 
 /** For transports without offload. */
-function createParts(native: NativeSockets): BatchParts {
+function createDependencies(native: NativeSockets): BatchDependencies {
   const names = new SocketNames(native, listInterfaces);
   return {
     native,

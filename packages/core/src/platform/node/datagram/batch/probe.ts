@@ -3,7 +3,7 @@
  * Tests the kernel by sending datagrams over loopback when a transport is created. A sandbox may have a system call, but reject its use.
  */
 import type { SocketAddress } from '../../../ports.ts';
-import { type BatchParts, BatchSocket } from './batch-socket.ts';
+import { type BatchDependencies, BatchSocket } from './batch-socket.ts';
 import { UDP_GRO, UDP_SEGMENT } from './linux-constants.ts';
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
@@ -15,7 +15,10 @@ const TOTAL_LENGTH = 160;
 const POLLS_MAX = 16;
 
 /** @throws Error if the kernel does not support UDP_SEGMENT or UDP_GRO. */
-export function probeOffload({ native, opener }: BatchParts): Pick<BatchParts, 'segmentLengthMax' | 'isCoalescing'> {
+export function probeOffload({
+  native,
+  opener,
+}: BatchDependencies): Pick<BatchDependencies, 'segmentLengthMax' | 'isCoalescing'> {
   const descriptor = opener.open({ bind: LOOPBACK }, false);
   try {
     const isCutting = opener.trySetUdpOption(descriptor, UDP_SEGMENT, SEGMENT_LENGTH_MAX);
@@ -30,9 +33,9 @@ export function probeOffload({ native, opener }: BatchParts): Pick<BatchParts, '
 }
 
 /** Sends and receives datagrams. @throws Error unless all arrive as they were sent. */
-export function exchange(parts: BatchParts): void {
-  const receiver = new BatchSocket({ bind: LOOPBACK, isBulkReceiver: true }, parts);
-  const sender = new BatchSocket({ bind: LOOPBACK }, parts);
+export function exchange(dependencies: BatchDependencies): void {
+  const receiver = new BatchSocket({ bind: LOOPBACK, isBulkReceiver: true }, dependencies);
+  const sender = new BatchSocket({ bind: LOOPBACK }, dependencies);
   try {
     const target = receiver.localAddress;
     const failure = receiver.error ?? sender.error;

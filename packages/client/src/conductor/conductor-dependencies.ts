@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The conductor as the classes around it see it: the services that they share. */
+/** The conductor as the classes around it see it: the dependencies that they share. */
 
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
@@ -11,7 +11,7 @@ import type { DriverProxy } from './driver-proxy.ts';
 import type { LogBuffersRegistry } from './log-buffers-registry.ts';
 import type { ResourceMap } from './resource-map.ts';
 
-export interface ConductorParts {
+export interface ConductorDependencies {
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
   readonly poller: Poller;

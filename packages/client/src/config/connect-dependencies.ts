@@ -6,7 +6,7 @@ import type { Aeron } from '../aeron.ts';
 import type { CredentialsSupplier } from '../security/credentials-supplier.ts';
 
 /** The options of a client of an archive or a cluster that are objects, not data. */
-export interface ConnectWiring {
+export interface ConnectDependencies {
   /** The Aeron client to use. It stays open when this client closes. If left out, this client connects its own. */
   readonly aeron?: Aeron | undefined;
   /** Proves to the server who this client is. Needed only if the server has an authenticator. */

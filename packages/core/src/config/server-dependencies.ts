@@ -4,7 +4,7 @@ import type { ErrorHandler } from '../agent/agent.ts';
 import type { Platform } from '../platform/ports.ts';
 
 /** The options of a server that are code, not data. */
-export interface ServerWiring {
+export interface ServerDependencies {
   /** Called for errors and warnings. They are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
   /** Receives texts for users. By default they are written to standard error. */

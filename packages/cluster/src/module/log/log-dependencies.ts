@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state and the parts that log operations use. */
+/** The dependencies of the log operations. */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import type { Input } from '../../consensus/inputs.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import type { CatchupReplays } from './catchup-replays.ts';
@@ -21,7 +21,7 @@ export interface LogStreams {
   readonly destinations: LogDestinations;
 }
 
-export interface LogContext extends ModuleServices {
+export interface LogDependencies extends ModuleDependencies {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
   /** False only if the archive is known to confirm entries before they are durable. */

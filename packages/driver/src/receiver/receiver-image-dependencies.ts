@@ -10,12 +10,12 @@ import { SharedImageState } from '../shared-state/shared-image-state.ts';
 import { stateSlot } from '../shared-state/state-table.ts';
 import { ImageConnections } from './image-connections.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
-import type { ReceiverServices } from './receiver-services.ts';
+import type { ReceiverDependencies } from './receiver-dependencies.ts';
 
-export interface ImageContext {
+export interface ReceiverImageDependencies {
   readonly spec: ReceiverImageSpec;
   readonly endpoint: ReceiveChannelEndpoint;
-  readonly services: ReceiverServices;
+  readonly receiver: ReceiverDependencies;
   readonly log: MappedLog;
   /** Wakes the subscribers. */
   readonly dataTopic: Topic;
@@ -34,23 +34,23 @@ export interface ImageContext {
  *
  * @throws AeronError LOG_BUFFER_CORRUPT, or an error of the mapper.
  */
-export function createImageContext(
+export function createImageDependencies(
   spec: ReceiverImageSpec,
   endpoint: ReceiveChannelEndpoint,
   resources: Pick<ReceiverResources, 'mapper' | 'counterValues' | 'stateMemory' | 'wakeFile'>,
-  services: ReceiverServices,
-): ImageContext {
+  receiver: ReceiverDependencies,
+): ReceiverImageDependencies {
   const counter = (counterId: number): AtomicCounter => new AtomicCounter(resources.counterValues, counterId);
-  const parts = {
+  const fields = {
     spec,
     endpoint,
-    services,
+    receiver,
     state: new SharedImageState(stateSlot(resources.stateMemory, spec.stateIndex)),
     connections: new ImageConnections(),
     hwmPosition: counter(spec.hwmCounterId),
     rebuildPosition: counter(spec.rebuildPositionCounterId),
     naksSent: counter(spec.naksSentCounterId),
   };
-  const log = MappedLog.map(resources.mapper, spec.logPath, spec.termLength, services.config.filePageSize);
-  return { ...parts, log, dataTopic: logTopic(resources.wakeFile, log.metadata, 'data') };
+  const log = MappedLog.map(resources.mapper, spec.logPath, spec.termLength, receiver.config.filePageSize);
+  return { ...fields, log, dataTopic: logTopic(resources.wakeFile, log.metadata, 'data') };
 }

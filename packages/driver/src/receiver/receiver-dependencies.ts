@@ -9,7 +9,7 @@ import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import type { TransportSecurity } from '../security/transport-security.ts';
 import type { ReceiverCounters } from './receiver-counters.ts';
 
-export interface ReceiverServices {
+export interface ReceiverDependencies {
   /** Time of the current pass. */
   readonly time: CachedClock;
   /** The real clock, for exact timestamps. */

@@ -6,9 +6,9 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterMessageFields } from '../../message-writer.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
-export interface SessionContext extends ModuleServices {
+export interface SessionDependencies extends ModuleDependencies {
   readonly view: ConsensusView;
   readonly state: ReplicatedState;
   readonly publisher: LogPublisher;
@@ -20,7 +20,7 @@ type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
 
 /** Builds a SessionEvent, with the fields that all of them share. */
 export function sessionEvent(
-  { config, view }: Pick<SessionContext, 'config' | 'view'>,
+  { config, view }: Pick<SessionDependencies, 'config' | 'view'>,
   fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
 ): SessionEventFields {
   return {

@@ -6,7 +6,7 @@ import type { DriverEvents } from '../events/driver-events.ts';
 import type { NameResolver } from './name-resolver.ts';
 import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
 
-export interface NameResolverServices {
+export interface NameResolverDependencies {
   readonly clock: Clock;
   readonly names: Names;
   readonly datagrams: Pick<Datagrams, 'open'>;
@@ -28,7 +28,7 @@ export interface DriverNameResolverConfig {
   readonly socketReceiveBufferLength: number;
 }
 
-export interface DriverNameResolverServices extends NameResolverServices {
+export interface DriverNameResolverDependencies extends NameResolverDependencies {
   /** Resolves the names of hosts. */
   readonly hosts: NameResolver;
   readonly status: ResolverCounters;

@@ -13,7 +13,7 @@ import type { Readiness } from '../status/readiness.ts';
 import type { ClusterEvents } from './events/member-events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 
-export interface ModuleServices {
+export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;
   readonly platform: Platform;
   /** Invoked by the agent. */

@@ -9,7 +9,7 @@ import type { DriverQueues } from '../agents/driver-queues.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { WakeList } from '../shared-state/state-table.ts';
 import { WakeFlags } from '../shared-state/wake-flags.ts';
-import { BaseServices } from './base-services.ts';
+import { BaseDependencies } from './base-dependencies.ts';
 import type { IpcPublication } from './ipc/ipc-publication.ts';
 import type { NetworkPublication } from './network/network-publication.ts';
 import type { PublicationImage } from './network/publication-image.ts';
@@ -22,7 +22,7 @@ import { SessionIds } from './registry/session-ids.ts';
 import type { SubscriptionLink } from './registry/subscription-link.ts';
 import { StreamList } from './streams/stream-list.ts';
 
-export class ConductorServices extends BaseServices {
+export class ConductorDependencies extends BaseDependencies {
   readonly clients: Clients;
   readonly publicationLinks: ManagedResources<PublicationLink>;
   readonly subscriptionLinks: ManagedResources<SubscriptionLink>;

@@ -15,7 +15,7 @@ import type { RecordingEvents } from './recording/recording-events.ts';
 import type { PendingChanges } from './segments/pending-changes.ts';
 import type { ServerCounters } from './status/server-counters.ts';
 
-export interface ArchiveServices {
+export interface ConductorDependencies {
   readonly config: ArchiveConfig;
   readonly platform: Platform;
   readonly archiveId: bigint;

@@ -44,7 +44,7 @@ export interface ClusterBackupEvents {
   possibleFailure: [error: Error];
 }
 
-export interface BackupContext extends BackupPlan {
+export interface BackupDependencies extends BackupPlan {
   readonly aeron: Aeron;
   /** Receives the answers to queries. */
   readonly subscription: Subscription;

@@ -6,7 +6,7 @@ import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 
 /** The dependencies that all replays share. */
-export interface ReplayServices {
+export interface ReplayDependencies {
   readonly files: Files;
   readonly mapper: FileMapper;
   readonly clock: Clock;

@@ -19,7 +19,7 @@ export type SecurityCounters = Readonly<
   Record<keyof typeof SECURITY_COUNTERS, Pick<AtomicCounter, 'increment' | 'set'>>
 >;
 
-export interface SecurityParts {
+export interface SecurityDependencies {
   readonly platform: Pick<Platform, 'clock' | 'cryptography' | 'datagrams'>;
   readonly sharedKeys: SharedKeys;
   readonly counters: SecurityCounters;
@@ -32,7 +32,7 @@ export function prologueOf(header: Uint8Array): Uint8Array {
   return joined(bytesOf('aeron-ts udp 1'), header);
 }
 
-export class SecurityContext {
+export class SecureSocketDependencies {
   readonly crypto: Cryptography;
   readonly keyring: Keyring;
   readonly sharedKeys: SharedKeys;
@@ -47,13 +47,13 @@ export class SecurityContext {
   readonly decrypted = new Uint8Array(DECRYPTED_LENGTH);
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
-  readonly #platform: SecurityParts['platform'];
+  readonly #platform: SecurityDependencies['platform'];
   readonly #startNs: number;
   #lastTimestamp = 0;
   #hosts: readonly string[] = [];
   #hostsMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ platform, sharedKeys, counters, isPortable, onError }: SecurityParts) {
+  constructor({ platform, sharedKeys, counters, isPortable, onError }: SecurityDependencies) {
     const crypto = platform.cryptography;
     this.crypto = crypto;
     this.keyring = new Keyring(crypto);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The services of the conductor that know no client, stream or endpoint: the driver's resources, the other agents, and the timer.
+ * The dependencies of the conductor that know no client, stream or endpoint: the driver's resources, the other agents, and the timer.
  * The records take these, so they do not depend on the lists that hold them. Conductor only.
  */
 import type { SystemCounterName } from '@aeron/codecs/internal';
@@ -24,7 +24,7 @@ import { ClientProxy } from './client-proxy.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
 
-export class BaseServices {
+export class BaseDependencies {
   readonly resources: DriverResources;
   readonly config: DriverConfig;
   readonly counters: CountersManager;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The parts of a running service. */
+/** The dependencies that the parts of a running service share. */
 import type { ArchiveClientConfig } from '@aeron/archive';
 import type { Aeron } from '@aeron/client';
 import type { Clock, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
@@ -15,7 +15,7 @@ import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
 
-export interface ServiceParts {
+export interface ServiceDependencies {
   readonly aeron: Aeron;
   readonly clock: Clock;
   readonly config: ContainerConfig;
