@@ -35,6 +35,32 @@ describe('tidy', () => {
     ]);
   });
 
+  it.each([
+    ['a.ts', 'const isSealed = true;', 'checksum'],
+    ['a.ts', 'const UNSEALED = 0;', 'checksum'],
+    ['seal-file.ts', '', 'commit file'],
+    ['a.ts', '// The leader gives way.', 'leadership transfer'],
+    ['a.ts', 'function onHandOver() {}', 'leadership transfer'],
+    ['a.ts', 'const PUBLIC_DOORS = [];', 'entry point'],
+    ['a.ts', 'const wiring = {};', 'dependencies'],
+    ['a.ts', 'interface LogContext {}', 'Dependencies'],
+    ['a.ts', 'type Services = Pick<A, B>;', 'Dependencies'],
+    ['a.ts', 'interface SinkPorts {}', 'Dependencies'],
+  ])('names the standard word for a retired one: %s %s', (name, body, standard) => {
+    expect(tidy([parseSource(`packages/core/src/${name}`, LICENCE + body)])).toMatchObject([
+      { rule: 'words', message: expect.stringContaining(standard) },
+    ]);
+  });
+
+  it.each([
+    'closeAll(doorbell, Object.seal(a));',
+    'stepDownIfStalled(member);',
+    'interface ThreadContext {}',
+    "type Ports = Pick<Platform, 'clock'>;",
+  ])('accepts what only looks like a retired word: %s', (body) => {
+    expect(findingsFor('packages/core/src/a.ts', body)).toEqual([]);
+  });
+
   it('finds cycles between the folders of the cluster', () => {
     const files = [
       parseSource('packages/cluster/src/module/a.ts', `${LICENCE}import { b } from '../backup/b.ts';`),

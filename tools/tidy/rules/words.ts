@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One standard word for each thing. Refuses the words that it has replaced, in file names, code and comments. */
+import type { Finding, Rule, SourceFile } from '../source-files.ts';
+
+/** The patterns see lower-case words with spaces between them: `onHandOver` is `on hand over`. */
+const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] = [
+  [/(?<!object\.)\b(un)?seal(s|ed|er|ing)?\b/, 'checksum, commit file, frozen copy or encrypt'],
+  [
+    /\b(hand(s|ed|ing)? ?overs?|g[ia]v(e|es|en|ing) way|resign(s|ed|ation)?|(?<!quick )succession)\b/,
+    'leadership transfer, or "step down" if the leader chooses no other',
+  ],
+  [/\bdoors?\b/, 'entry point'],
+  [/\b(wiring|surroundings)\b/, 'dependencies'],
+];
+
+/** `Ports` is left for an alias that picks ports to the operating system. */
+const RETIRED_SUFFIX =
+  /^(?:export )?(?:(?:interface|class|type) (\w*(?:Services|Parts|Context))|interface (\w*Ports))\b/;
+
+/** These types are not records of dependencies. */
+const OTHER_MEANINGS = new Set([
+  'Context', // what a handler of a typed service receives
+  'QueryContext',
+  'ServiceContext', // `Cluster.context()` of the reference
+  'ThreadContext', // a thread, seen from inside
+  'SimulatedThreadContext',
+  'MessageParts',
+  'TerminateServices', // an effect on the services of a cluster
+]);
+
+export const words: Rule = (files) =>
+  files
+    .filter(({ path }) => !path.startsWith('tools/tidy/'))
+    .flatMap((file) => [...retiredWords(file), ...retiredSuffixes(file)]);
+
+function retiredWords({ path, text }: SourceFile): Finding[] {
+  const plain = `${path} ${text}`
+    .replace(/([a-z\d])([A-Z])/g, '$1 $2')
+    .replace(/[-_]/g, ' ')
+    .toLowerCase();
+  return RETIRED_WORDS.flatMap(([retired, standard]) => {
+    const match = retired.exec(plain);
+    if (match === null) {
+      return [];
+    }
+    const line = plain.slice(0, match.index).split('\n').length;
+    return [{ path, line, rule: 'words', message: `instead of "${match[0]}", say ${standard}` }];
+  });
+}
+
+/** Tests are left out: they have types for UDP ports and for the services of containers. */
+function retiredSuffixes({ isTest, path, text }: SourceFile): Finding[] {
+  return (isTest ? [] : text.split('\n')).flatMap((line, index) => {
+    const match = RETIRED_SUFFIX.exec(line);
+    const name = match?.[1] ?? match?.[2];
+    return name === undefined || OTHER_MEANINGS.has(name)
+      ? []
+      : [{ path, line: index + 1, rule: 'words', message: `a record of dependencies ends in Dependencies: ${name}` }];
+  });
+}
