@@ -129,7 +129,7 @@ describe('the ring to the driver', () => {
 });
 
 describe('the broadcast buffer to clients', () => {
-  it('is the same after it went round', () => {
+  it('matches the reference after wrap-around', () => {
     const buffer = AtomicBuffer.allocate(1024 + 128);
     const transmitter = new BroadcastTransmitter(buffer);
     const message = ascii('to all clients, a message of the reference');

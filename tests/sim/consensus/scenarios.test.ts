@@ -145,7 +145,7 @@ describe('partial partitions', () => {
     expect(cluster.isApplied(entry)).toBe(true);
   });
 
-  it('leave the majority a leader when two halves share one member', () => {
+  it('a bridged partition keeps one leader', () => {
     const cluster = new ScriptedCluster(5);
     cluster.elect(0, 1, 2, 3, 4);
     // 0 and 1 - 2 - 3 and 4: only member 2 reaches everybody.

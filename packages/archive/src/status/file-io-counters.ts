@@ -9,7 +9,7 @@ export interface FileIoCounterIds {
   readonly totalTime: number;
 }
 
-/** Adds up in fields, so that a single write or read does not pay for three atomic stores. */
+/** Accumulates locally, to avoid three atomic stores per call. */
 export class FileIoCounters {
   readonly #counters: Readonly<Record<keyof FileIoCounterIds, AtomicCounter>>;
   #maxTimeNs = 0;

@@ -61,7 +61,7 @@ export class DriverTimeoutError extends AeronError {
 export class ClientTimeoutError extends AeronError {
   override readonly name = 'ClientTimeoutError';
 
-  /** For the conductor. */
+  /** Only the client conductor creates this error. */
   constructor(message: string, options: AeronErrorOptions = {}) {
     super('CLIENT_TIMEOUT', message, options);
   }
@@ -75,7 +75,7 @@ export class ClientTimeoutError extends AeronError {
 export class ConductorServiceTimeoutError extends AeronError {
   override readonly name = 'ConductorServiceTimeoutError';
 
-  /** For the conductor. */
+  /** Only the client conductor creates this error. */
   constructor(message: string, options: AeronErrorOptions = {}) {
     super('CONDUCTOR_SERVICE_TIMEOUT', message, options);
   }

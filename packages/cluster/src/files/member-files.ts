@@ -86,7 +86,7 @@ export class MemberFiles {
     this.#durablePosition = logPosition;
   }
 
-  /** Call it before the log is truncated. */
+  /** Lowers the stored durable position. Call before truncating. */
   limitDurable(logPosition: number): void {
     this.#durablePosition = Math.min(this.#durablePosition, logPosition);
     if (logPosition < this.#state.durablePosition) {

@@ -35,7 +35,9 @@ export class RemoteView {
       return;
     }
     const request = new AbortController();
-    const timer = setTimeout(() => request.abort(new Error('no answer in time')), ANSWER_TIMEOUT_MS);
+    // The message names only the origin, because the path of the URL holds the token.
+    const timedOut = `the remote view timed out: url=${this.#url.origin} timeoutMs=${ANSWER_TIMEOUT_MS}`;
+    const timer = setTimeout(() => request.abort(new Error(timedOut)), ANSWER_TIMEOUT_MS);
     this.#request = request;
     try {
       const drivers = parseDrivers(await this.#download(request.signal));

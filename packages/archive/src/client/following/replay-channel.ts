@@ -25,7 +25,7 @@ export function checkReplayChannel(replayChannel: string, { request }: ControlCh
   const uri = ChannelUri.parse(replayChannel);
   const facts = `replayChannel=${replayChannel} controlRequestChannel=${request}`;
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
-    throw new AeronError('INVALID_ARGUMENT', `a response channel needs the medium of the control channel: ${facts}`);
+    throw new AeronError('INVALID_ARGUMENT', `response and control channel must both be UDP or both IPC: ${facts}`);
   }
   if (uri.hasControlModeResponse && uri.containsKey('session-id')) {
     throw new AeronError('INVALID_ARGUMENT', `a response channel can't have a session-id: ${facts}`);

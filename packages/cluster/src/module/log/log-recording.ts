@@ -43,7 +43,7 @@ export class LogRecording {
     return failure && `the log can't be recorded: ${failure.message}`;
   }
 
-  /** Extends the recording. Ends when the archive receives the log. */
+  /** Extends the recording, and returns once it is active. */
   *start(source: RecordingSource): Task<void> {
     this.#extension = new Recording(this.#archive, source, this.recordingId);
     yield* this.#extension.started();
