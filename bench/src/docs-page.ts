@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the figures of the docs from the files in bench/results: tables between markers, and charts. A test compares the tables. */
+/** Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and charts. A test compares the tables. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeEverydayChart, writeHeadlinesChart } from './report/chart.ts';
@@ -11,6 +11,7 @@ import {
   headlineRows,
   headlinesPart,
   type NamedResults,
+  targetsPart,
 } from './report/docs-tables.ts';
 import { readResults } from './report/results.ts';
 
@@ -20,11 +21,12 @@ const END = '<!-- end of what is generated -->';
 export function pagesWithFigures(root: string): [path: string, content: string][] {
   const runs = runsOf(root);
   const pages = {
-    'performance.md': { everyday: everydayPart(runs), headlines: headlinesPart(runs) },
-    'reference/benchmarks.md': { rows: allRowsPart(runs) + comparisonsPart(root) },
+    'docs/performance.md': { everyday: everydayPart(runs), headlines: headlinesPart(runs) },
+    'docs/reference/benchmarks.md': { rows: allRowsPart(runs) + comparisonsPart(root) },
+    'bench/targets.md': { targets: targetsPart(runs) },
   };
   return Object.entries(pages).map(([name, parts]) => {
-    const path = join(root, 'docs', name);
+    const path = join(root, name);
     return [path, Object.entries(parts).reduce(withPart, readFileSync(path, 'utf8'))];
   });
 }

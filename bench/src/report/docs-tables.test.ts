@@ -2,7 +2,7 @@
 import { OURS, REFERENCE } from '../contenders/contender.ts';
 import { EVERYDAY_JOBS } from '../workloads/everyday.ts';
 import { FULL } from '../workloads/scale.ts';
-import { allRowsPart, everydayPart, headlinesPart, type NamedResults } from './docs-tables.ts';
+import { allRowsPart, everydayPart, headlinesPart, type NamedResults, targetsPart } from './docs-tables.ts';
 import { machine } from './machine.ts';
 import { Samples } from './samples.ts';
 
@@ -48,8 +48,22 @@ describe('the tables of the docs', () => {
   it('show the everyday workloads as ratios to NATS', () => {
     const ids = EVERYDAY_JOBS.flatMap(({ job }) => [`everyday.${job}.single`, `everyday.${job}.rate`]);
     const part = everydayPart([run('2026-01-01', ids, { [OURS]: 4, NATS: 8 }), ...RUNS]);
-    expect(part).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 0.2: MISSED |');
-    expect(part).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 | ≤ 1: met |');
-    expect(part).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 | ≥ 5: MISSED |');
+    expect(part).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 |\n');
+    expect(part).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 |\n');
+    expect(part).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 |\n');
+  });
+
+  it('leave out our targets', () => {
+    expect(headlinesPart(RUNS) + allRowsPart(RUNS)).not.toMatch(/target|: met|MISSED|not known/);
+  });
+});
+
+describe('the tables of targets', () => {
+  it('have only the rows with a target, and say whether it is met', () => {
+    const ids = ['everyday.ipc.single', 'everyday.udp.single', 'everyday.udp.memory'];
+    const part = targetsPart([run('2026-01-01', ids, { [OURS]: 4, NATS: 8 })]);
+    expect(part).toContain('| request over IPC: one at a time | µs | 4.00 | ≥ 5x NATS: MISSED | 8.00 |');
+    expect(part).toContain('| request over UDP: one at a time | µs | 4.00 | ≥ 1x NATS: met | 8.00 |');
+    expect(part).not.toContain('memory');
   });
 });

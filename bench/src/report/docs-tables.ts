@@ -6,7 +6,7 @@ import { everydayTables, hasEverydayJobs } from './everyday-part.ts';
 import { describeHardware } from './machine.ts';
 import type { Results } from './results.ts';
 import { type Row, rowsOf } from './rows.ts';
-import { cellsOf, columnsOf, markdownTable, ratioText, summaryText, targetText } from './table.ts';
+import { cellsOf, columnsOf, markdownTable, ratioText, summaryText } from './table.ts';
 
 export type NamedResults = Results & { readonly name: string };
 
@@ -35,30 +35,40 @@ export function headlineRows(runs: readonly NamedResults[]): CurrentRow[] {
 export function headlinesPart(runs: readonly NamedResults[]): string {
   const rows = headlineRows(runs);
   const table = markdownTable(
-    ['workload', 'unit', 'this implementation', 'Java', 'times as good', 'target', 'measured'],
+    ['workload', 'unit', 'this implementation', 'Java', 'times as good', 'measured'],
     rows.map((row) => [
       ...[row.name, row.metric.unit, summaryText(row.ours), summaryText(row.reference), ratioText(row.ratio)],
-      ...[targetText(row), dayOf(row.run)],
+      dayOf(row.run),
     ]),
   );
   return [table, ...runsOf(rows).map(runText)].join('\n\n');
 }
 
-/** All rows, with a section for each group and run. */
+/** All rows, for users: figures and ratios. */
 export function allRowsPart(runs: readonly NamedResults[]): string {
-  const rows = currentRows(runs);
+  return sections(currentRows(runs), { hasTarget: false });
+}
+
+/** The rows that have a target, for contributors: each says whether its target is met. */
+export function targetsPart(runs: readonly NamedResults[]): string {
+  const rows = currentRows(runs).filter(({ target }) => target !== undefined);
+  return sections(rows, { hasTarget: true });
+}
+
+/** A section for each group and run. */
+function sections(rows: readonly CurrentRow[], { hasTarget }: { readonly hasTarget: boolean }): string {
   return [...new Set(rows.map(({ group }) => group))]
     .flatMap((group) => {
       const members = rows.filter((row) => row.group === group);
-      return [`## ${group}`, ...runsOf(members).flatMap((run) => runSection(run, members))];
+      return [`## ${group}`, ...runsOf(members).flatMap((run) => runSection(run, members, hasTarget))];
     })
     .join('\n\n');
 }
 
-function runSection(run: NamedResults, members: readonly CurrentRow[]): string[] {
+function runSection(run: NamedResults, members: readonly CurrentRow[], hasTarget: boolean): string[] {
   const rows = members.filter((row) => row.run === run);
-  const hasReference = rows.some(({ reference }) => reference !== undefined);
-  const lines = [columnsOf(hasReference), ...rows.map((row) => cellsOf(row, hasReference))];
+  const columns = { hasReference: rows.some(({ reference }) => reference !== undefined), hasTarget };
+  const lines = [columnsOf(columns), ...rows.map((row) => cellsOf(row, columns))];
   const isUsed = (_: string, column: number): boolean =>
     lines.slice(1).some((line) => !/^–?$/.test(line[column] ?? ''));
   const [head = [], ...body] = lines.map((line) => line.filter(isUsed));

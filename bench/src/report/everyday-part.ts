@@ -15,31 +15,22 @@ export function hasEverydayJobs(samples: Samples): boolean {
 /** @returns the table of the jobs, and that of idle subscriptions. */
 export function everydayTables(samples: Samples): string[] {
   const jobs = EVERYDAY_JOBS.flatMap((job) => EVERYDAY_MEASURES.map((measure) => jobCells(samples, job, measure)));
-  const idle = IDLE_METRICS.map(({ id, name, unit, limit }) => {
-    const summary = samples.summary(OURS, id);
-    return [name, unit, summaryText(summary), verdict(summary?.median, limit, false)];
-  });
+  const idle = IDLE_METRICS.map(({ id, name, unit }) => [name, unit, summaryText(samples.summary(OURS, id))]);
   return [
-    markdownTable(['job', 'measure', 'this implementation', 'NATS', 'ours ÷ NATS', 'target'], jobs),
-    markdownTable(['workload', 'unit', 'this implementation', 'target'], idle),
+    markdownTable(['job', 'measure', 'this implementation', 'NATS', 'ours ÷ NATS'], jobs),
+    markdownTable(['workload', 'unit', 'this implementation'], idle),
   ];
 }
 
 function jobCells(
   samples: Samples,
-  { job, name, targets }: (typeof EVERYDAY_JOBS)[number],
-  { key, name: measure, unit, isMoreBetter }: (typeof EVERYDAY_MEASURES)[number],
+  { job, name }: (typeof EVERYDAY_JOBS)[number],
+  { key, name: measure, unit }: (typeof EVERYDAY_MEASURES)[number],
 ): string[] {
   const [ours, nats] = [OURS, 'NATS'].map((column) => samples.summary(column, `everyday.${job}.${key}`));
   const ratio = ours && nats && ours.median / nats.median;
   return [
     ...[key === EVERYDAY_MEASURES[0].key ? `**${name}**` : '', `${measure}, ${unit}`],
     ...[summaryText(ours), summaryText(nats), ratioText(ratio)],
-    key === 'memory' || key === 'heap' ? '' : verdict(ratio, targets[key], isMoreBetter),
   ];
-}
-
-function verdict(value: number | undefined, target: number, isMoreBetter: boolean): string {
-  const isMet = value !== undefined && (isMoreBetter ? value >= target : value <= target);
-  return `${isMoreBetter ? '≥' : '≤'} ${target}: ${value === undefined ? 'not known' : isMet ? 'met' : 'MISSED'}`;
 }

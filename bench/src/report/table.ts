@@ -9,23 +9,29 @@ import type { Summary } from './samples.ts';
 const NOTHING = '–';
 const TEXT_COLUMNS = 2;
 
-/** @param hasReference whether there are columns for the reference. */
-export function columnsOf(hasReference: boolean): readonly string[] {
-  const reference = hasReference ? [REFERENCE, 'times as good', 'target'] : ['target'];
-  return ['workload', 'unit', OURS, ...reference, ...PEERS];
+/** The optional columns of a table. */
+interface Columns {
+  readonly hasReference: boolean;
+  readonly hasTarget: boolean;
 }
 
-export function cellsOf(row: Row, hasReference: boolean): readonly string[] {
+export function columnsOf({ hasReference, hasTarget }: Columns): readonly string[] {
+  const reference = hasReference ? [REFERENCE, 'times as good'] : [];
+  return ['workload', 'unit', OURS, ...reference, ...(hasTarget ? ['target'] : []), ...PEERS];
+}
+
+export function cellsOf(row: Row, { hasReference, hasTarget }: Columns): readonly string[] {
   const reference = hasReference ? [summaryText(row.reference), ratioText(row.ratio)] : [];
   return [
-    ...[row.name, row.metric.unit, summaryText(row.ours), ...reference, targetText(row)],
+    ...[row.name, row.metric.unit, summaryText(row.ours), ...reference, ...(hasTarget ? [targetText(row)] : [])],
     ...PEERS.map((peer) => summaryText(row.peers[peer])),
   ];
 }
 
 /** One table for a terminal, with a heading for each group of rows. */
 export function textTable(rows: readonly Row[], hasReference: boolean): string {
-  const head = columnsOf(hasReference);
+  const columns = { hasReference, hasTarget: true };
+  const head = columnsOf(columns);
   const lines: (readonly string[] | string)[] = [head];
   let group = '';
   for (const row of rows) {
@@ -33,7 +39,7 @@ export function textTable(rows: readonly Row[], hasReference: boolean): string {
       group = row.group;
       lines.push(`\n${group}`);
     }
-    lines.push(cellsOf(row, hasReference));
+    lines.push(cellsOf(row, columns));
     lines.push(...row.failures.map((failure) => `  FAILED ${failure}`));
   }
   const cells = lines.filter((line) => typeof line !== 'string');
@@ -74,7 +80,7 @@ export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? NOTHING : ratio.toFixed(2);
 }
 
-export function targetText({ target, isMet }: Pick<Row, 'target' | 'isMet'>): string {
+function targetText({ target, isMet }: Row): string {
   if (target === undefined) {
     return '';
   }
