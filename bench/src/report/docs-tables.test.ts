@@ -27,8 +27,8 @@ const RUNS = [
 describe('the tables of the docs', () => {
   it('show each headline from the latest run that has it, with its day', () => {
     const part = headlinesPart(RUNS);
-    expect(part).toMatch(/\| IPC rate, 32 bytes \| M msg\/s \| 20.0 \| 10.0 \| 2.00 \|.*\| 2026-02-02 \|/);
-    expect(part).toMatch(/\| IPC rate, 1,344 bytes \| M msg\/s \| 5.00 \| 10.0 \| 0.50 \|.*\| 2026-01-01 \|/);
+    expect(part).toMatch(/\| IPC rate, 32 bytes \| M msg\/s \| 20.0 \| 10.0 \| 2.00 \| 2026-02-02 \|/);
+    expect(part).toMatch(/\| IPC rate, 1,344 bytes \| M msg\/s \| 5.00 \| 10.0 \| 0.50 \| 2026-01-01 \|/);
     expect(part.match(/^\| IPC/gm)).toHaveLength(2);
   });
 
