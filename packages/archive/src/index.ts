@@ -6,8 +6,6 @@
  * @packageDocumentation
  */
 
-import { AeronArchive as LowLevelArchive } from './client/aeron-archive.ts';
-
 export type { RecordingFilter } from './client/archive-access.ts';
 export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
 export type { ArchiveWaitOptions } from './client/archive-operations.ts';
@@ -43,8 +41,5 @@ export type { StorageSpace } from './client/storage-space.ts';
 export * from './errors/archive-error.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';
 export { Archive } from './server/archive.ts';
-export type { ArchiveOptions, ArchiveWiring } from './server/archive-options.ts';
+export type { ArchiveDependencies, ArchiveOptions } from './server/archive-options.ts';
 export type { ArchiveConfig } from './server/config/archive-config.ts';
-
-/** @deprecated Use {@link ArchiveClient}, or import this class from `@aeron/archive/low-level`. */
-export const AeronArchive = LowLevelArchive;

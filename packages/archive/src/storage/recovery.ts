@@ -7,7 +7,7 @@
  *   incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
- * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see sealed-end.ts.
+ * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see protected-end.ts.
  *
  * @source aeron-archive/Catalog
  */
@@ -17,14 +17,14 @@ import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
+import type { CommitRecord } from './commit-file.ts';
 import { completeTail } from './complete-tail.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { findIntactEnd, type IntactEnd } from './intact-end.ts';
+import { findProtectedEnd, LATER_EPOCHS, type ProtectedEnd } from './protected-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
-import type { FoundSeal } from './restore-catalog.ts';
-import type { SealRecord } from './seal-file.ts';
-import { findSealedEnd, LATER_EPOCHS, type SealedEnd } from './sealed-end.ts';
+import type { FoundCommitFile } from './restore-catalog.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
   listSegments,
@@ -50,7 +50,7 @@ export interface RecordingRepair {
   readonly loss: string | undefined;
 }
 
-export interface RecoveryServices {
+export interface RecoveryDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'epochMs'>;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'recordChecksum'>;
@@ -58,7 +58,7 @@ export interface RecoveryServices {
   /** Fail instead of cutting a damaged recording or hiding it. */
   readonly isStrict?: boolean;
   /** The result of `restoreCatalog`. */
-  readonly sealFiles?: ReadonlyMap<number, FoundSeal>;
+  readonly commitFiles?: ReadonlyMap<number, FoundCommitFile>;
 }
 
 /**
@@ -67,16 +67,16 @@ export interface RecoveryServices {
  * @returns the recordings that changed.
  * @throws Error of the file system, for the directory or the catalog.
  */
-export function recoverRecordings(catalog: Catalog, services: RecoveryServices): readonly RecordingRepair[] {
-  const { archiveDirectoryName } = services.config;
-  const names = services.files.list(archiveDirectoryName);
+export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDependencies): readonly RecordingRepair[] {
+  const { archiveDirectoryName } = dependencies.config;
+  const names = dependencies.files.list(archiveDirectoryName);
   for (const name of names.filter((each) => each.endsWith(PREPARED_SEGMENT_SUFFIX))) {
-    services.files.deleteFile(`${archiveDirectoryName}/${name}`); // never held any data
+    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // never held any data
   }
   const segments = listSegments(names);
   // A catalog that was not synced may have forgotten recordings whose files are there.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
-  const recovery = new Recovery(catalog, services);
+  const recovery = new Recovery(catalog, dependencies);
   const repairs: RecordingRepair[] = [];
   for (const descriptor of catalog.matching()) {
     const repair = recovery.repair(descriptor, segments.get(descriptor.recordingId) ?? []);
@@ -90,18 +90,18 @@ export function recoverRecordings(catalog: Catalog, services: RecoveryServices):
 
 class Recovery {
   readonly #catalog: Catalog;
-  readonly #services: RecoveryServices;
+  readonly #dependencies: RecoveryDependencies;
   readonly #store: SegmentStore;
   readonly #boot: number;
   readonly #buffer = createFrameBuffer();
   readonly #checksum: Checksum | undefined;
 
-  constructor(catalog: Catalog, services: RecoveryServices) {
-    const { recordChecksum } = services.config;
+  constructor(catalog: Catalog, dependencies: RecoveryDependencies) {
+    const { recordChecksum } = dependencies.config;
     this.#catalog = catalog;
-    this.#services = services;
-    this.#store = new SegmentStore(services.files, services.config.archiveDirectoryName);
-    this.#boot = bootTag(services.bootId);
+    this.#dependencies = dependencies;
+    this.#store = new SegmentStore(dependencies.files, dependencies.config.archiveDirectoryName);
+    this.#boot = bootTag(dependencies.bootId);
     this.#checksum = recordChecksum && createChecksum(recordChecksum);
   }
 
@@ -115,10 +115,10 @@ class Recovery {
     attemptCount: number = ATTEMPTS,
   ): RecordingRepair | undefined {
     try {
-      const seal = this.#catalog.seals.get(descriptor.recordingId);
-      return seal === undefined ? this.#repair(descriptor, segments) : this.#repairSealed(seal, segments);
+      const record = this.#catalog.commitRecords.get(descriptor.recordingId);
+      return record === undefined ? this.#repair(descriptor, segments) : this.#repairProtected(record, segments);
     } catch (error) {
-      if (this.#services.isStrict) {
+      if (this.#dependencies.isStrict) {
         throw error;
       }
       if (attemptCount > 1) {
@@ -147,7 +147,7 @@ class Recovery {
     const isDurable = this.#syncTail(descriptor, mark, stopPosition);
     const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
-      const stopTimestamp = this.#services.clock.epochMs();
+      const stopTimestamp = this.#dependencies.clock.epochMs();
       this.#catalog.update(recordingId, { stopPosition, stopTimestamp });
     }
     if (isDurable) {
@@ -171,19 +171,19 @@ class Recovery {
     return true;
   }
 
-  #repairSealed(record: SealRecord, segments: readonly number[]): RecordingRepair | undefined {
+  #repairProtected(record: CommitRecord, segments: readonly number[]): RecordingRepair | undefined {
     const { descriptor } = record;
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
-    const found = this.#services.sealFiles?.get(recordingId);
-    const seal = { ...record, durablePosition };
+    const found = this.#dependencies.commitFiles?.get(recordingId);
+    const current = { ...record, durablePosition };
     completeTail(this.#store, descriptor, found);
-    const { stopPosition, damage } = findSealedEnd(this.#store, seal, {
+    const { stopPosition, damage } = findProtectedEnd(this.#store, current, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
       isConfirmationLost: found?.isConfirmationLost ?? false,
-      sealGeneration: found?.record?.generation ?? 0,
+      commitFileGeneration: found?.record?.generation ?? 0,
       overruled: found?.overruled,
     });
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
@@ -191,37 +191,37 @@ class Recovery {
     const intactEnd =
       damage === undefined
         ? stopPosition
-        : verifyFrames(this.#store, descriptor, seal.spans, durablePosition, stopPosition).position;
+        : verifyFrames(this.#store, descriptor, current.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
-      this.#stopSealed(seal, { stopPosition, damage });
+      this.#stopProtected(current, { stopPosition, damage });
     }
-    const keepsRemains = this.#catalog.seals.get(recordingId)?.damage?.end === 'unknown';
+    const keepsRemains = this.#catalog.commitRecords.get(recordingId)?.damage?.end === 'unknown';
     const hadRemains = !keepsRemains && this.#removeRemains(descriptor, stopPosition, segments);
     const loss = hadRemains ? 'data that was never confirmed as durable' : undefined;
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
-  #stopSealed(seal: SealRecord, { stopPosition, damage }: SealedEnd): void {
-    const stop = stopPosition !== seal.descriptor.stopPosition && {
+  #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedEnd): void {
+    const stop = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
-      stopTimestamp: this.#services.clock.epochMs(),
+      stopTimestamp: this.#dependencies.clock.epochMs(),
     };
-    const stopped = { ...seal, descriptor: { ...seal.descriptor, ...stop }, durablePosition: stopPosition };
+    const stopped = { ...record, descriptor: { ...record.descriptor, ...stop }, durablePosition: stopPosition };
     if (damage === undefined) {
-      this.#catalog.putSealed(stopped, 'always');
+      this.#catalog.putProtected(stopped, 'always');
       return;
     }
     // Epochs may have been forgotten, and must not be used twice. The damage goes to disk before the stop hides it.
-    const generation = seal.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
-    const damaged = { ...stopped, generation, damage: joinDamage(seal.damage, damage) };
-    this.#catalog.seals.store({ ...damaged, generation: generation + 1 });
-    this.#catalog.putSealed(damaged, 'always');
+    const generation = record.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
+    const damaged = { ...stopped, generation, damage: joinDamage(record.damage, damage) };
+    this.#catalog.commitRecords.store({ ...damaged, generation: generation + 1 });
+    this.#catalog.putProtected(damaged, 'always');
   }
 
   /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
   #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
-    if (this.#services.isStrict && (damage !== undefined || position < stopPosition)) {
+    if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
       const facts = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
       throw new ArchiveError('GENERIC', `recording is damaged: ${facts}. ${advice}`);
@@ -229,7 +229,7 @@ class Recovery {
   }
 
   #findEnd(descriptor: RecordingDescriptor, from: number, mayLackBlocks: boolean): IntactEnd {
-    const { files, config } = this.#services;
+    const { files, config } = this.#dependencies;
     const position = Math.max(descriptor.startPosition, from);
     const frame = new FrameCursor(files, config.archiveDirectoryName, descriptor, position, this.#buffer);
     try {
@@ -246,7 +246,7 @@ class Recovery {
    * @returns whether there was anything.
    */
   #removeRemains(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
-    const { files } = this.#services;
+    const { files } = this.#dependencies;
     const lastBase = segmentBasePosition(descriptor, position);
     let hadRemains = false;
     for (const base of segments.filter((each) => each >= lastBase)) {

@@ -68,11 +68,11 @@ describe('a session', () => {
   });
 
   it('is renewed after its share of datagrams, and never wraps its counter', () => {
-    const seal = jest.spyOn(Session.prototype, 'seal');
+    const encrypt = jest.spyOn(Session.prototype, 'encrypt');
     const { scene, tap, a, b } = connected();
     const sessionOfA = (): Session => {
       a.send('x', b.address);
-      return seal.mock.contexts.at(-1) as Session;
+      return encrypt.mock.contexts.at(-1) as Session;
     };
     sessionOfA().counter = REKEY_AFTER_DATAGRAMS;
     scene.elapse(20);
@@ -83,7 +83,7 @@ describe('a session', () => {
     expect(tap.seen.slice(before).map(kind)).toEqual([Kind.INITIATION]);
     scene.elapse(5);
     expect(b.received).toEqual(['x', 'x', 'waits']);
-    seal.mockRestore();
+    encrypt.mockRestore();
   });
 
   it.each([
@@ -224,7 +224,7 @@ describe('bad datagrams', () => {
   it('in a flood take bounded work, and neither stop a session nor a further socket of the peer', () => {
     const { scene, tap, keys, a, b } = connected();
     const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
-    const { crypto, keyring } = b.security.context;
+    const { crypto, keyring } = b.security.socketDependencies;
     const agree = jest.spyOn(keyring.own?.pair as { agree(key: Uint8Array): unknown }, 'agree');
     const { macKey } = new Peer(crypto, keys.b.key);
     let count = 0;
@@ -248,7 +248,7 @@ describe('bad datagrams', () => {
     const { scene, tap, keys, a, b } = connected();
     const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
     const source = { ...a.address, port: 999 };
-    const hmac = jest.spyOn(b.security.context.crypto, 'hmac');
+    const hmac = jest.spyOn(b.security.socketDependencies.crypto, 'hmac');
     const flood = (): void => {
       for (let i = 0; i < 60; i++) {
         tap.inject({ content, source, target: b.address });
@@ -267,7 +267,7 @@ describe('bad datagrams', () => {
 
   it('with cookies for many addresses do not keep a session from being renewed', () => {
     const { scene, tap, keys, a, b } = connected();
-    const { crypto, guard, nowMs } = b.security.context;
+    const { crypto, guard, nowMs } = b.security.socketDependencies;
     const peer = new Peer(crypto, keys.b.key);
     const datagrams = Array.from({ length: 20 }, (_, i) => {
       const source = { ...ELSEWHERE, address: `10.9.9.${i}` };

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The work of a running member beside consensus: it steps down on request, purges old data, and answers disk queries.
+ * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers
+ * disk queries.
  */
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
-import type { LogContext } from '../log/log-context.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 import { DamageWatch } from '../repair/damage-watch.ts';
 import { canRepair, requestRepair } from '../repair/request-repair.ts';
 import type { StartedMember } from '../start/start-member.ts';
@@ -16,51 +17,51 @@ import { reportDisk } from './report-disk.ts';
 import { type Outcome, TaskQueue } from './task-queue.ts';
 
 export class Maintenance {
-  readonly #context: LogContext;
+  readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   readonly #started: StartedMember;
   readonly #survey: DiskSurvey;
   readonly #damageWatch: DamageWatch;
-  readonly #stepDowns = new TaskQueue();
+  readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
-  #stepDownFailure: string | undefined;
+  #transferFailure: string | undefined;
   #retentionAtNs = 0;
   #gapCheckAtNs: number | undefined;
   /** Value of the snapshot counter when retention last left nothing to do. */
   #purgedSnapshotCount = -1;
 
-  constructor(context: LogContext, view: ConsensusView, started: StartedMember) {
-    this.#context = context;
+  constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
+    this.#dependencies = dependencies;
     this.#view = view;
     this.#started = started;
-    this.#survey = new DiskSurvey(context, started.links);
-    this.#damageWatch = new DamageWatch(context, view, new DiskSurvey(context, started.links));
+    this.#survey = new DiskSurvey(dependencies, started.links);
+    this.#damageWatch = new DamageWatch(dependencies, view, new DiskSurvey(dependencies, started.links));
   }
 
   get isLeader(): boolean {
-    return this.#view.role === 'LEADER' && !this.#stepDowns.isClosed;
+    return this.#view.role === 'LEADER' && !this.#transfers.isClosed;
   }
 
   get isIdle(): boolean {
-    return this.#stepDowns.isEmpty && this.#diskTasks.isEmpty;
+    return this.#transfers.isEmpty && this.#diskTasks.isEmpty;
   }
 
   /** @param outcome gets the id of the new leader. */
-  stepDown(successorId: number, outcome: Outcome<number>): void {
-    const { config, platform } = this.#context;
+  transferLeadership(transfereeId: number, outcome: Outcome<number>): void {
+    const { config, platform } = this.#dependencies;
     const task = within(
       platform.clock,
-      config.stepDownTimeoutNs,
-      'timed out waiting for the hand-over:',
-      this.#stepDown(successorId),
+      config.leadershipTransferTimeoutNs,
+      'timed out waiting for the leadership transfer:',
+      this.#transferLeadership(transfereeId),
     );
-    this.#stepDowns.add(task, outcome);
+    this.#transfers.add(task, outcome);
   }
 
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
-    const { snapshotCount = this.#context.config.retentionSnapshotCount, isDryRun = false } = options;
+    const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      this.#diskTasks.add(purge(this.#context, this.#survey, snapshotCount, isDryRun), outcome);
+      this.#diskTasks.add(purge(this.#dependencies, this.#survey, snapshotCount, isDryRun), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
@@ -73,16 +74,16 @@ export class Maintenance {
 
   onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
     if (message.type === 'DiskQuery') {
-      const { isRejoining } = this.#context.memberFiles.state;
-      reportDisk(this.#context, this.#started.links, message, { hasReferencePeer, isRejoining });
+      const { isRejoining } = this.#dependencies.memberFiles.state;
+      reportDisk(this.#dependencies, this.#started.links, message, { hasReferencePeer, isRejoining });
     } else {
       this.#survey.onMessage(message);
       this.#damageWatch.survey.onMessage(message);
     }
   }
 
-  onStepDownFailed(reason: string): void {
-    this.#stepDownFailure = reason;
+  onLeadershipTransferFailed(reason: string): void {
+    this.#transferFailure = reason;
   }
 
   onElectionCompleted(): void {
@@ -93,7 +94,7 @@ export class Maintenance {
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
     this.#damageWatch.poll(nowNs);
-    this.#stepDowns.poll();
+    this.#transfers.poll();
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
     } else if (this.#view.electionState === 'CLOSED') {
@@ -105,27 +106,30 @@ export class Maintenance {
 
   close(): void {
     this.#damageWatch.close();
-    this.#stepDowns.close();
+    this.#transfers.close();
     this.#diskTasks.close();
   }
 
-  *#stepDown(successorId: number): Task<number> {
-    const { streams, submit } = this.#context;
+  *#transferLeadership(transfereeId: number): Task<number> {
+    const { streams, submit } = this.#dependencies;
     const view = this.#view;
     yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
     const { leadershipTermId } = view;
-    this.#stepDownFailure = undefined;
-    submit({ type: 'stepDown', successorId, logPosition: streams.publication?.position ?? 0 });
+    this.#transferFailure = undefined;
+    submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
-    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#stepDownFailure);
+    yield* until('AWAIT_LEADER', () => hasNewLeader() || this.#transferFailure);
     if (!hasNewLeader() || view.role === 'LEADER') {
-      throw new AeronError('CLUSTER', `no hand-over: ${this.#stepDownFailure ?? 'this member was elected again'}`);
+      throw new AeronError(
+        'CLUSTER',
+        `no leadership transfer: ${this.#transferFailure ?? 'this member was elected again'}`,
+      );
     }
     return view.leaderMemberId;
   }
 
   #retain(nowNs: number): void {
-    const { config, counters, notice } = this.#context;
+    const { config, counters, notice } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
     if (
       config.retentionSnapshotCount === 0 ||
@@ -148,7 +152,7 @@ export class Maintenance {
 
   /** A long election may mean that the others were purged by hand, or that this member has an old copy of its disk. */
   #checkGap(nowNs: number): void {
-    const { config, onError, recording } = this.#context;
+    const { config, onError, recording } = this.#dependencies;
     this.#gapCheckAtNs ??= nowNs + config.leaderHeartbeatTimeoutNs;
     if (nowNs < this.#gapCheckAtNs) {
       return;
@@ -162,7 +166,7 @@ export class Maintenance {
           const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
           const reason = `member ${memberId} lacks a part of the log that this member needs: ${facts}`;
           if (canRepair(config) && canLeaveForRepair(config.members.length, reports)) {
-            throw requestRepair(this.#context, reason);
+            throw requestRepair(this.#dependencies, reason);
           }
           onError(new AeronError('CLUSTER', `${reason}; start all members, or let one with a longer log lead`));
         }
@@ -173,7 +177,7 @@ export class Maintenance {
 
   readonly #report = (error: Error): void => {
     if (!isAeronError(error, 'CLOSED')) {
-      this.#context.onError(error);
+      this.#dependencies.onError(error);
     }
   };
 }

@@ -12,7 +12,7 @@ import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '..
 import { DivergedFile } from '../../files/diverged-file.ts';
 import { restartRequest } from '../../restart-request.ts';
 import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleServices } from '../module-services.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import { requestRepair } from '../repair/request-repair.ts';
 
 const TOPIC = 'divergence';
@@ -22,7 +22,7 @@ const VOTE_TIMEOUT_NS = 30e9;
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
-/** Failures in quick succession must leave room for heartbeats on the channel. */
+/** Failures in quick announcedTransfer must leave room for heartbeats on the channel. */
 const SEND_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 
@@ -33,12 +33,12 @@ interface GuardedMember {
   hasReferencePeer(): boolean;
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
-  stepDown(): void;
+  transferLeadership(): void;
   releaseAnswers(serviceId: number, logPosition: number): void;
 }
 
 /** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
-export function* pauseAfterDivergence({ config, platform, readiness }: ModuleServices): Task<void> {
+export function* pauseAfterDivergence({ config, platform, readiness }: ModuleDependencies): Task<void> {
   const { count } = new DivergedFile(platform.files, config.clusterDirectoryName);
   if (count > 0) {
     readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
@@ -48,7 +48,7 @@ export function* pauseAfterDivergence({ config, platform, readiness }: ModuleSer
 }
 
 export class DivergenceGuard {
-  readonly #services: ModuleServices;
+  readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   readonly #file: DivergedFile;
   /**
@@ -61,13 +61,13 @@ export class DivergenceGuard {
   #termination: Error | undefined;
   #wantsSnapshot = false;
   #nextSendNs = Number.NEGATIVE_INFINITY;
-  #hasSteppedDown = false;
+  #hasRequestedTransfer = false;
   #snapshotAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ModuleServices, member: GuardedMember) {
-    this.#services = services;
+  constructor(dependencies: ModuleDependencies, member: GuardedMember) {
+    this.#dependencies = dependencies;
     this.#member = member;
-    this.#file = new DivergedFile(services.platform.files, services.config.clusterDirectoryName);
+    this.#file = new DivergedFile(dependencies.platform.files, dependencies.config.clusterDirectoryName);
     member.digests.isRebuilding = this.#file.logPosition !== undefined;
   }
 
@@ -123,12 +123,17 @@ export class DivergenceGuard {
     ) {
       this.#file.set(undefined);
       digests.isRebuilding = false;
-      this.#services.readiness.clear(TOPIC);
+      this.#dependencies.readiness.clear(TOPIC);
     }
     // There is no majority to decide, but this member was wrong last time.
-    if (digests.isRebuilding && view.isAppending && !this.#hasSteppedDown && current.some((each) => each.isDisputed)) {
-      this.#hasSteppedDown = true;
-      this.#member.stepDown();
+    if (
+      digests.isRebuilding &&
+      view.isAppending &&
+      !this.#hasRequestedTransfer &&
+      current.some((each) => each.isDisputed)
+    ) {
+      this.#hasRequestedTransfer = true;
+      this.#member.transferLeadership();
     }
     this.#wantsSnapshot &&= view.role === 'LEADER';
     if (this.#wantsSnapshot && nowNs >= this.#snapshotAtNs && this.#member.trySnapshot()) {
@@ -145,7 +150,7 @@ export class DivergenceGuard {
    */
   *approves(logPosition: number, isLast: boolean, onWait: () => void): Task<boolean> {
     const { digests, links } = this.#member;
-    const { clock } = this.#services.platform;
+    const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
@@ -178,12 +183,12 @@ export class DivergenceGuard {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
       const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      this.#services.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
     }
   }
 
   #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
-    const { onError, readiness, recordingLog } = this.#services;
+    const { onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
@@ -194,7 +199,7 @@ export class DivergenceGuard {
       this.#file.set(own.logPosition);
       // A majority must never discard its logs together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestRepair(this.#services, reason);
+        return requestRepair(this.#dependencies, reason);
       }
     } catch (error) {
       onError(toError(error));

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A leader that can't make progress is replaced, if the others can do without it. See ADR 100.
+ *
+ *     low disk space                                  ─▶ leadership transfer to a follower that has space
+ *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
+ *     the others have ended their snapshots long ago  ─▶ the same
+ */
+import type { LocalStatus } from '../inputs.ts';
+import type { Member } from '../member.ts';
+import { NULL_VALUE } from '../messages.ts';
+import { compareLogs } from '../quorum.ts';
+import type { Progress } from '../roles.ts';
+import { transferToFitFollower } from './leadership-transfer.ts';
+import { failElection } from './start-election.ts';
+
+export function watchLeadership(member: Member, { publishedPosition }: LocalStatus): void {
+  const { asLeader: leader, log, nowMs, settings } = member;
+  if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  if (!member.isStorageLow) {
+    leader.transferAtMs = undefined;
+  } else if (leader.transferAtMs === undefined) {
+    // Disks often fill up together, so the followers get time to report low space.
+    leader.transferAtMs = nowMs + settings.electionTimeoutMs;
+  } else if (nowMs >= leader.transferAtMs) {
+    leader.transferAtMs = nowMs + 2 * settings.electionTimeoutMs;
+    transferToFitFollower(member, publishedPosition);
+  }
+  stepDownIfStalled(member);
+}
+
+/** A replay may take any time. But the log can have a snapshot, and that needs the disk. */
+export function watchReplay(member: Member): void {
+  if (!lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  stepDownIfStalled(member);
+}
+
+export function stepDownIfStalled(member: Member): void {
+  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
+    failElection(member, stallReason(member));
+  }
+}
+
+/** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
+export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
+  const isAwaited = follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
+  if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  follower.reportedPosition = position;
+  follower.isBusy = isBusy;
+}
+
+/**
+ * An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever.
+ */
+export function defersToOthers(member: Member): boolean {
+  const { asElector, detector, log, nowMs, peers, settings } = member;
+  if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {
+    return false;
+  }
+  const hasRival = peers.all.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const patienceMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
+  return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
+}
+
+/** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
+export function problemOf(member: Member): string | undefined {
+  const { electionState, role, settings } = member;
+  if (role.name === 'ELECTOR' && role.refusal !== undefined) {
+    return role.refusal.reason;
+  }
+  if (member.isStorageLow && (role.name === 'LEADER' || electionState !== 'CLOSED')) {
+    return 'the member has less free disk space than aeron.cluster.storage.reserve';
+  }
+  if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
+    return undefined;
+  }
+  return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+}
+
+function stallReason(member: Member): string {
+  if (lagsInSnapshot(member)) {
+    return 'the leader does not finish its snapshot, although a quorum of the others has';
+  }
+  const cause = awaitsOwnArchive(member) ? 'its archive does not record the log' : 'no quorum confirms its log';
+  return `the leader can't commit: ${cause}`;
+}
+
+/**
+ * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
+ * how long the snapshot should take. Those of the reference don't report it.
+ */
+function lagsInSnapshot({ asLeader, electionState, log, module, peers, quorum }: Member): boolean {
+  const isAllCommitted =
+    electionState === 'LEADER_REPLAY' || (electionState === 'CLOSED' && log.commitPosition === log.appendPosition);
+  if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
+    return false;
+  }
+  const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
+    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
+  return asLeader.followers.filter(isDone).length >= quorum;
+}
+
+function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
+  return (
+    electionState === 'CLOSED' &&
+    log.appendPosition === log.quorumPosition &&
+    (asLeader.followers.length === 0 || asLeader.followers.some((each) => each.confirmedPosition > log.appendPosition))
+  );
+}
+
+function haveOthersQuorum({ detector, nowMs, peers, quorum, settings }: Member): boolean {
+  return settings.appointedLeaderId === NULL_VALUE && peers.countHeardAfter(nowMs - detector.timeoutMs) >= quorum;
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The dependencies of the log operations. */
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import type { ExclusivePublication, Subscription } from '@aeron/client';
+import type { Input } from '../../consensus/inputs.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { ServiceAcks } from '../services/service-acks.ts';
+import type { ServiceLink } from '../services/service-link.ts';
+import type { CatchupReplays } from './catchup-replays.ts';
+import type { LogDestinations } from './log-destinations.ts';
+import type { LogPublisher } from './log-publisher.ts';
+import type { LogRecording } from './log-recording.ts';
+import type { ModuleLogReader } from './module-log-reader.ts';
+
+/** The member's publication or subscription of the current log. */
+export interface LogStreams {
+  /** The tag by which archive and services find the leader's publication. */
+  channelTag: number;
+  publication: ExclusivePublication | undefined;
+  subscription: Subscription | undefined;
+  readonly destinations: LogDestinations;
+}
+
+export interface LogDependencies extends ModuleDependencies {
+  readonly archive: ArchiveSession;
+  readonly recording: LogRecording;
+  /** False only if the archive is known to confirm entries before they are durable. */
+  readonly isLogSynced: boolean;
+  readonly streams: LogStreams;
+  readonly publisher: LogPublisher;
+  readonly reader: ModuleLogReader;
+  readonly serviceLink: ServiceLink;
+  readonly serviceAcks: ServiceAcks;
+  readonly catchupReplays: CatchupReplays;
+  /** Passes an input to the rules. */
+  readonly submit: (input: Input) => void;
+  /** Rolls back what was appended after the position, and stops serving clients. */
+  readonly rollBack: (commitPosition: number) => void;
+}

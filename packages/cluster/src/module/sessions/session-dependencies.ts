@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The dependencies of the parts that serve clients. */
+import type { Authenticator, AuthorisationService } from '@aeron/client';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { ClusterMessageFields } from '../../message-writer.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { LogPublisher } from '../log/log-publisher.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+
+export interface SessionDependencies extends ModuleDependencies {
+  readonly view: ConsensusView;
+  readonly state: ReplicatedState;
+  readonly publisher: LogPublisher;
+  readonly authenticator: Authenticator;
+  readonly authorisationService: AuthorisationService;
+}
+
+type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
+
+/** Builds a SessionEvent, with the fields that all of them share. */
+export function sessionEvent(
+  { config, view }: Pick<SessionDependencies, 'config' | 'view'>,
+  fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
+): SessionEventFields {
+  return {
+    ...fields,
+    leadershipTermId: view.leadershipTermId,
+    leaderMemberId: view.leaderMemberId,
+    version: CLUSTER_PROTOCOL_VERSION,
+    leaderHeartbeatTimeoutNs: config.leaderHeartbeatTimeoutNs,
+  };
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/** TransferLeadershipRequest, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1003;
+const BLOCK_LENGTH = 12;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** The fields of TransferLeadershipRequest as a plain object. */
+export interface TransferLeadershipRequestFields {
+  readonly correlationId: number;
+  readonly transfereeMemberId: number;
+}
+
+/**
+ * A tool asks the local consensus module to transfer leadership.
+ *
+ * @source aeron-cluster-codecs.xml template 1003
+ */
+export class TransferLeadershipRequestFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Chosen by who asks. The response carries it. */
+  get correlationId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set correlationId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** -1: the leader chooses. */
+  get transfereeMemberId(): number {
+    return this.buffer.getInt32(this.offset + 8);
+  }
+
+  set transfereeMemberId(value: number) {
+    this.buffer.putInt32(this.offset + 8, value);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 20;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 12;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): TransferLeadershipRequestFields {
+    return {
+      correlationId: this.correlationId,
+      transfereeMemberId: this.transfereeMemberId,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: TransferLeadershipRequestFields): this {
+    this.correlationId = values.correlationId;
+    this.transfereeMemberId = values.transfereeMemberId;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('TransferLeadershipRequest', this);
+  }
+}
