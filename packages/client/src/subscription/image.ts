@@ -198,7 +198,7 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
     const unreadOffset = this.#unreadOffset();
     const offset = position - this.#termBeginPosition;
     if (unreadOffset >= 0 && offset > unreadOffset && offset < this.#readableLength) {
-      this.#publishInTerm(this.#termBeginPosition, offset | 0);
+      this.#publishInTerm(this.#termId, offset | 0);
     } else if (!this.closed && position > this.position) {
       this.#publish(position);
     }
@@ -218,7 +218,6 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
     // Fields and constants are copied once; otherwise they would be loaded again after each call of the handler.
     const termBuffer = this.#termBuffer;
     const words = termBuffer.int32;
-    const termBeginPosition = this.#termBeginPosition;
     const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
@@ -249,7 +248,7 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
     } finally {
       // Runs even when the error handler throws: a fragment is never delivered twice.
       if (offset > initialOffset) {
-        this.#publishInTerm(termBeginPosition, offset);
+        this.#publishInTerm(termId, offset);
       }
     }
     return fragmentsRead;
@@ -262,7 +261,6 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
     }
     const termBuffer = this.#termBuffer;
     const words = termBuffer.int32;
-    const termBeginPosition = this.#termBeginPosition;
     const termId = this.#termId;
     const header = this.#header;
     const headerLength = DATA_HEADER_BLOCK_LENGTH;
@@ -290,7 +288,7 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
         const action = handler(termBuffer, frameOffset + headerLength, frameLength - headerLength, header);
         if (action === ControlledAction.COMMIT) {
           publishedOffset = offset;
-          this.#publishInTerm(termBeginPosition, offset);
+          this.#publishInTerm(termId, offset);
         } else if (action === ControlledAction.BREAK) {
           break;
         } else if (action === ControlledAction.ABORT) {
@@ -303,7 +301,7 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
       this.#onError(error);
     } finally {
       if (offset > publishedOffset) {
-        this.#publishInTerm(termBeginPosition, offset);
+        this.#publishInTerm(termId, offset);
       }
     }
     return fragmentsRead;
@@ -380,21 +378,21 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
     }
   }
 
-  /** Publishes a position in the term that begins at `termBeginPosition`. */
-  #publishInTerm(termBeginPosition: number, offset: number): void {
+  /** Publishes a position in a term. Both arguments are small integers: a position would be boxed wherever V8 does not inline this. */
+  #publishInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
     const word = this.counterOffset >> 2;
     const low = (this.#termBeginLow + offset) | 0;
     // Inside a term only the low word changes. The term may have changed if the handler has polled, too.
     if (
-      termBeginPosition === this.#termBeginPosition &&
+      termId === this.#termId &&
       offset < this.#readableLength &&
       words[word + 1] === this.#termBeginHigh &&
       (((words[word] as number) ^ low) & this.stepMask) === 0
     ) {
       storeInt32Release(words, word, low);
     } else {
-      this.#publish(termBeginPosition + offset);
+      this.#publish(((termId - this.initialTermId) >>> 0) * this.termBufferLength + offset);
     }
   }
 
