@@ -111,9 +111,9 @@ export {
 } from './security/authorisation-service.ts';
 export { type CredentialsSupplier, NULL_CREDENTIALS } from './security/credentials-supplier.ts';
 export { SimpleAuthenticator, type SimplePrincipal } from './security/simple-authenticator.ts';
-export type { MessageOf } from './streams/message.ts';
+export { Message } from './streams/message.ts';
 export type { BatchesOptions } from './streams/message-batches.ts';
-export type { MessageIteratorOf, MessagesOptions } from './streams/message-iterator.ts';
+export type { MessageIterator, MessagesOptions } from './streams/message-iterator.ts';
 export type { Polling, PollingOptions } from './streams/polling.ts';
 export { type ReadableOptions, readable, readableStream } from './streams/readable.ts';
 export type { EventWaitOptions } from './streams/wait-for.ts';
@@ -129,14 +129,8 @@ export type {
   RawBlockHandler,
 } from './subscription/handlers.ts';
 export type { Header } from './subscription/header.ts';
-export type { ImageOf } from './subscription/image.ts';
+export type { Image } from './subscription/image.ts';
 export { ImageControlledFragmentAssembler } from './subscription/image-controlled-fragment-assembler.ts';
 export { ImageFragmentAssembler } from './subscription/image-fragment-assembler.ts';
-export {
-  type AvailableImageHandler,
-  type Image,
-  Message,
-  type MessageIterator,
-  type Subscription,
-  type UnavailableImageHandler,
-} from './subscription/subscription.ts';
+export type { ImageSubscription } from './subscription/image-state.ts';
+export type { AvailableImageHandler, Subscription, UnavailableImageHandler } from './subscription/subscription.ts';

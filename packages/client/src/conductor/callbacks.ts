@@ -19,7 +19,8 @@ import type {
 import type { ClientSettings } from '../config/client-settings.ts';
 import { ClientDiagnostics } from '../diagnostics/client-diagnostics.ts';
 import { emitSafely } from '../events/emit-safely.ts';
-import type { Image, Subscription } from '../subscription/subscription.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 import { ClientGuard } from './client-guard.ts';
 import { HandlerList } from './handler-list.ts';
 

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { hasClientThreadEnded } from '@aeron/codecs/internal';
 import { AgentTerminationError } from '@aeron/core';
 import type { AeronOptions } from '../config/client-options.ts';
-import type { Image } from '../subscription/subscription.ts';
+import type { Image } from '../subscription/image.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
 import { FakeDriver } from '../testing/fake-driver.ts';
 

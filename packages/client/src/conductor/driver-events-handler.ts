@@ -11,8 +11,8 @@ import { ChannelEndpointError, ClientTimeoutError, RegistrationError } from '../
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters } from '../publication/publication.ts';
-import { ImageOf } from '../subscription/image.ts';
-import { type Image, Subscription } from '../subscription/subscription.ts';
+import { Image } from '../subscription/image.ts';
+import { Subscription } from '../subscription/subscription.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
 import type { EventHandlers } from './driver-events-adapter.ts';
@@ -183,7 +183,7 @@ export class DriverEventsHandler implements EventHandlers {
       event.logFileName,
       subscription.channel,
       (logBuffers) =>
-        new ImageOf<Subscription>({
+        new Image({
           subscription,
           conductor: this.#port,
           sessionId: event.sessionId,

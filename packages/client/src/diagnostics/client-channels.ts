@@ -2,7 +2,8 @@
 /** The `node:diagnostics_channel` channels of a client and the types of their messages. */
 import type { Counter } from '../counter/counter.ts';
 import type { Publication } from '../publication/publication.ts';
-import type { Image, Subscription } from '../subscription/subscription.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 
 /** Part of every message. */
 export interface ClientMessage {

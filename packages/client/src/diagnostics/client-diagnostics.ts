@@ -11,7 +11,8 @@ import type { ClientCommandName } from '../conductor/driver-proxy.ts';
 import type { Counter } from '../counter/counter.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication } from '../publication/publication.ts';
-import type { Image, Subscription } from '../subscription/subscription.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 import {
   CLIENT_CHANNELS,
   type ClientChannelName,

@@ -6,10 +6,11 @@ import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { StreamOpener } from '../stream-opener.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
+import type { Message } from '../streams/message.ts';
 import { copyMessage } from '../streams/message-copy.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
-import type { Message, Subscription } from '../subscription/subscription.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 import type { FeedStreams } from './feed-publisher.ts';
 import { type FeedMessage, FeedSessions } from './feed-sessions.ts';
 

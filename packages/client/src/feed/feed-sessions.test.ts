@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-
-import type { Message } from '../subscription/subscription.ts';
+import type { Message } from '../streams/message.ts';
 import { FeedSessions } from './feed-sessions.ts';
 
 const messageAt = (position: number, length = 1) => ({ position, data: Buffer.alloc(length) }) as unknown as Message;

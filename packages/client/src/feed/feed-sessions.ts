@@ -5,7 +5,7 @@
  *     waiting ──snapshot that contains all missed updates──▶ synchronised ──new image──▶ waiting
  *     holds updates                                          passes updates on
  */
-import type { Message } from '../subscription/subscription.ts';
+import type { Message } from '../streams/message.ts';
 
 /** Held updates of one session, in bytes. Beyond that they are dropped, and the next snapshot contains them. */
 const MAX_HELD_LENGTH = 16 * 1024 * 1024;

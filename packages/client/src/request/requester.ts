@@ -11,11 +11,12 @@ import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import type { StreamOpener } from '../stream-opener.ts';
+import type { Message } from '../streams/message.ts';
 import { copyMessage } from '../streams/message-copy.ts';
 import type { Polling } from '../streams/polling.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
-import type { Image, Message, Subscription } from '../subscription/subscription.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
 import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
@@ -197,7 +198,7 @@ export class Requester {
     if (pending === undefined) {
       return; // the request has timed out or was cancelled
     }
-    const response = copyMessage<Image>(buffer, offset, length, header);
+    const response = copyMessage(buffer, offset, length, header);
     if (id > 0) {
       pending.resolve(response);
     } else {

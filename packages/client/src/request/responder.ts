@@ -8,7 +8,10 @@ import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import type { StreamOpener } from '../stream-opener.ts';
-import type { Image, Message, MessageIterator, Subscription } from '../subscription/subscription.ts';
+import type { Message } from '../streams/message.ts';
+import type { MessageIterator } from '../streams/message-iterator.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
 import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-
-import type { Message } from '../subscription/subscription.ts';
 import { SubscriptionFixture, settle } from '../testing/subscription-fixture.ts';
+import type { Message } from './message.ts';
 
 describe('Subscription.batches', () => {
   it('yields all available messages of all images, and then those that arrive later', async () => {

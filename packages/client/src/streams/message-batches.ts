@@ -6,9 +6,8 @@
 
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
-import type { ImageOf } from '../subscription/image.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
-import type { MessageOf } from './message.ts';
+import type { Message } from './message.ts';
 import type { IteratedSubscription, MessageReader } from './message-reader.ts';
 
 const DEFAULT_MAX_MESSAGES = 256;
@@ -22,12 +21,12 @@ export interface BatchesOptions {
 }
 
 /** @internal For `Subscription.batches`. */
-export async function* messageBatches<Source extends ImageOf>(
-  subscription: IteratedSubscription<Source>,
+export async function* messageBatches(
+  subscription: IteratedSubscription,
   conductor: ClientPort,
-  reader: MessageReader<Source>,
+  reader: MessageReader,
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
-): AsyncGenerator<MessageOf<Source>[], undefined> {
+): AsyncGenerator<Message[], undefined> {
   const owner = {};
   const pace = new EventLoopPace(subscription.interest);
   reader.acquire(owner);

@@ -5,8 +5,8 @@ import {
   putEndOfStreamPosition,
 } from '@aeron/codecs/internal';
 import fc from 'fast-check';
-import type { Message } from '../subscription/subscription.ts';
 import { bytes, SubscriptionFixture, settle } from '../testing/subscription-fixture.ts';
+import type { Message } from './message.ts';
 import type { MessagesOptions } from './message-iterator.ts';
 
 /** Lets turns pass until `promise` has settled. */

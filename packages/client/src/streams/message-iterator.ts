@@ -10,9 +10,8 @@ import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
-import type { ImageOf } from '../subscription/image.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
-import type { MessageOf } from './message.ts';
+import type { Message } from './message.ts';
 import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 64;
@@ -36,25 +35,25 @@ export interface MessagesOptions {
   readonly idleStrategy?: IdleStrategy;
 }
 
-interface Request<Source> {
-  readonly resolve: (result: IteratorResult<MessageOf<Source>, undefined>) => void;
+interface Request {
+  readonly resolve: (result: IteratorResult<Message, undefined>) => void;
   readonly reject: (reason: unknown) => void;
 }
 
-const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
+const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined };
 
-/** The class behind {@link MessageIterator}, with the type of its images as a parameter. */
-export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableIterator<MessageOf<Source>, undefined> {
-  readonly #subscription: IteratedSubscription<Source>;
+/** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
+export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
+  readonly #subscription: IteratedSubscription;
   readonly #conductor: ClientPort;
-  readonly #reader: MessageReader<Source>;
+  readonly #reader: MessageReader;
   readonly #mode: ReadMode;
   readonly #pace: EventLoopPace;
   readonly #signal: AbortSignal | undefined;
   readonly #endsOnDisconnect: boolean;
   readonly #onTurn = (): void => this.#serve();
   /** Pending calls of `next`, in order. Usually none or one. */
-  readonly #requests: Request<Source>[] = [];
+  readonly #requests: Request[] = [];
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
@@ -62,9 +61,9 @@ export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableI
   #failure: { readonly reason: unknown } | undefined;
 
   constructor(
-    subscription: IteratedSubscription<Source>,
+    subscription: IteratedSubscription,
     conductor: ClientPort,
-    reader: MessageReader<Source>,
+    reader: MessageReader,
     options: MessagesOptions = {},
   ) {
     const fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
@@ -90,7 +89,7 @@ export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableI
    *
    * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of a failed read.
    */
-  next(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
+  next(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {
       this.#start();
     }
@@ -102,14 +101,14 @@ export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableI
   }
 
   /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. */
-  async return(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
+  async return(): Promise<IteratorResult<Message, undefined>> {
     this.#failure = undefined;
     this.#end();
     return DONE;
   }
 
   /** Ends the iteration as `return` does, and rejects with `error`. */
-  async throw(error: unknown): Promise<IteratorResult<MessageOf<Source>, undefined>> {
+  async throw(error: unknown): Promise<IteratorResult<Message, undefined>> {
     this.#end();
     throw error;
   }
@@ -136,7 +135,7 @@ export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableI
   }
 
   /** Apart from `next`, because a closure makes every call of its function allocate. */
-  #request(): Promise<IteratorResult<MessageOf<Source>, undefined>> {
+  #request(): Promise<IteratorResult<Message, undefined>> {
     return new Promise((resolve, reject) => {
       this.#requests.push({ resolve, reject });
       if (!this.#pace.isScheduled) {
@@ -146,7 +145,7 @@ export class MessageIteratorOf<Source extends ImageOf> implements AsyncIterableI
   }
 
   /** The fast path: a message is available and no other call of `next` is pending. */
-  #readAtOnce(): MessageOf<Source> | undefined {
+  #readAtOnce(): Message | undefined {
     const { isTurnOver, isScheduled } = this.#pace;
     if (isTurnOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#isOver()) {
       return undefined;

@@ -10,22 +10,22 @@ import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { beginMessage, continueMessage } from '../subscription/assembly.ts';
 import { BufferBuilder } from '../subscription/buffer-builder.ts';
 import type { Header } from '../subscription/header.ts';
-import type { ImageOf } from '../subscription/image.ts';
+import type { Image } from '../subscription/image.ts';
 import type { Interest } from '../waiting/poller.ts';
-import { MessageOf } from './message.ts';
+import { Message } from './message.ts';
 import { copyMessage } from './message-copy.ts';
 
 /** The part of a subscription that an iteration uses. */
-export interface IteratedSubscription<Source> {
-  readonly images: readonly Source[];
+export interface IteratedSubscription {
+  readonly images: readonly Image[];
   readonly interest: Interest;
   readonly isClosed: boolean;
   readonly lag: number;
 }
 
 /** The part of a subscription that the reader uses. */
-export interface MessageSource<Source> {
-  readonly images: readonly Source[];
+export interface MessageSource {
+  readonly images: readonly Image[];
 }
 
 export interface ReadMode {
@@ -40,28 +40,28 @@ export interface ReadMode {
 /** Number of fragments that one image may add to a batch before the next one gets its turn. */
 const BATCH_TURN_FRAGMENTS = 64;
 
-export class MessageReader<Source extends ImageOf> {
+export class MessageReader {
   /** Number of fragments that the last `read` has taken. 0 means that nothing was available. */
   fragmentsRead = 0;
-  readonly #source: MessageSource<Source>;
-  readonly #builders = new WeakMap<Source, BufferBuilder>();
+  readonly #source: MessageSource;
+  readonly #builders = new WeakMap<Image, BufferBuilder>();
   #imageIndex = 0;
   #turnCount = 0;
-  #heldImage: Source | undefined;
+  #heldImage: Image | undefined;
   #heldPosition = 0;
   #owner: object | undefined;
-  #batch: MessageOf<Source>[] = [];
+  #batch: Message[] = [];
   readonly #addToBatch = (buffer: AtomicBuffer, offset: number, length: number, header: Header): void => {
     const message =
       (header.flags & UNFRAGMENTED) === UNFRAGMENTED
-        ? copyMessage<Source>(buffer, offset, length, header)
+        ? copyMessage(buffer, offset, length, header)
         : this.#assemble(offset, length, header, true);
     if (message !== undefined) {
       this.#batch.push(message);
     }
   };
 
-  constructor(source: MessageSource<Source>) {
+  constructor(source: MessageSource) {
     this.#source = source;
   }
 
@@ -82,7 +82,7 @@ export class MessageReader<Source extends ImageOf> {
   }
 
   /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
-  read(mode: ReadMode): MessageOf<Source> | undefined {
+  read(mode: ReadMode): Message | undefined {
     const header =
       this.#turnCount < mode.fragmentLimit && !mode.copy
         ? this.#heldImage?.advanceToMessage(this.#heldPosition)
@@ -97,10 +97,10 @@ export class MessageReader<Source extends ImageOf> {
     this.#heldPosition = position;
     this.#turnCount++;
     this.fragmentsRead = 1;
-    return new MessageOf(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
+    return new Message(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
   }
 
-  #readAnyImage(mode: ReadMode): MessageOf<Source> | undefined {
+  #readAnyImage(mode: ReadMode): Message | undefined {
     this.#release();
     this.fragmentsRead = 0;
     const { images } = this.#source;
@@ -109,7 +109,7 @@ export class MessageReader<Source extends ImageOf> {
       if (this.#imageIndex >= images.length || this.#turnCount >= mode.fragmentLimit) {
         this.#endTurn(images.length);
       }
-      const image = images[this.#imageIndex] as Source;
+      const image = images[this.#imageIndex] as Image;
       const header = image.peekFrame();
       if (header === undefined) {
         emptyCount++;
@@ -128,7 +128,7 @@ export class MessageReader<Source extends ImageOf> {
   }
 
   /** Reads the available messages as copies. @param limit maximum number. */
-  readBatch(limit: number): MessageOf<Source>[] {
+  readBatch(limit: number): Message[] {
     const batch = this.#batch;
     const { images } = this.#source;
     const fragmentLimit = Math.max(limit, BATCH_TURN_FRAGMENTS);
@@ -136,7 +136,7 @@ export class MessageReader<Source extends ImageOf> {
     let emptyCount = 0;
     while (emptyCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
       this.#endTurn(images.length);
-      const image = images[this.#imageIndex] as Source;
+      const image = images[this.#imageIndex] as Image;
       const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, BATCH_TURN_FRAGMENTS));
       emptyCount = count === 0 ? emptyCount + 1 : 0;
       fragmentsRead += count;
@@ -146,12 +146,12 @@ export class MessageReader<Source extends ImageOf> {
     return batch;
   }
 
-  #take(image: Source, header: Header, mode: ReadMode): MessageOf<Source> | undefined {
+  #take(image: Image, header: Header, mode: ReadMode): Message | undefined {
     const offset = header.offset + DATA_HEADER_BLOCK_LENGTH;
     const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
     const message =
       !mode.assemble || (header.flags & UNFRAGMENTED) === UNFRAGMENTED
-        ? messageOf<Source>(header.buffer, offset, length, header, mode.copy)
+        ? messageOf(header.buffer, offset, length, header, mode.copy)
         : this.#assemble(offset, length, header, mode.copy);
     if (message === undefined) {
       image.advanceTo(header.position);
@@ -162,12 +162,12 @@ export class MessageReader<Source extends ImageOf> {
   }
 
   /** Adds a fragment to the message of its image. @returns the message if it is complete. */
-  #assemble(offset: number, length: number, header: Header, isCopy: boolean): MessageOf<Source> | undefined {
-    const builder = this.#builderOf(header.context as Source);
+  #assemble(offset: number, length: number, header: Header, isCopy: boolean): Message | undefined {
+    const builder = this.#builderOf(header.context as Image);
     if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
       beginMessage(builder, header.buffer, offset, length, header);
     } else if (continueMessage(builder, header.buffer, offset, length, header)) {
-      const message = messageOf<Source>(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
+      const message = messageOf(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
       builder.reset();
       return message;
     }
@@ -175,7 +175,7 @@ export class MessageReader<Source extends ImageOf> {
   }
 
   /** A copy counts as read at once. A view counts as read with the next `read`. */
-  #settle(image: Source, position: number, isCopy: boolean): void {
+  #settle(image: Image, position: number, isCopy: boolean): void {
     if (isCopy) {
       image.advanceTo(position);
     } else {
@@ -194,7 +194,7 @@ export class MessageReader<Source extends ImageOf> {
     this.#turnCount = 0;
   }
 
-  #builderOf(image: Source): BufferBuilder {
+  #builderOf(image: Image): BufferBuilder {
     let builder = this.#builders.get(image);
     if (builder === undefined) {
       builder = new BufferBuilder();
@@ -204,14 +204,8 @@ export class MessageReader<Source extends ImageOf> {
   }
 }
 
-function messageOf<Source>(
-  buffer: AtomicBuffer,
-  offset: number,
-  length: number,
-  header: Header,
-  isCopy: boolean,
-): MessageOf<Source> {
+function messageOf(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
   return isCopy
     ? copyMessage(buffer, offset, length, header)
-    : new MessageOf(buffer.view, offset, length, header, header.position);
+    : new Message(buffer.view, offset, length, header, header.position);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core';
-import type { Message } from '../subscription/subscription.ts';
 import { SubscriptionFixture } from '../testing/subscription-fixture.ts';
+import type { Message } from './message.ts';
 
 describe.each([
   ['a view', false, 32],

@@ -12,6 +12,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { Header } from '../subscription/header.ts';
+import type { Image } from '../subscription/image.ts';
 
 const TWO_POW_32 = 4294967296;
 
@@ -22,12 +23,12 @@ const BufferView = Reflect.get(Buffer, Symbol.species) as new (
   length: number,
 ) => Buffer;
 
-/** The class behind {@link Message}. The type of its image is a parameter, so that messages do not depend on subscriptions. */
-export class MessageOf<Source> {
+/** A received message. Its getters read little-endian numbers, and throw a RangeError outside of the payload. */
+export class Message {
   /** Length of the payload in bytes. */
   readonly length: number = 0;
   /** The image that the message was read from. */
-  readonly image: Source;
+  readonly image: Image;
   readonly sessionId: number = 0;
   readonly streamId: number = 0;
   /** Stream position after the message. */
@@ -43,7 +44,7 @@ export class MessageOf<Source> {
     const words = header.buffer.int32;
     const frameOffset = header.offset;
     this.length = length;
-    this.image = header.context as Source;
+    this.image = header.context as Image;
     this.sessionId = words[(frameOffset + DATA_HEADER_SESSION_ID_OFFSET) >> 2] as number;
     this.streamId = words[(frameOffset + DATA_HEADER_STREAM_ID_OFFSET) >> 2] as number;
     this.position = position;

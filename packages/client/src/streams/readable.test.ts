@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { once } from 'node:events';
 import { putEndOfStreamPosition } from '@aeron/codecs/internal';
-import type { Message } from '../subscription/subscription.ts';
 import type { MemoryLog } from '../testing/memory-log.ts';
 import { bytes, SubscriptionFixture, settle } from '../testing/subscription-fixture.ts';
+import type { Message } from './message.ts';
 import { readable, readableStream } from './readable.ts';
 
 function publish(log: MemoryLog, count: number): void {

@@ -5,8 +5,9 @@
  */
 import { Readable } from 'node:stream';
 import { ReadableStream } from 'node:stream/web';
-import type { Message, MessageIterator, Subscription } from '../subscription/subscription.ts';
-import type { MessagesOptions } from './message-iterator.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import type { Message } from './message.ts';
+import type { MessageIterator, MessagesOptions } from './message-iterator.ts';
 
 /** Options of a readable stream. */
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {

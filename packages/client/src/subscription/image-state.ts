@@ -18,9 +18,29 @@ import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
 import type { Interest } from '../waiting/poller.ts';
 import { lagAt } from './image-lag.ts';
 
+/** The `Subscription` of an image, without the members that read from it. */
+export interface ImageSubscription {
+  /** Id by which the driver knows the subscription. */
+  readonly registrationId: number;
+  /** The channel as it was added. */
+  readonly channel: string;
+  /** The stream within the channel. */
+  readonly streamId: number;
+  /** The number of its images. */
+  readonly imageCount: number;
+  /** Whether it has an image that is not closed. */
+  readonly isConnected: boolean;
+  /** Whether it was closed. */
+  readonly isClosed: boolean;
+  /** @internal Is notified when there may be something new to read. */
+  readonly interest: Interest;
+  /** Closes it, with all of its images. */
+  close(): void;
+}
+
 /** The parameters of a new image. */
-export interface ImageParameters<Owner> {
-  readonly subscription: Owner & { readonly channel: string; readonly interest: Interest };
+export interface ImageParameters {
+  readonly subscription: ImageSubscription;
   readonly conductor: ImagePort;
   readonly sessionId: number;
   /** The values of all counters. */
@@ -38,8 +58,8 @@ const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
 // Fields that polls read start with a value of their final type: see AtomicBuffer.
-export abstract class ImageState<Owner> {
-  readonly subscription: Owner;
+export abstract class ImageState {
+  readonly subscription: ImageSubscription;
   readonly sessionId: number;
   /** Id by which the driver knows this image. */
   readonly correlationId: number;
@@ -68,12 +88,11 @@ export abstract class ImageState<Owner> {
   protected readonly counterOffset: number = 0;
   protected closed = false;
   readonly #conductor: ImagePort;
-  readonly #channel: string;
   #finalPosition = 0;
   #finalEndOfStreamPosition = INT64_MAX_AS_NUMBER;
   #wasRevoked = false;
 
-  constructor(parameters: ImageParameters<Owner>) {
+  constructor(parameters: ImageParameters) {
     const { logBuffers } = parameters;
     this.subscription = parameters.subscription;
     this.sessionId = parameters.sessionId;
@@ -86,7 +105,6 @@ export abstract class ImageState<Owner> {
     this.positionBitsToShift = positionBitsToShift(logBuffers.termLength);
     this.mtuLength = logBuffers.mtuLength;
     this.#conductor = parameters.conductor;
-    this.#channel = parameters.subscription.channel;
     this.counterValues = parameters.counterValues;
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
@@ -95,7 +113,7 @@ export abstract class ImageState<Owner> {
     this.dataTopic = logTopic(poller.file, logBuffers.metadata, 'data');
     this.consumedTopic = logTopic(poller.file, logBuffers.metadata, 'consumed');
     this.stepMask = poller.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = poller.watch(this.dataTopic, 'standing', parameters.subscription.interest);
+    this.dataWatch = poller.watch(this.dataTopic, 'standing', this.subscription.interest);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */
@@ -149,7 +167,7 @@ export abstract class ImageState<Owner> {
    * @throws AeronError AERON for a spy, CLOSED when the image is closed.
    */
   async reject(reason: string, options?: WaitOptions): Promise<void> {
-    const channel = this.#channel;
+    const { channel } = this.subscription;
     if (channel.startsWith(SPY_PREFIX)) {
       throw new AeronError(
         'AERON',

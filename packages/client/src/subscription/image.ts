@@ -39,12 +39,8 @@ const WHOLE_MESSAGE = 0x0001c000;
 const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 
-/**
- * The class behind {@link Image}. The type of its subscription is a parameter, so that images do not depend on subscriptions.
- *
- * @source aeron-client/Image
- */
-export class ImageOf<Owner = unknown> extends ImageState<Owner> {
+/** The stream of one publisher as a subscription receives it. @source aeron-client/Image */
+export class Image extends ImageState {
   readonly #errorHandler: ErrorHandler;
   readonly #terms: readonly AtomicBuffer[];
   readonly #header: Header = NO_HEADER;
@@ -60,7 +56,7 @@ export class ImageOf<Owner = unknown> extends ImageState<Owner> {
   #readableLength = 0;
   #isReadable = true;
 
-  constructor(parameters: ImageParameters<Owner>) {
+  constructor(parameters: ImageParameters) {
     super(parameters);
     const { terms } = parameters.logBuffers;
     this.#errorHandler = parameters.subscriberErrorHandler;

@@ -10,29 +10,15 @@
 import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
-import { MessageOf } from '../streams/message.ts';
+import type { Message } from '../streams/message.ts';
 import { type BatchesOptions, messageBatches } from '../streams/message-batches.ts';
-import { MessageIteratorOf, type MessagesOptions } from '../streams/message-iterator.ts';
+import { MessageIterator, type MessagesOptions } from '../streams/message-iterator.ts';
 import { MessageReader } from '../streams/message-reader.ts';
 import { Polling, type PollingOptions } from '../streams/polling.ts';
 import { type EventWaitOptions, waitFor } from '../streams/wait-for.ts';
 import type { Interest } from '../waiting/poller.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
-import type { ImageOf } from './image.ts';
-
-// A subscription has images and yields messages, and both lead back to it. Only this file knows that: see ADR 146.
-
-/** The stream of one publisher as a subscription receives it. */
-export interface Image extends ImageOf<Subscription> {}
-
-/** A received message. Its getters read little-endian numbers, and throw a RangeError outside of the payload. */
-export interface Message extends MessageOf<Image> {}
-
-/** The class of all messages, for `instanceof`. */
-export const Message: typeof MessageOf<Image> = MessageOf;
-
-/** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
-export interface MessageIterator extends MessageIteratorOf<Image> {}
+import type { Image } from './image.ts';
 
 /** Called when a subscription has a new image. Client calls inside the handler fail with REENTRANT_CALL. */
 export type AvailableImageHandler = (image: Image) => void;
@@ -83,7 +69,7 @@ export class Subscription {
   #roundRobinIndex = 0;
   #isClosed = false;
   #channelStatusId = NO_CHANNEL_STATUS_ID;
-  #reader: MessageReader<Image> | undefined;
+  #reader: MessageReader | undefined;
   #resolvedEndpoint: string | undefined;
   #resolvedChannel: string | undefined;
 
@@ -215,7 +201,7 @@ export class Subscription {
    */
   messages(options?: MessagesOptions): MessageIterator {
     this.#reader ??= new MessageReader(this);
-    return new MessageIteratorOf(this, this.#conductor, this.#reader, options);
+    return new MessageIterator(this, this.#conductor, this.#reader, options);
   }
 
   /**

@@ -8,7 +8,7 @@ import { ConcurrentPublication } from '../publication/concurrent-publication.ts'
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters, PublicationPort } from '../publication/publication.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
-import type { Image } from '../subscription/subscription.ts';
+import type { Image } from '../subscription/image.ts';
 import { Poller } from '../waiting/poller.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 import { ManualLoop, SubscriptionFixture } from './subscription-fixture.ts';

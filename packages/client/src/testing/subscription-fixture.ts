@@ -7,8 +7,8 @@
 import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { DestinationChange, WaitOptions } from '../conductor/ports.ts';
-import { ImageOf } from '../subscription/image.ts';
-import { type Image, Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
+import { Image } from '../subscription/image.ts';
+import { Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 
@@ -170,7 +170,7 @@ export class SubscriptionFixture {
   addImageOf(log: MemoryLog): Image {
     const id = this.#nextId++;
     this.counters.putInt64Release(id * 128, log.writePosition);
-    const image = new ImageOf<Subscription>({
+    const image = new Image({
       subscription: this.subscription,
       conductor: this.port,
       sessionId: log.sessionId,

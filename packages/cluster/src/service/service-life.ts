@@ -15,7 +15,7 @@
 
 import { openReplay } from '@aeron/archive/internal';
 import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
-import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID, type Subscription } from '@aeron/client';
+import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
@@ -41,7 +41,6 @@ const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null
 /** The log as the service reads it now. */
 interface JoinedLog {
   readonly request: JoinRequest;
-  readonly subscription: Subscription;
   readonly image: Image;
 }
 
@@ -171,7 +170,7 @@ export class ServiceLife {
         yield* this.#reach(request, image);
       }
       if (image !== 'OLD' && !isOld()) {
-        log = { request, subscription: image.subscription, image };
+        log = { request, image };
         this.#onJoined(log);
       }
       return log;
@@ -256,7 +255,7 @@ export class ServiceLife {
   }
 
   /** Reads the log until it has ended, or up to where the next one begins. */
-  *#read({ request, image, subscription }: JoinedLog): Task<void> {
+  *#read({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
     try {
       for (;;) {
@@ -270,7 +269,7 @@ export class ServiceLife {
       }
       state.logPosition = Math.max(state.logPosition, image.position); // the position is after padding
     } finally {
-      subscription.close();
+      image.subscription.close();
     }
     sessions.disconnectAll();
     this.#enterRole('FOLLOWER');

@@ -11,7 +11,7 @@ export class MessageStream extends SplicedStream {
   /** Fragments that the last `read` has taken. */
   fragmentsRead = 0;
   #image: Image | undefined;
-  #reader: MessageReader<Image> | undefined;
+  #reader: MessageReader | undefined;
 
   /** @returns undefined if there is no message yet. A message that is no copy is valid until the next call. */
   read(mode: ReadMode): Message | undefined {
