@@ -8,10 +8,14 @@ import { transform } from 'esbuild';
 
 /** Node prints the whole line of an uncaught error. */
 const LINE_LENGTH = 160;
+/** What tsup makes of `import(name)`. Unlike `import`, `require` takes no file URL, and that is how settings name the user's modules. */
+const DYNAMIC_IMPORT = /(?<=_interopRequireWildcard\(require\()\w+(?=\)\))/g;
+const asPath = (name: string): string =>
+  `/^file:/.test(${name}) ? require("node:url").fileURLToPath(${name}) : ${name}`;
 
 export async function compactCommonJs(path: string): Promise<void> {
   // Without a format, esbuild takes the file for a script, and renames nothing at its top level.
-  const { code } = await transform(await readFile(path, 'utf8'), {
+  const { code } = await transform((await readFile(path, 'utf8')).replace(DYNAMIC_IMPORT, asPath), {
     minifyWhitespace: true,
     minifyIdentifiers: true,
     lineLimit: LINE_LENGTH,
