@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defineConfig } from 'tsup';
+import { programBuild } from '../tools/build/tsup-preset.ts';
 
 /** What runs in processes of its own, beside the benchmark itself. */
 const PROGRAMS = [
@@ -28,20 +29,14 @@ const PROGRAMS = [
 ];
 
 export default defineConfig({
-  entry: {
+  ...programBuild({
     main: 'src/main.ts',
     archives: 'src/archives.ts',
     calls: 'src/calls.ts',
     spinning: 'src/spinning.ts',
     peer: 'src/programs/peers/peer.ts',
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
-  },
-  format: ['esm'],
-  platform: 'node',
-  target: 'node20',
+  }),
   splitting: false,
   external: ['zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom'],
-  sourcemap: true,
-  clean: true,
-  tsconfig: 'tsconfig.json',
 });

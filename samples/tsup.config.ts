@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defineConfig } from 'tsup';
+import { programBuild } from '../tools/build/tsup-preset.ts';
 
-export default defineConfig({
-  entry: {
+export default defineConfig(
+  programBuild({
     'archive-security': 'src/archive-security.ts',
     'auction-client': 'src/auction-client.ts',
     'auction-service': 'src/cluster/auction-service.ts',
@@ -38,11 +39,5 @@ export default defineConfig({
     'segment-inspector': 'src/segment-inspector.ts',
     'streaming-exclusive-publisher': 'src/streaming-exclusive-publisher.ts',
     'streaming-publisher': 'src/streaming-publisher.ts',
-  },
-  format: ['esm'],
-  platform: 'node',
-  target: 'node20',
-  sourcemap: true,
-  clean: true,
-  tsconfig: 'tsconfig.json',
-});
+  }),
+);

@@ -6,6 +6,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 
 async function buildPage(): Promise<void> {
   const { metafile } = await build({
+    absWorkingDir: process.cwd(),
     entryPoints: ['page/main.tsx', 'page/style.css', 'page/index.html', 'page/icon.svg'],
     outdir: 'dist/page',
     tsconfig: 'page/tsconfig.json',

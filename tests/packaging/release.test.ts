@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { MINUTE_MS, PACKAGES, root, temporaryFolder } from './support/packages.ts';
 
-const WORKSPACES = ['samples', 'bench', 'tests'];
+const WORKSPACES = ['samples', 'bench', 'tests', 'tools/build'];
 const MANIFESTS = [
   'lerna.json',
   'package.json',

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ensureBuilt } from './build.mjs';
+import { ensureBundled, ensureDeclared } from './build.mjs';
 import { npmCommand } from './npm-command.mjs';
 import { readPackages } from './packages.cjs';
 
@@ -23,7 +23,8 @@ export async function installInto(root, [folder, ...chosen]) {
     console.error(`${problem}\nusage: npm run install-into -- PROJECT [${[...packages.keys()].join(' ')}]`);
     return 2;
   }
-  ensureBuilt(root, { types: true });
+  await ensureBundled(root, []);
+  ensureDeclared(root);
   mkdirSync(join(project, VENDOR), { recursive: true });
   if (!existsSync(join(project, 'package.json'))) {
     writeFileSync(join(project, 'package.json'), `${JSON.stringify({ private: true, type: 'module' }, null, 2)}\n`);

@@ -1,31 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
-// Installs the dependencies if they are missing or older than the lock file.
-import { spawnSync } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+// Installs the dependencies of the workspaces that a task needs, unless that was done for this lock file.
+import { spawn, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { npmCommand } from './npm-command.mjs';
 
-export function ensureInstalled(root) {
-  const installed = join(root, 'node_modules', '.package-lock.json');
-  if (existsSync(installed) && statSync(installed).mtimeMs >= statSync(join(root, 'package-lock.json')).mtimeMs) {
+/** What is installed for whom. Each level includes those before it. The last one is a plain `npm install`. */
+const LEVELS = {
+  demo: ['tools/build', 'packages', 'samples'],
+  tests: ['tools/build', 'packages', 'samples', 'tests'],
+  everything: [],
+};
+
+/** @param level a key of `LEVELS`. */
+export function ensureInstalled(root, level = 'everything') {
+  const stampPath = join(root, 'node_modules', '.aeron-installed.json');
+  const lockHash = createHash('sha256')
+    .update(readFileSync(join(root, 'package-lock.json')))
+    .digest('hex');
+  const stamp = existsSync(stampPath) ? JSON.parse(readFileSync(stampPath, 'utf8')) : {};
+  const order = Object.keys(LEVELS);
+  if (stamp.lockHash === lockHash && order.indexOf(stamp.level) >= order.indexOf(level)) {
     return;
   }
   console.log('Installing dependencies …');
-  // mmap-io is optional and is compiled by its installation. The headers of Node 20 and later need a newer C++ standard than its build file
-  // requests. Without a compiler npm skips it, and koffi maps the files.
-  const standard = Number(process.versions.node.split('.')[0]) >= 22 ? 'c++20' : 'c++17';
-  const environment = { ...process.env, CXXFLAGS: process.env['CXXFLAGS'] ?? `-std=${standard}` };
   const { command, first, shell } = npmCommand();
   // `npm ci` requires lock entries for the packages of all platforms, which some registry mirrors lack. `install --no-save` also installs the
-  // locked versions, and does not change the lock file.
-  const result = spawnSync(command, [...first, 'install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'], {
+  // locked versions, and does not change the lock file. Only mmap-io needs its install script; see `compileMmapIo`.
+  const options = ['--no-save', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
+  const workspaces = LEVELS[level].map((folder) => `--workspace=${folder}`);
+  const { status } = spawnSync(command, [...first, 'install', ...options, ...workspaces], {
     cwd: root,
     stdio: 'inherit',
-    env: environment,
     shell,
   });
-  if (result.status !== 0) {
-    console.error(`npm install failed with status ${result.status}`);
+  if (status !== 0) {
+    console.error(`npm install failed with status ${status}`);
     process.exit(1);
+  }
+  writeFileSync(stampPath, JSON.stringify({ lockHash, level }));
+}
+
+/** Tries once to compile mmap-io, which is optional. Without a compiler that fails, and koffi maps the files. */
+export async function compileMmapIo(root) {
+  const folder = join(root, 'node_modules', 'mmap-io');
+  const stampPath = join(folder, '.aeron-compiled');
+  if (!existsSync(folder) || existsSync(stampPath)) {
+    return;
+  }
+  // The headers of Node 20 and later need a newer C++ standard than its build file requests.
+  const standard = Number(process.versions.node.split('.')[0]) >= 22 ? 'c++20' : 'c++17';
+  const env = { ...process.env, CXXFLAGS: process.env['CXXFLAGS'] ?? `-std=${standard}` };
+  const { command, first, shell } = npmCommand();
+  const child = spawn(command, [...first, 'rebuild', 'mmap-io'], { cwd: root, stdio: 'ignore', env, shell });
+  await new Promise((resolve) => child.once('close', resolve));
+  // npm removes an optional package whose script has failed.
+  if (existsSync(folder)) {
+    writeFileSync(stampPath, '');
   }
 }

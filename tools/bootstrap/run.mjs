@@ -1,69 +1,87 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs every npm script. In a fresh clone it first installs and builds what is missing. It is plain JavaScript without dependencies, because
 // nothing is installed yet.
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureBuilt } from './build.mjs';
+import { ensureBundled, ensureDeclared } from './build.mjs';
 import { bundleSim } from './bundle-sim.mjs';
-import { ensureInstalled } from './install.mjs';
+import { compileMmapIo, ensureInstalled } from './install.mjs';
 import { installInto } from './install-into.mjs';
-import { slowTests } from './thorough-tests.mjs';
 
 const MINIMUM_NODE = [20, 19];
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 checkNode();
 const [task, ...args] = process.argv.slice(2);
+/** What each task needs installed (install.mjs), and what it does. */
 const tasks = {
-  demo,
-  build,
-  test,
-  check,
-  sim,
-  chaos,
-  bench,
-  interop,
-  docs,
-  api: () => node(join(root, 'tools', 'api', 'main.mjs'), args),
-  site,
-  'install-into': () => installInto(root, args),
+  demo: ['demo', demo],
+  test: [args.length === 0 ? 'tests' : 'everything', test],
+  sim: ['tests', sim],
+  bench: ['everything', bench],
+  chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
+  interop: ['everything', () => script('tests/interop/main.ts', withoutTier(args))],
+  script: ['everything', () => script(args[0], args.slice(1))],
+  build: ['everything', build],
+  codegen: ['everything', () => node(bin('tsx'), [join(root, 'tools', 'codegen', 'main.ts'), ...args])],
+  check: ['everything', check],
+  docs: ['everything', docs],
+  api: ['everything', () => node(join(root, 'tools', 'api', 'main.mjs'), args)],
+  site: ['everything', site],
+  'install-into': ['everything', () => installInto(root, args)],
 };
 if (!Object.hasOwn(tasks, task ?? '')) {
   console.error(`task=${task} is unknown. Use one of ${Object.keys(tasks).join(', ')}`);
   process.exit(2);
 }
-ensureInstalled(root);
-process.exitCode = await tasks[task]();
+const [level, run] = tasks[task];
+ensureInstalled(root, level);
+process.exitCode = await run();
 
 /** `npm start -- cluster` runs the cluster; otherwise a file travels. */
-function demo() {
-  ensureBuilt(root, { types: false });
+async function demo() {
+  await ensureBundled(root, ['samples']);
   const [name, ...rest] = args;
   return name === 'cluster'
     ? node(join(root, 'samples', 'dist', 'cluster-demo.js'), rest)
     : node(join(root, 'samples', 'dist', 'file-transfer.js'), args);
 }
 
-function build() {
-  ensureBuilt(root, { types: true, force: args.includes('--force') });
+async function build() {
+  await bundle(['samples', 'bench'], { force: args.includes('--force') });
+  ensureDeclared(root);
   return 0;
 }
 
-/** Without arguments, the quick tests. With `--thorough`, the rest. All other arguments go to jest. */
-function test() {
-  ensureBuilt(root, { types: false });
-  if (args[0] === '--thorough') {
-    return jest([...args.slice(1), '--runTestsByPath', ...slowTests(root).map((path) => join(root, path))]);
+/** Only the demo does without mmap-io, because compiling it takes longer than the demo. */
+function bundle(others, options) {
+  return Promise.all([compileMmapIo(root), ensureBundled(root, others, options)]);
+}
+
+/** Without arguments, the quick tests. All arguments but `--tier=…` go to jest. */
+async function test() {
+  await bundle(['samples']);
+  if (args.some((argument) => argument.endsWith('packaging'))) {
+    ensureDeclared(root);
   }
-  return jest(args.length > 0 ? args : ['--testPathIgnorePatterns', '/node_modules/', ...slowTests(root)]);
+  return jest(withoutTier(args.length === 0 ? ['--tier=quick'] : args));
+}
+
+/** Jest refuses unknown options, so the tier reaches tools/jest/tiers.cjs through the environment. */
+function withoutTier(all) {
+  const option = all.find((argument) => argument.startsWith('--tier='));
+  if (option !== undefined) {
+    process.env['AERON_TEST_TIER'] = option.slice('--tier='.length);
+  }
+  return all.filter((argument) => argument !== option);
 }
 
 async function sim() {
   const isBuilt = args.includes('--built');
   if (isBuilt) {
-    ensureBuilt(root, { types: false });
+    await bundle([]);
   }
   // Simulated files are large and mostly untouched. With a fixed threshold glibc maps them instead of clearing them.
   process.env['MALLOC_MMAP_THRESHOLD_'] ??= String(2 ** 20);
@@ -72,45 +90,41 @@ async function sim() {
   return node(flag, ['--single-threaded-gc', await bundleSim(root, { isBuilt }), ...args]);
 }
 
-function chaos() {
-  ensureBuilt(root, { types: false });
-  // This configuration has no paths to the sources, so the clients use the built packages too.
-  const config = join(root, 'tsconfig.base.json');
-  return node(bin('tsx'), ['--tsconfig', config, join(root, 'tests', 'chaos', 'main.ts'), ...args]);
-}
-
-function bench() {
-  ensureBuilt(root, { types: false });
+async function bench() {
+  await bundle(['bench']);
   return node(join(root, 'bench', 'dist', 'main.js'), args);
 }
 
-function interop() {
-  ensureBuilt(root, { types: false });
-  return node(bin('tsx'), [join(root, 'tests', 'interop', 'main.ts'), ...args]);
+/**
+ * Runs a TypeScript program of this repository.
+ *
+ * @param config tsconfig.base.json has no paths to the sources, so with it the program uses the built packages.
+ */
+async function script(path, scriptArgs, config = 'tsconfig.json') {
+  await bundle(['samples']);
+  return node(bin('tsx'), ['--tsconfig', join(root, config), join(root, path), ...scriptArgs]);
 }
 
-function check() {
-  const steps = [
-    ['format and lint', () => node(bin('biome'), ['check', '--error-on-warnings', '.'])],
-    ['types', () => node(join(root, 'node_modules', 'typescript-native', 'bin', 'tsc'), ['-p', root])],
-    [
-      'types of the page',
-      () =>
-        node(join(root, 'node_modules', 'typescript-native', 'bin', 'tsc'), [
-          '-p',
-          join(root, 'packages', 'view', 'page'),
-        ]),
-    ],
-    ['tidy', () => node(bin('tsx'), [join(root, 'tools', 'tidy', 'main.ts')])],
-    ['generated code', () => node(bin('tsx'), [join(root, 'tools', 'codegen', 'main.ts'), '--check'])],
-  ];
-  let failures = 0;
-  for (const [name, step] of steps) {
-    const status = step();
-    console.log(`check ${name}: ${status === 0 ? 'ok' : 'FAILED'}`);
-    failures += status === 0 ? 0 : 1;
-  }
-  return failures === 0 ? 0 : 1;
+/** The checks run side by side, and each prints its output when it ends. */
+async function check() {
+  const tsc = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
+  const checks = {
+    'format and lint': [bin('biome'), 'check', '--error-on-warnings', '.'],
+    types: [tsc, '-p', root],
+    'types of the page': [tsc, '-p', join(root, 'packages', 'view', 'page')],
+    tidy: [bin('tsx'), join(root, 'tools', 'tidy', 'main.ts')],
+    'generated code': [bin('tsx'), join(root, 'tools', 'codegen', 'main.ts'), '--check'],
+  };
+  const results = Object.entries(checks).map(
+    ([name, command]) =>
+      new Promise((resolve) =>
+        execFile(process.execPath, command, { cwd: root, maxBuffer: Infinity }, (error, stdout, stderr) => {
+          console.log(`${stdout}${stderr}check ${name}: ${error === null ? 'ok' : 'FAILED'}`);
+          resolve(error === null);
+        }),
+      ),
+  );
+  return (await Promise.all(results)).includes(false) ? 1 : 0;
 }
 
 /** The generated pages, and the API reference, which is not committed. */
@@ -133,7 +147,16 @@ function jest(extra) {
   const workers = extra.some((argument) => /^(-w|-i|--maxWorkers|--runInBand)/.test(argument))
     ? []
     : ['--maxWorkers', String(Math.min(4, availableParallelism()))];
-  return node(bin('jest'), ['--config', join(root, 'jest.config.mjs'), ...workers, ...extra]);
+  // Simulations make much short-lived garbage. Workers inherit this option.
+  return node('--max-semi-space-size=64', [
+    // See packages/core/src/testing/allocation.ts.
+    ...(extra.some((argument) => /^(--selectProjects=)?allocation$/.test(argument)) ? ['--predictable'] : []),
+    bin('jest'),
+    '--config',
+    join(root, 'jest.config.mjs'),
+    ...workers,
+    ...extra,
+  ]);
 }
 
 function bin(name) {

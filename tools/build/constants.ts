@@ -9,7 +9,11 @@
  *
  * Lines and columns outside of imports and exports stay the same.
  */
-import ts from 'typescript';
+import { createRequire } from 'node:module';
+import type * as Syntax from 'typescript';
+
+// An import would first scan all of the compiler for its exports, which takes longer than loading it.
+const ts = createRequire(`${process.cwd()}/`)('typescript') as typeof Syntax;
 
 const EXPORTED = '$';
 const IMPORTED = '$';
@@ -50,8 +54,11 @@ export function withConstants(code: string): string {
   return exportedApart(result + code.slice(end), names);
 }
 
-function ownImportsOf(statement: ts.Statement): readonly ts.ImportSpecifier[] {
-  if (!ts.isImportDeclaration(statement) || !OWN_MODULE.test((statement.moduleSpecifier as ts.StringLiteral).text)) {
+function ownImportsOf(statement: Syntax.Statement): readonly Syntax.ImportSpecifier[] {
+  if (
+    !ts.isImportDeclaration(statement) ||
+    !OWN_MODULE.test((statement.moduleSpecifier as Syntax.StringLiteral).text)
+  ) {
     return [];
   }
   const bindings = statement.importClause?.namedBindings;
@@ -59,7 +66,10 @@ function ownImportsOf(statement: ts.Statement): readonly ts.ImportSpecifier[] {
 }
 
 /** The declaration of a statement `var … = …` whose names are set nowhere else. */
-function constantOf(statement: ts.Statement, assigned: ReadonlySet<string>): ts.VariableDeclaration | undefined {
+function constantOf(
+  statement: Syntax.Statement,
+  assigned: ReadonlySet<string>,
+): Syntax.VariableDeclaration | undefined {
   if (!ts.isVariableStatement(statement) || (statement.declarationList.flags & ts.NodeFlags.BlockScoped) !== 0) {
     return undefined;
   }
@@ -71,7 +81,7 @@ function constantOf(statement: ts.Statement, assigned: ReadonlySet<string>): ts.
   return isSpaced && !boundNames(declaration.name).some((name) => assigned.has(name)) ? declaration : undefined;
 }
 
-function boundNames(name: ts.BindingName): string[] {
+function boundNames(name: Syntax.BindingName): string[] {
   if (ts.isIdentifier(name)) {
     return [name.text];
   }
@@ -79,16 +89,16 @@ function boundNames(name: ts.BindingName): string[] {
 }
 
 /** All names that are assigned to after their declaration, in any scope. It may contain too many names, but never too few. */
-function assignedNames(module: ts.SourceFile): Set<string> {
+function assignedNames(module: Syntax.SourceFile): Set<string> {
   const names = new Set<string>();
-  const addTargets = (node: ts.Node): void => {
+  const addTargets = (node: Syntax.Node): void => {
     if (ts.isIdentifier(node)) {
       names.add(node.text);
     } else if (!ts.isPropertyAccessExpression(node) && !ts.isElementAccessExpression(node)) {
       node.forEachChild(addTargets); // a pattern
     }
   };
-  const visit = (node: ts.Node): void => {
+  const visit = (node: Syntax.Node): void => {
     if (ts.isBinaryExpression(node) && isAssignment(node.operatorToken.kind)) {
       addTargets(node.left);
     } else if ((ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) && isCount(node.operator)) {
@@ -102,11 +112,11 @@ function assignedNames(module: ts.SourceFile): Set<string> {
   return names;
 }
 
-function isCount(kind: ts.SyntaxKind): boolean {
+function isCount(kind: Syntax.SyntaxKind): boolean {
   return kind === ts.SyntaxKind.PlusPlusToken || kind === ts.SyntaxKind.MinusMinusToken;
 }
 
-function isAssignment(kind: ts.SyntaxKind): boolean {
+function isAssignment(kind: Syntax.SyntaxKind): boolean {
   return kind >= ts.SyntaxKind.FirstAssignment && kind <= ts.SyntaxKind.LastAssignment;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The build options of all packages: ESM and CommonJS with shared chunks and declarations. A package's `devDependencies` are bundled. */
+/** The build options of all packages: ESM and CommonJS with shared chunks. A package's `devDependencies` are bundled. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import type { Options } from 'tsup';
@@ -7,25 +7,35 @@ import { writeBundledLicences } from './bundled-licences.ts';
 import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
 
-/**
- * @param entry output name → source file.
- * @returns the options for one package. `AERON_BUILD_TYPES=false` omits the declarations, for a quick build.
- */
-export function packageBuild(entry: Record<string, string>): Options {
+/** The options for a folder of programs that nobody imports, such as the samples. @param entry output name → source file. */
+export function programBuild(entry: Record<string, string>): Options {
   return {
     entry,
-    format: ['esm', 'cjs'],
+    format: ['esm'],
     platform: 'node',
     target: 'node20',
+    sourcemap: true,
+    clean: true,
+    tsconfig: 'tsconfig.json',
+    esbuildOptions(options) {
+      options.absWorkingDir = process.cwd(); // esbuild would keep the first folder of bundle.mjs
+    },
+  };
+}
+
+/** The options for a package. Its declarations are a step of their own: declarations.ts. @param entry output name → source file. */
+export function packageBuild(entry: Record<string, string>): Options {
+  const programs = programBuild(entry);
+  return {
+    ...programs,
+    format: ['esm', 'cjs'],
     // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between them.
     splitting: true,
     // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each part.
     sourcemap: false,
-    clean: true,
-    dts: process.env['AERON_BUILD_TYPES'] === 'false' ? false : { entry: withoutPrograms(entry) },
-    tsconfig: 'tsconfig.json',
-    esbuildOptions(options, { format }) {
-      if (format === 'cjs') {
+    esbuildOptions(options, context) {
+      programs.esbuildOptions?.(options, context);
+      if (context.format === 'cjs') {
         options.entryPoints = withoutPrograms(entry);
         // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in hot
         // code; esbuild lowers them to plain conditions before it.
@@ -70,7 +80,7 @@ const licences: NonNullable<Options['esbuildPlugins']>[number] = {
 };
 
 /** Programs and the scripts of threads always run as ES modules, and nobody imports them. So they need no CommonJS and no declarations. */
-function withoutPrograms(entry: Record<string, string>): Record<string, string> {
+export function withoutPrograms(entry: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(entry).filter(([name]) => !/^bin\/|-thread$/.test(name)));
 }
 
