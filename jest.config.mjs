@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One project per kind of test. `npm test` runs unit, sim and system. Choose the others with --selectProjects.
+// One project per kind of test. Without --selectProjects, jest runs unit, sim and system. tools/jest/tiers.cjs says when a file runs.
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -7,11 +7,11 @@ const rootDir = dirname(fileURLToPath(import.meta.url));
 const transform = {
   '^.+\\.ts$': [
     '@swc/jest',
-    // Each test file compiles its modules again. Inline source maps would triple their length.
+    // Inline source maps would triple the length of what is compiled.
     { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' }, sourceMaps: true },
   ],
 };
-// In jest's sandbox each use of a global calls into C++. Modules get those of the hot paths as local variables instead.
+// In jest's sandbox, which a few files need, each use of a global calls into C++. Modules get those of the hot paths as local variables instead.
 const sandboxInjectedGlobals = [
   'Array',
   'Atomics',
@@ -28,21 +28,39 @@ const sandboxInjectedGlobals = [
 ];
 // Unit and simulation tests run on the sources; the others on the built packages, which is what ships.
 const onSources = {
-  '^@aeron/([a-z]+)$': '<rootDir>/packages/$1/src/index.ts',
-  '^@aeron/([a-z]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
+  moduleNameMapper: {
+    '^@aeron/([a-z]+)$': '<rootDir>/packages/$1/src/index.ts',
+    '^@aeron/([a-z]+)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
+  },
+  setupFilesAfterEnv: ['<rootDir>/tools/jest/long-time-limit.ts'],
+};
+const common = {
+  rootDir,
+  transform,
+  sandboxInjectedGlobals,
+  // With these two, test files share the modules of the packages.
+  runtime: '<rootDir>/tools/jest/runtime.cjs',
+  testEnvironment: '<rootDir>/tools/jest/environment.cjs',
 };
 
 const projects = {
   unit: {
-    moduleNameMapper: onSources,
+    ...onSources,
     testMatch: [
       '<rootDir>/packages/*/src/**/*.test.ts',
       '<rootDir>/tools/**/*.test.ts',
       '<rootDir>/bench/src/**/*.test.ts',
       '<rootDir>/tests/golden/**/*.test.ts',
     ],
+    testPathIgnorePatterns: ['/node_modules/', '[/.]allocation\\.test\\.ts$'],
   },
-  sim: { moduleNameMapper: onSources, testMatch: ['<rootDir>/tests/sim/**/*.test.ts'] },
+  /** Each file has jest's own sandbox, so what V8 has learnt from other files does not change how it compiles. */
+  allocation: {
+    ...onSources,
+    testMatch: ['<rootDir>/packages/*/src/**/?(*.)allocation.test.ts'],
+    testEnvironment: 'node',
+  },
+  sim: { ...onSources, testMatch: ['<rootDir>/tests/sim/**/*.test.ts'] },
   system: { testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
   /** Whole clusters in processes. */
   cluster: { testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
@@ -51,12 +69,13 @@ const projects = {
   packaging: {
     testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'],
     globalSetup: '<rootDir>/tests/packaging/support/global-setup.ts',
+    testEnvironmentOptions: { usesRegistry: true },
   },
   interop: { testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
-  readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'] },
+  readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'], testEnvironmentOptions: { usesRegistry: true } },
 };
-// These take minutes, or need more than Node and npm.
-const onlyWhenChosen = ['cluster', 'browser', 'packaging', 'interop', 'readme'];
+// These take minutes, or need options of V8, or more than Node and npm.
+const onlyWhenChosen = ['allocation', 'cluster', 'browser', 'packaging', 'interop', 'readme'];
 const chosen = process.argv.some((argument) => argument.startsWith('--selectProjects'));
 
 // When CI stops a step it reports the running tests. At the end it lists the slowest files.
@@ -68,13 +87,12 @@ const reporters =
 export default {
   rootDir,
   reporters,
+  filter: '<rootDir>/tools/jest/tiers.cjs',
   // Enough for slow and busy machines. A test that waits for something has its own limit and says what it waits for.
   testTimeout: 60_000,
   // A test may start several calls and await them in turn. A rejection that comes before its turn is not a failure.
   waitForUnhandledRejections: true,
-  // Replaces a worker whose heap has grown. After hundreds of test files, a worker runs a simulation many times slower.
-  workerIdleMemoryLimit: '256MB',
   projects: Object.entries(projects)
     .filter(([name]) => chosen || !onlyWhenChosen.includes(name))
-    .map(([displayName, project]) => ({ displayName, rootDir, transform, sandboxInjectedGlobals, ...project })),
+    .map(([displayName, project]) => ({ displayName, ...common, ...project })),
 };

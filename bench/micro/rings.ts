@@ -3,7 +3,7 @@
  * A 32-byte message through each kind of ring and through counters, one thread, both ends. Behind the choices in
  * packages/core/src/concurrent.
  *
- *     npx tsx bench/micro/rings.ts
+ *     node --predictable --import tsx bench/micro/rings.ts
  */
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
 import { BROADCAST_TRAILER_LENGTH } from '../../packages/core/src/concurrent/broadcast-descriptor.ts';

@@ -85,7 +85,16 @@ async function sendAroundSnapshot(): Promise<void> {
 beforeAll(async () => {
   await run(
     'go',
-    ['build', '-buildvcs=false', '-o', `${PROGRAMS}/`, '.', 'github.com/lirm/aeron-go/examples/cluster'],
+    // Without optimisation, the first build takes about half the time.
+    [
+      'build',
+      '-gcflags=all=-N -l',
+      '-buildvcs=false',
+      '-o',
+      `${PROGRAMS}/`,
+      '.',
+      'github.com/lirm/aeron-go/examples/cluster',
+    ],
     { cwd: join(__dirname, 'go') },
   );
   while (endpoints.length < 5) {

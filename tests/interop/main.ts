@@ -7,7 +7,9 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
 import { guardedRun } from './support/guarded-run.ts';
+import { NODE_PROCESS_BUNDLE } from './support/node-process-client.ts';
 import { compilePeer, missingTools } from './support/reference-jar.ts';
 import { ALL_VERSIONS_VARIABLE, NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 
@@ -19,6 +21,8 @@ if (missing !== undefined) {
   console.error(`Interop tests run against the reference implementation. ${missing}.`);
   process.exit(1);
 }
+// Maven runs for seconds, which is too short for the optimising compiler to pay off.
+process.env['MAVEN_OPTS'] ??= '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
 for (const version of new Set([NEWEST_VERSION, ...REFERENCE_VERSIONS])) {
   console.log(`Compiling against io.aeron:aeron-all:${version} …`);
   compilePeer(version);
@@ -27,6 +31,15 @@ const hasAllVersions = process.argv.includes(ALL_VERSIONS_OPTION);
 const args = process.argv.slice(2).filter((argument) => argument !== ALL_VERSIONS_OPTION);
 const workers = args.some((argument) => /^(-w|-i|--maxWorkers|--runInBand)/.test(argument)) ? [] : ['--maxWorkers=2'];
 const root = fileURLToPath(new URL('../..', import.meta.url));
+buildSync({
+  entryPoints: [join(root, 'tests', 'interop', 'support', 'node-process.ts')],
+  tsconfig: join(root, 'tsconfig.base.json'), // it has no paths to the sources, so the built packages are used
+  outfile: NODE_PROCESS_BUNDLE,
+  bundle: true,
+  packages: 'external',
+  platform: 'node',
+  format: 'esm',
+});
 const jest = join(root, 'node_modules', 'jest', 'bin', 'jest.js');
 const config = join(root, 'jest.config.mjs');
 const { status, leftovers } = await guardedRun(

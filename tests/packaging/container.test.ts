@@ -37,7 +37,7 @@ function servicesOf(file: string): Services {
   return (parse(text, { merge: true, strict: true }) as { services: Services }).services;
 }
 
-/** The cluster needs a network of its own: see tests/cluster/compose.test.ts. */
+/** The cluster needs a network of its own: see tests/cluster/compose.nightly.test.ts. */
 const COMPOSE_FILES = readdirSync(folder).filter(
   (name) => name.startsWith('compose.') && name !== 'compose.cluster.yaml',
 );

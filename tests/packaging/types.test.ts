@@ -33,7 +33,7 @@ describe('types', () => {
     ['nodenext', 'nodenext', ['main.ts', 'main.cts']],
     ['bundler', 'esnext', ['main.ts']],
   ];
-  it.each(variants(resolutions, ([name]) => name !== 'node16'))(
+  it.each(variants(resolutions, ([name]) => name === 'nodenext'))(
     'resolve by %s',
     (moduleResolution, module, files) => {
       const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');

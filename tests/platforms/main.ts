@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the packed packages on other platforms: `npx tsx tests/platforms/main.ts [name …]`. Needs Linux and root. The projects stay in a
+ * Runs the packed packages on other platforms: `npm run script -- tests/platforms/main.ts [name …]`. Needs Linux and root. The projects stay in a
  * folder of the system's temporary directory if something fails.
  */
 import { spawnSync } from 'node:child_process';

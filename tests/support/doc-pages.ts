@@ -21,6 +21,10 @@ export const LIMIT_MS = 60_000;
 // Inside of tests/, so that programs find the packages as those of users do.
 export const folder = mkdtempSync(join(root, 'tests', '.docs-'));
 const sharedMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-docs-'));
+// npx takes longer to start than most programs that the guides run with it. The README gets the real one.
+const quickPrograms = join(folder, 'programs');
+mkdirSync(quickPrograms);
+writeFileSync(join(quickPrograms, 'npx'), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
 afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
   rmSync(sharedMemory, { recursive: true, force: true });
@@ -67,7 +71,7 @@ function describePage(page: string): void {
     // Embedded drivers have their own directories. All others use this one.
     shellVariables: {
       AERON_DIR: join(sharedMemory, page.replaceAll(/\W+/g, '-')),
-      PATH: `${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
+      PATH: `${page === 'README.md' ? '' : `${quickPrograms}${delimiter}`}${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
     },
     limitMs: LIMIT_MS,
   });

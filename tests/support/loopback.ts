@@ -37,9 +37,8 @@ export class Loopback {
       publicationTermBufferLength: '64k',
       ipcTermBufferLength: '64k',
       timerIntervalNs: '20ms',
-      imageLivenessTimeoutNs: '2s',
+      imageLivenessTimeoutNs: process.env['AERON_IMAGE_LIVENESS_TIMEOUT'] ?? '2s', // see long-timeouts.ts
       publicationLingerTimeoutNs: '100ms',
-      clientLivenessTimeoutNs: '10s',
       notice: (_stream, text) => errors.push(new Error(text)),
       errorHandler: report,
       ...options,

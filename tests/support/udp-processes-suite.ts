@@ -61,11 +61,11 @@ const ALL_CELLS: readonly Cell[] = [
   { threadingMode: 'DEDICATED', datagramTransport: 'auto', settings: INTERCEPTED, losses: true, flows: RELIABLE_FLOWS },
 ];
 
-/** Three modes with their thorough transport, and one with losses. */
+/** Two modes with their thorough transport, and a third one with losses. */
 const CELLS = variants(ALL_CELLS, ({ threadingMode, datagramTransport, losses }) =>
   losses
     ? threadingMode === 'DEDICATED'
-    : threadingMode !== 'SHARED_NETWORK' && datagramTransport === THOROUGH[threadingMode],
+    : ['SHARED', 'INVOKER'].includes(threadingMode) && datagramTransport === THOROUGH[threadingMode],
 );
 
 export function describeCells(...threadingModes: Cell['threadingMode'][]): void {

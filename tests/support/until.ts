@@ -1,8 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Waits for other processes by checking a condition repeatedly, never by sleeping for a fixed time. */
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const LIMIT_MS = 60_000;
-const INTERVAL_MS = 5;
+const LONGEST_PAUSE_MS = 20;
+/** Some conditions map files and read all counters. Such a one rests this many times as long as it has run, up to a limit. */
+const REST_FACTOR = 9;
+const LONGEST_REST_MS = 100;
+
+/**
+ * Pauses between two attempts, for a tenth of the time that was waited so far. So a short wait ends quickly, and a long one leaves the
+ * processor to the processes that it waits for.
+ *
+ * @param sinceMs `Date.now()` at the start of the wait, or at its last progress.
+ */
+export function pause(sinceMs: number): Promise<void> {
+  const waitedMs = Date.now() - sinceMs;
+  return new Promise((resolve) =>
+    waitedMs < 2 ? setImmediate(resolve) : setTimeout(resolve, Math.min(LONGEST_PAUSE_MS, waitedMs / 10)),
+  );
+}
 
 /**
  * Waits until the condition returns a value other than undefined, null or false.
@@ -15,15 +32,18 @@ export async function until<T>(
   describe: string | (() => string),
   limitMs = LIMIT_MS,
 ): Promise<T> {
-  const deadlineMs = Date.now() + limitMs;
+  const startMs = Date.now();
   for (;;) {
-    const result = await condition();
+    const checkStartMs = performance.now();
+    const pending = condition();
+    const restMs = Math.min(LONGEST_REST_MS, REST_FACTOR * (performance.now() - checkStartMs));
+    const result = await pending;
     if (result !== undefined && result !== false && result !== null) {
       return result;
     }
-    if (Date.now() > deadlineMs) {
+    if (Date.now() - startMs > limitMs) {
       throw new Error(`timeout after ${limitMs} ms: ${typeof describe === 'string' ? describe : describe()}`);
     }
-    await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
+    await Promise.all([pause(startMs), restMs > 1 && sleep(restMs)]);
   }
 }

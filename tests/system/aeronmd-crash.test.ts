@@ -7,12 +7,13 @@ import { freePort } from '../support/ports.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
 import { runTool } from '../support/tools.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 jest.setTimeout(60_000);
 
 describe('aeronmd', () => {
   it.each([
-    ...CELLS.map((cell) => ({ ...cell, way: 'throws' as const })),
+    ...variants(CELLS, (_, index) => index === 0).map((cell) => ({ ...cell, way: 'throws' as const })),
     ...FEW_MODES.map((threadingMode) => ({ threadingMode, agent: 'conductor', way: 'forgets a rejection' }) as const),
   ])('with threading mode $threadingMode whose agent $agent $way', async ({ threadingMode, agent, way }) => {
     await onStage(async (stage) => {

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child, type Ended } from '../support/child.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 const SCRIPT = join(__dirname, '..', '..', 'samples', 'dist', 'file-transfer.js');
 const HAS_PROC = existsSync('/proc/self/cmdline');
@@ -88,13 +89,17 @@ function expectIntact({ code, stdout, stderr }: Ended, content: Uint8Array): voi
 }
 
 describe('npm start', () => {
-  it.each([0, 3_000_001])('transfers a file of %i bytes and compares its checksum', async (length) => {
-    const content = randomBytes(length);
-    const child = transfer(file(`of-${length}.bin`, content));
-    expectIntact(await child.ended, content);
-    expect(child.stdout).not.toContain('\u001b');
-    await expectNothingLeft(child);
-  });
+  // The step `start` of CI transfers a long file.
+  it.each(variants([0, 3_000_001], (length) => length === 0))(
+    'transfers a file of %i bytes and compares its checksum',
+    async (length) => {
+      const content = randomBytes(length);
+      const child = transfer(file(`of-${length}.bin`, content));
+      expectIntact(await child.ended, content);
+      expect(child.stdout).not.toContain('\u001b');
+      await expectNothingLeft(child);
+    },
+  );
 
   it('reports a missing file and a missing argument', async () => {
     const missing = join(folder, 'missing.bin');

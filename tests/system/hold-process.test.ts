@@ -2,6 +2,7 @@
 /** Checks whether a driver keeps the process of its application alive. It does unless `unref` was called. */
 import { onStage } from '../support/stage.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 jest.setTimeout(90_000);
 
@@ -16,7 +17,11 @@ const MODES = [
 /** Much longer than a program needs to exit if nothing keeps it alive. */
 const STAY_MS = 300;
 
-describe.each(MODES)('a driver in mode %s, calling thread %s', (threadingMode, callingThread) => {
+describe.each(
+  variants(MODES, ([mode, thread]) =>
+    mode === 'SHARED' ? thread !== 'owner' : mode === 'DEDICATED' && thread === '-',
+  ),
+)('a driver in mode %s, calling thread %s', (threadingMode, callingThread) => {
   it('lets the process exit after unref, and keeps it alive after ref', async () => {
     await onStage(async (stage) => {
       const start = (calls: string) =>

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Subscribers that may be left behind (`tether=false`) do not stop their publisher, however few of them there are. */
+
 import type { Publication } from '@aeron/client';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { freePort } from '../support/ports.ts';
 
 const TIMEOUTS = 'untethered-window-limit-timeout=20ms|untethered-linger-timeout=20ms|untethered-resting-timeout=600s';
 const message = Buffer.alloc(1000);
 
 let loopback: Loopback;
 let node: LoopbackNode;
-let nextPort = 24_360;
+let nextStreamId = 1001;
 
 beforeAll(async () => {
   loopback = new Loopback();
@@ -37,7 +39,7 @@ describe('a publisher goes on without a slow untethered subscriber', () => {
     ['with timeouts on the subscription', '', `|${TIMEOUTS}`],
     ['with timeouts on the publication', `?${TIMEOUTS}`, ''],
   ])('that is the only one, %s', async (_name, onPublication, onSubscription) => {
-    const streamId = nextPort++;
+    const streamId = nextStreamId++;
     const slow = await node.aeron.addSubscription(`aeron:ipc?tether=false${onSubscription}`, streamId);
     const publication = await node.aeron.addPublication(`aeron:ipc${onPublication}`, streamId);
     await publishManyWindows(publication);
@@ -47,7 +49,7 @@ describe('a publisher goes on without a slow untethered subscriber', () => {
   });
 
   it('beside another one, which misses nothing', async () => {
-    const streamId = nextPort++;
+    const streamId = nextStreamId++;
     const slow = await node.aeron.addSubscription(`aeron:ipc?tether=false|${TIMEOUTS}`, streamId);
     const fast = await node.aeron.addSubscription('aeron:ipc', streamId);
     const publication = await node.aeron.addPublication('aeron:ipc', streamId);
@@ -63,7 +65,7 @@ describe('a publisher goes on without a slow untethered subscriber', () => {
   });
 
   it('that is the only one of a network stream', async () => {
-    const channel = `aeron:udp?endpoint=127.0.0.1:${nextPort++}`;
+    const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     const slow = await node.aeron.addSubscription(`${channel}|tether=false|${TIMEOUTS}`, 1);
     const publication = await node.aeron.addPublication(channel, 1);
     await publishManyWindows(publication);

@@ -17,6 +17,8 @@ import { promisify } from 'node:util';
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath } from '@aeron/codecs/internal';
 import { Child, type Ended } from '../support/child.ts';
+import { onStage } from '../support/stage.ts';
+import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
 
@@ -48,7 +50,6 @@ beforeAll(async () => {
   driver = new Child(join(BIN, 'aeronmd.js'), [
     `-Daeron.dir=${directory}`,
     '-Daeron.threading.mode=SHARED',
-    '-Daeron.shared.idle.strategy=controllable',
     '-Daeron.ipc.term.buffer.length=64k',
     '-Daeron.client.liveness.timeout=60s', // the client must survive on a busy machine
     '-Daeron.publication.unblock.timeout=70s',
@@ -183,7 +184,7 @@ describe('a tool', () => {
     );
     expect(blocks).toHaveLength(TOOLS.length + 1);
     const path = `${folder}${delimiter}${process.env['PATH']}`;
-    for (const block of blocks) {
+    for (const block of blocks.filter((text) => !text.includes('set-controllable'))) {
       const environment = { ...process.env, AERON_DIR: directory, PATH: path };
       const { stdout, stderr } = await promisify(execFile)('sh', ['-e', '-c', block], { env: environment });
       expect(stderr).toBe('');
@@ -437,15 +438,22 @@ describe('log-inspector', () => {
 });
 
 describe('tools that control a driver', () => {
-  it('change how it idles', async () => {
-    const status = async () => (await json('aeron-stat', '-wfalse', 'type=^0$', 'identity=^22$')).counters[0].value;
-    expect(await output('set-controllable-idle-strategy', '3')).toBe('Set ControllableIdleStrategy status to 3\n');
-    expect(await status()).toBe(3);
-    expect(await output('set-controllable-idle-strategy', 'park')).toContain('status to 4');
-    expect(await status()).toBe(4);
-    expect(await run('set-controllable-idle-strategy')).toMatchObject({ code: 1 });
-    expect(await run('set-controllable-idle-strategy', 'sometimes')).toMatchObject({ code: 1 });
-  });
+  // A controllable driver never sleeps, so only this test has one.
+  it('change how it idles', () =>
+    onStage(async (stage) => {
+      const own = stage.newDirectory();
+      await stage.startDriver(own, { 'aeron.threading.mode': 'SHARED', 'aeron.shared.idle.strategy': 'controllable' });
+      const set = (...args: string[]) => runTool('set-controllable-idle-strategy', own, ...args);
+      const status = async () =>
+        (await json('aeron-stat', '-d', own, '-wfalse', 'type=^0$', 'identity=^22$')).counters[0].value;
+      expect(await set('yield')).toMatchObject({ code: 0, stderr: '' }); // as in the guide
+      expect(await set('3')).toMatchObject({ code: 0, stdout: 'Set ControllableIdleStrategy status to 3\n' });
+      expect(await status()).toBe(3);
+      expect(await set('park')).toMatchObject({ code: 0, stdout: expect.stringContaining('status to 4') });
+      expect(await status()).toBe(4);
+      expect(await set()).toMatchObject({ code: 1 });
+      expect(await set('sometimes')).toMatchObject({ code: 1 });
+    }));
 
   it('show its state, and terminate it', async () => {
     expect(await output('driver-tool')).toMatch(

@@ -10,6 +10,7 @@ import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
 import { Scene } from '../support/udp-scene.ts';
 import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
 
 jest.setTimeout(120_000);
 
@@ -76,7 +77,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     expect(scene.stage.view(scene.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
   });
 
-  it.each(['near', 'far'] as const satisfies readonly Side[])(
+  it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
     'disconnect when the link is down on the %s side, and reconnect when it is up',
     async (side) => {
       const streams = await openStreams();

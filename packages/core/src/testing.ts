@@ -8,5 +8,4 @@ export type { LinkModel } from './platform/sim/network-model.ts';
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
-export { allocationPerCall } from './testing/allocation.ts';
 export { SeededRandom } from './testing/seeded-random.ts';

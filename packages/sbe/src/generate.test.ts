@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the generator refuses, with its two-line errors, and how it names things. The code itself: tools/codegen/sbe-messages.test.ts. */
+/** What the generator refuses, with its two-line errors, and how it names things. The code itself: tools/codegen/sbe-messages.slow.test.ts. */
 import { generateSbe } from './generate.ts';
 import type { SchemaFile } from './schema/element.ts';
 

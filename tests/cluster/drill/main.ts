@@ -3,7 +3,7 @@
  * What an operator does over the years, on three real nodes under load. After each step the client checks that no confirmed message is lost or doubled.
  * Build the packages first:
  *
- *     npx tsx tests/cluster/drill/main.ts
+ *     npm run script -- tests/cluster/drill/main.ts
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -2,7 +2,7 @@
 /**
  * Kills members of a real cluster as often as you want, if you like on slow disks. Build the packages first:
  *
- *     npx tsx tests/cluster/kill/main.ts --kills 100 [--sync-delay-ms 700]
+ *     npm run script -- tests/cluster/kill/main.ts --kills 100 [--sync-delay-ms 700]
  */
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';

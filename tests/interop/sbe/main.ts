@@ -2,7 +2,7 @@
 /**
  * Compares our SBE code with sbe-tool's Java, for random schemas and for schema files. Needs Java and Maven.
  *
- *     npx tsx tests/interop/sbe/main.ts [--schemas 500] [--first SEED|random] [schema.xml …]
+ *     npm run script -- tests/interop/sbe/main.ts [--schemas 500] [--first SEED|random] [schema.xml …]
  */
 import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

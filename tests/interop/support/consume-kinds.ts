@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways to consume other than `poll`; each checks length and content of each message. */
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import {
   ControlledAction,
@@ -10,6 +11,7 @@ import {
 } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
 import { messageLength, messageMatches } from '../../support/messages.ts';
+import { pause } from '../../support/until.ts';
 import type { ConsumeWay, MessageRun } from './interop-client.ts';
 import { LIMIT_MS } from './wait.ts';
 
@@ -49,9 +51,12 @@ export async function consumeBy(subscription: Subscription, way: ConsumeWay, run
   const received = new Received(run);
   const step = stepOf(subscription, way, received, run.maxLength);
   const deadlineMs = Date.now() + LIMIT_MS;
+  let progressMs = Date.now();
   while (!received.isComplete && received.problem === undefined) {
-    if (step() === 0) {
-      await new Promise(setImmediate);
+    if (step() > 0) {
+      progressMs = Date.now();
+    } else {
+      await pause(progressMs);
       received.problem = Date.now() > deadlineMs ? `index=${received.index} of=${run.count}` : received.problem;
     }
   }

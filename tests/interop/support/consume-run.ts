@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes a run of test messages from whatever can be polled, and checks each of them. */
+
 import { FragmentAssembler, type FragmentHandler } from '@aeron/client';
 import { messageLength, messageMatches } from '../../support/messages.ts';
+import { pause } from '../../support/until.ts';
 import type { MessageRun } from './interop-client.ts';
 import { LIMIT_MS } from './wait.ts';
 
@@ -29,9 +31,12 @@ export async function consumeRun(run: MessageRun, source: Pollable, options: Con
     index++;
   });
   const deadlineMs = Date.now() + LIMIT_MS;
+  let progressMs = Date.now();
   while ((index < end || !isComplete()) && problem === undefined) {
-    if (source.poll(assembler.onFragment, fragmentLimit) === 0) {
-      await new Promise(setImmediate);
+    if (source.poll(assembler.onFragment, fragmentLimit) > 0) {
+      progressMs = Date.now();
+    } else {
+      await pause(progressMs);
       problem = Date.now() > deadlineMs ? `received=${index - run.first} of=${run.count}` : undefined;
     }
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client, in this process. */
+
 import {
   Aeron,
   BufferClaim,
@@ -11,6 +12,7 @@ import {
 } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
 import { fillMessage, messageLength } from '../../support/messages.ts';
+import { pause } from '../../support/until.ts';
 import { consumeBy } from './consume-kinds.ts';
 import { consumeRun } from './consume-run.ts';
 import type {
@@ -132,12 +134,13 @@ export class NodeClient implements InteropClient {
     for (let index = run.first; index < run.first + run.count; index++) {
       const length = messageLength(run.seed, index, run.minLength, run.maxLength);
       fillMessage(this.#scratch.bytes, length, run.seed, index);
+      const startMs = Date.now();
       let result = publication.offer(this.#scratch, 0, length);
       while (result < 0) {
         if (!isRetryable(result) || Date.now() > deadlineMs) {
           throw new Error(`offer result=${result} index=${index}`);
         }
-        await new Promise(setImmediate);
+        await pause(startMs);
         result = publication.offer(this.#scratch, 0, length);
       }
     }

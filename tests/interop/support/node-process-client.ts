@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client in a process of its own, so that it runs beside the others and can be killed. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { InteropClient } from './interop-client.ts';
+
+/** node-process.ts with its helpers, which tests/interop/main.ts bundles. A bundle starts five times as fast. */
+export const NODE_PROCESS_BUNDLE = fileURLToPath(new URL('../../../.build/node-process.mjs', import.meta.url));
 
 export interface NodeProcessCall {
   readonly id: number;
@@ -22,8 +25,8 @@ interface Waiting {
 }
 
 export async function connectNodeProcess(directory: string, driverTimeoutMs: number): Promise<InteropClient> {
-  const child = fork(join(__dirname, 'node-process.ts'), [], {
-    execArgv: ['--import', 'tsx'],
+  const child = fork(NODE_PROCESS_BUNDLE, [], {
+    execArgv: [],
     serialization: 'advanced',
     cwd: __dirname,
   });

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways to publish other than one buffer by `offer`. */
+
 import { BufferClaim, DirectBufferVector, ExclusivePublication, isRetryable, type Publication } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
 import { fillMessage, messageLength } from '../../support/messages.ts';
+import { pause } from '../../support/until.ts';
 import type { MessageRun, PublishWay } from './interop-client.ts';
 import { LIMIT_MS } from './wait.ts';
 
@@ -21,11 +23,12 @@ export async function publishBy(publication: Publication, way: PublishWay, run: 
   for (let index = run.first; index < run.first + run.count; index++) {
     const length = messageLength(run.seed, index, run.minLength, run.maxLength);
     fillMessage(scratch.bytes, length, run.seed, index);
+    const startMs = Date.now();
     for (let result = offer(scratch, length); result < 0; result = offer(scratch, length)) {
       if (!isRetryable(result) || Date.now() > deadlineMs) {
         throw new Error(`${way} result=${result} index=${index}`);
       }
-      await new Promise(setImmediate);
+      await pause(startMs);
     }
   }
 }

@@ -38,7 +38,13 @@ function javaArguments(): string[] {
     '--add-opens',
     `${name}=ALL-UNNAMED`,
   ]);
-  return [...opened, '-XX:+UseSerialGC', '-cp', `${join(project, 'target', 'classes')}:${agent}`];
+  return [
+    ...opened,
+    '-XX:+UseSerialGC',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    `${join(project, 'target', 'classes')}:${agent}`,
+  ];
 }
 
 /** A driver of the reference that logs all its events into a file, for {@link readRecords}. */

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 import { freePort } from '../../support/ports.ts';
+import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind, InteropDriver } from '../support/drivers.ts';
 import { ownTool, referenceTool } from '../support/reference-tools.ts';
@@ -80,7 +81,7 @@ export function describeTools(driverKind: DriverKind): void {
       expect(lines).toContainEqual(expect.stringContaining(' - counter of an application'));
     });
 
-    it.each([
+    const filters: [string[]][] = [
       [['type=^[1-579]$']],
       [['type=^1', `stream=^${STREAM}$`]],
       [['type=^(1|12)$', 'channel=ipc']],
@@ -88,7 +89,8 @@ export function describeTools(driverKind: DriverKind): void {
       [['identity=^15$', 'type=^0$']],
       [['session=^-?[1-4]']],
       [['type=x']],
-    ])('aeron-stat applies the same filter: %s', async (filter) => {
+    ];
+    it.each(variants(filters, (_, index) => index < 4))('aeron-stat applies the same filter: %s', async (filter) => {
       await compare(['aeron-stat', 'watch=false', ...filter], ['AeronStat', 'watch=false', ...filter], (line) =>
         withoutMovingValue(withoutHeartbeat(line)),
       );

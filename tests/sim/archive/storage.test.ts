@@ -6,8 +6,6 @@ import { runSeeds } from '../run-seeds.ts';
 const BUDGET_MS = 2000;
 const SEEDS_MIN = 8;
 
-jest.setTimeout(120_000);
-
 it('keeps all confirmed data and leaves no gap after crashes', async () => {
   const range = { first: 1, count: SEEDS_MIN, budgetMs: BUDGET_MS };
   const { failures, actions } = await runSeeds('archive-storage', range);

@@ -4,8 +4,6 @@ import { ClusterClient } from '@aeron/cluster';
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
-jest.setTimeout(240_000);
-
 it('a catch-up shows in counters, and begins again if it stands still', () =>
   simulate({ service, properties: { 'aeron.cluster.leader.heartbeat.timeout': '2s' } }, async (cluster) => {
     const client = await cluster.connect();

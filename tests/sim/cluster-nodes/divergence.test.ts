@@ -4,8 +4,6 @@ import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { createTally } from './tally-service.ts';
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 interface Sum extends ClusteredService {
   total: number;
   step: (cluster: Cluster) => number;

@@ -11,8 +11,6 @@ const properties = {
   'aeron.cluster.startup.canvass.timeout': `${CANVASS_MS}ms`,
 };
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 /** Five machines, of which the first ones are members. */
 class Site {
   readonly cluster;

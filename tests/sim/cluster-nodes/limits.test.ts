@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries, answers and snapshots of all members. */
 import { simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
-
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
 
 const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 const LEADER_KILLS = Number(process.env['AERON_SIM_KILLS'] ?? 12);
 
-it.each([3, 5, 7])(
+it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
   '%i members serve without the largest minority, not without one more, and after a power failure of all',
   (nodes) =>
     simulate({ service, nodes, seed }, async (cluster) => {

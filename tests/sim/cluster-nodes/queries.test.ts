@@ -38,8 +38,6 @@ function createRegister() {
   return register;
 }
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 const service = createRegister;
 const WAIT = { timeoutMs: 120_000 };
 const READER_PORT = 7000;

@@ -8,8 +8,6 @@ import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
 import { createCounter } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 
-jest.setTimeout(240_000);
-
 const LOG_STREAM_ID = 100;
 const INGRESS_STREAM_ID = 101;
 const CHANNEL = 'aeron:udp?endpoint=clients:7000';

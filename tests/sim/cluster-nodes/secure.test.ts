@@ -9,8 +9,6 @@ import { runSeed } from '../run-seed.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 
-jest.setTimeout(240_000);
-
 const PAYLOAD = 'the payload of a request';
 const CREDENTIALS = 'the password of a client';
 

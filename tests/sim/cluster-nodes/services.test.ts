@@ -6,8 +6,6 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
 import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 const REFUSED_STREAM_ID = 999;
 
 /** Trusts its clients in every way. */

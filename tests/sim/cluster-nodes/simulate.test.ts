@@ -6,8 +6,6 @@ import { createTally } from './tally-service.ts';
 
 const CALM = { durationMs: 0, clients: 1, message: () => 'hello' };
 
-jest.setTimeout(300_000); // the results do not depend on real time, but a busy machine needs long
-
 it('repeats a run exactly for the same seed', async () => {
   const run = () =>
     simulate({ service: createTally, seed: 3, durationMs: 1, faults: ['power'], message: (_, index) => `${index}` });

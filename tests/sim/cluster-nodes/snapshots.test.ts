@@ -3,8 +3,6 @@
 import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, hasReported, TOGGLE } from './counter-service.ts';
 
-jest.setTimeout(240_000);
-
 const snapshotCount = (node: SimulatedNode) => node.counter('SNAPSHOT_COUNT')?.get();
 const isReady = (node: SimulatedNode) => node.counter('CONTROL_TOGGLE')?.get() === TOGGLE.NEUTRAL;
 

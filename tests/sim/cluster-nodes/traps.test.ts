@@ -5,8 +5,6 @@ import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/clus
 import { expectService } from './expect-service.ts';
 import { createTally as service } from './tally-service.ts';
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 
 it('steps of the wall clock close no session, start no election, and never turn cluster time back', () =>

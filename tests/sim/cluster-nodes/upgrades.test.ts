@@ -7,8 +7,6 @@ const VERSION = 'aeron.cluster.app.version';
 const [OLD, NEW] = [String(0x1_00_00), String(0x1_01_00)];
 const options = { service: createCounter, properties: { [VERSION]: OLD }, allowsNodeFailures: true };
 
-jest.setTimeout(240_000); // the results do not depend on real time, but a busy machine needs long
-
 function startAs(version: string, node: SimulatedNode): void {
   node.properties[VERSION] = version;
   node.start();

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Some hundred seeds of whole clusters; `npm run sim -- --scenario cluster` runs many. */
+/** Some seeds of whole clusters; `npm run sim -- --scenario cluster` runs many. */
 import { runSeed } from '../run-seed.ts';
 
-const SEEDS = 300;
-const BUDGET_MS = 20_000;
-/** Also on a slow machine. */
-const SEEDS_MIN = 30;
+const SEEDS = 100;
+const ELECTION_SEEDS = 30;
 
 it('agrees on one log and goes on serving clients, whatever crashes or is cut off', async () => {
   const actions = new Map<string, number>();
-  const startMs = Date.now();
-  for (let seed = 1; seed <= SEEDS_MIN || (seed <= SEEDS && Date.now() - startMs < BUDGET_MS); seed++) {
+  for (let seed = 1; seed <= SEEDS; seed++) {
     const summary = await runSeed('cluster', seed);
     for (const [name, count] of summary.actions) {
       actions.set(name, (actions.get(name) ?? 0) + count);
@@ -23,7 +20,7 @@ it('agrees on one log and goes on serving clients, whatever crashes or is cut of
 });
 
 it('loses nothing in storms of broken elections', async () => {
-  for (let seed = 1; seed <= SEEDS_MIN; seed++) {
+  for (let seed = 1; seed <= ELECTION_SEEDS; seed++) {
     await runSeed('elections', seed);
   }
 });

@@ -5,18 +5,14 @@
  */
 import { ClusterSimulation } from './cluster-simulation.ts';
 
-const SEEDS = 100;
-const BUDGET_MS = 10_000;
-const SEEDS_MIN = 20;
+const SEEDS = 60;
 const MEMBER_IDS = [0, 1, 2];
 /** One or two of the three, as bits. */
 const MIXTURES = 6;
 
 it('recovers, and applies nothing wrong on its own members', async () => {
-  const startMs = Date.now();
   let weaknessCount = 0;
-  let seed = 1;
-  for (; seed <= SEEDS_MIN || (seed <= SEEDS && Date.now() - startMs < BUDGET_MS); seed++) {
+  for (let seed = 1; seed <= SEEDS; seed++) {
     const mixture = (seed % MIXTURES) + 1;
     const referenceMemberIds = MEMBER_IDS.filter((memberId) => (mixture & (1 << memberId)) !== 0);
     try {
@@ -29,5 +25,5 @@ it('recovers, and applies nothing wrong on its own members', async () => {
       weaknessCount++;
     }
   }
-  expect(weaknessCount / seed).toBeLessThan(0.1);
+  expect(weaknessCount / SEEDS).toBeLessThan(0.1);
 });

@@ -4,8 +4,6 @@
 import { receiverVerdict, senderVerdict } from './expected-counts.ts';
 import { FuzzFailure, fuzzRound } from './fuzz.ts';
 
-jest.setTimeout(120_000);
-
 const FRAMES_AND_COMMANDS = 50_000;
 
 describe('mutated and random frames and commands', () => {

@@ -25,6 +25,7 @@ const POLL_LIMIT = 64;
 const MESSAGES_PER_TURN = 16;
 const HEADER_LENGTH = 32;
 const WAIT_LIMIT_MS = 60_000;
+const LONGEST_PAUSE_MS = 10;
 
 const errors = [];
 /** Error frames that publications were told of. */
@@ -243,9 +244,14 @@ const readers = {
 };
 
 async function read(resource, poll) {
+  let progressMs = Date.now();
   while (!resource.subscription.isClosed && !aeron.isClosed) {
-    const count = resource.isReading ? poll() : 0;
-    await (count > 0 ? turn() : new Promise((resolve) => setTimeout(resolve, 1)));
+    if (resource.isReading && poll() > 0) {
+      progressMs = Date.now();
+      await turn();
+    } else {
+      await pause(progressMs);
+    }
   }
 }
 
@@ -312,13 +318,18 @@ function keep(resource) {
 }
 
 async function when(condition, describe) {
-  const deadlineMs = Date.now() + WAIT_LIMIT_MS;
+  const startMs = Date.now();
   while (!condition()) {
-    if (Date.now() > deadlineMs) {
+    if (Date.now() - startMs > WAIT_LIMIT_MS) {
       throw new Error(`waited in vain: ${describe()}`);
     }
-    await new Promise((resolve) => setTimeout(resolve, 1));
+    await pause(startMs);
   }
+}
+
+/** A long wait leaves the processor to the other processes of the test. */
+function pause(sinceMs) {
+  return new Promise((resolve) => setTimeout(resolve, Math.min(LONGEST_PAUSE_MS, (Date.now() - sinceMs) / 10)));
 }
 
 function turn() {

@@ -10,7 +10,7 @@ import {
   DATA_HEADER_TYPE_OFFSET,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { allocationPerCall } from '@aeron/core/testing';
+import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { PublicationFixture } from '../testing/publication-fixture.ts';
 import { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';

@@ -25,6 +25,11 @@ class Run {
     };
   }
 
+  /** Calls back after this simulated time. */
+  after(delayMs: number, callback: () => void): void {
+    this.driver.clientPlatform().scheduler.after(delayMs, callback, true);
+  }
+
   /** Advances the time until the promise settles. */
   async settle<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false;
@@ -88,9 +93,9 @@ describe('Aeron.run', () => {
         run.driver.ring.putConsumerHeartbeatTimeMs(DRIVER_HAS_SHUT_DOWN);
         await fired(signal);
         reasons.push((signal.reason as AeronError).code);
-        setTimeout(() => {
+        run.after(3000, () => {
           run.isDriverAlive = true;
-        }, 50);
+        });
         throw new Error('whatever follows from it');
       }),
     );
@@ -110,7 +115,9 @@ describe('Aeron.run', () => {
     await expect(run.settle(Aeron.run(run.options({ signal: running.signal }), program))).rejects.toThrow('enough');
     run.isDriverAlive = false;
     run.driver.ring.putConsumerHeartbeatTimeMs(DRIVER_HAS_SHUT_DOWN);
-    const signal = AbortSignal.timeout(30);
+    const searching = new AbortController();
+    const { signal } = searching;
+    run.after(3000, () => searching.abort(new DOMException('too late', 'TimeoutError')));
     await expect(run.settle(Aeron.run(run.options({ signal }), program))).rejects.toMatchObject({
       name: 'TimeoutError',
     });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allocationPerCall } from '@aeron/core/testing';
+import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { bytes, SubscriptionFixture } from '../testing/subscription-fixture.ts';
 import { ControlledAction } from './controlled-action.ts';
 import { ControlledFragmentAssembler } from './controlled-fragment-assembler.ts';

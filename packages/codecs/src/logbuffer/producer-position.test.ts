@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
-import { allocationPerCall, SeededRandom } from '@aeron/core/testing';
+import { SeededRandom } from '@aeron/core/testing';
 import { activeTermCount } from './metadata.ts';
 import { indexByTermCount } from './position.ts';
 import { ProducerPosition } from './producer-position.ts';
@@ -49,10 +49,5 @@ describe('the position of the writers', () => {
     claim(64);
     expect([position.sample(), position.value]).toEqual([true, 2 * TERM_LENGTH + 64]);
     expect(position.sample()).toBe(false);
-  });
-
-  it('is read without allocation', () => {
-    const position = new ProducerPosition(newLog().metadata, TERM_LENGTH, INITIAL_TERM_ID);
-    expect(allocationPerCall(() => void position.sample(), 50_000)).toBeLessThan(8);
   });
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fixed fields, groups and the search for data leave no garbage. */
 import { AtomicBuffer } from '@aeron/core/internal';
-import { allocationPerCall } from '@aeron/core/testing';
+import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { SessionConnectRequestFlyweight } from '../cluster/generated/session-connect-request.ts';
 import { SessionMessageHeaderFlyweight } from '../cluster/generated/session-message-header.ts';
 import { SnapshotRecordingsFlyweight, SnapshotRecordingsSnapshots } from '../cluster/generated/snapshot-recordings.ts';

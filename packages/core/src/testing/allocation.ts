@@ -10,28 +10,30 @@ const DEFAULT_CALLS = 1_000_000;
 /** After so many batches in a row without allocation, more calls would show nothing new. */
 const QUIET_BATCHES = 10;
 const NOTHING = 0.5;
-/** Spread over the second half of the calls. On a busy machine all calls could be over before the compiler's thread gets a core. */
-const COMPILER_WAIT_MS = 600;
+/** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */
+const PREDICTABLE = '--predictable';
 
 /**
- * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted boxes numbers, and
- * on a busy machine the compiler needs many calls to catch up. So only an operation that really allocates costs all the calls.
+ * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted boxes numbers.
+ * Only an operation that really allocates costs all the calls.
  *
  * @param enough bytes per call that count as nothing.
  * @returns bytes per call: the median of the last batches, so a garbage collection or a recompilation in one of them does not count.
+ * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.
  */
 export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NOTHING): number {
+  if (!process.execArgv.includes(PREDICTABLE)) {
+    throw new Error(
+      `measuring allocation needs node ${PREDICTABLE}; for the tests, use npm test -- --selectProjects allocation`,
+    );
+  }
   for (let i = 0; i < WARM_UP_CALLS; i++) {
     operation();
   }
   const overhead = Math.min(...Array.from({ length: 5 }, () => Math.abs(growthOfBatch(() => undefined))));
-  const sleeper = new Int32Array(new SharedArrayBuffer(4));
   const growths: number[] = [];
   let quietBatches = 0;
   for (let done = 0; done < calls && quietBatches < QUIET_BATCHES; done += CALLS_PER_BATCH) {
-    if (done > calls / 2 && quietBatches === 0) {
-      Atomics.wait(sleeper, 0, 0, (2 * COMPILER_WAIT_MS * CALLS_PER_BATCH) / calls);
-    }
     const perCall = (growthOfBatch(operation) - overhead) / CALLS_PER_BATCH;
     growths.push(perCall);
     quietBatches = Math.abs(perCall) < enough ? quietBatches + 1 : 0;

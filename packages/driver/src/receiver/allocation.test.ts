@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allocationPerCall } from '@aeron/core/testing';
+import { AtomicBuffer } from '@aeron/core/internal';
+import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { busyReceiver, PACKET_COUNT, PACKET_LENGTH, START } from '../testing/busy-receiver.ts';
+import { dataFrame, payloadOf } from '../testing/sender-peer.ts';
+import { ReceiveTimestamp } from './receive-timestamp.ts';
 
 const CALLS = 30_000;
 
@@ -18,4 +21,11 @@ describe('a duty cycle of the receiver allocates nothing', () => {
     expect(allocationPerCall(answer, CALLS)).toBeLessThan(BOXED_LENGTH);
     expect(naksSent.get()).toBeGreaterThan(CALLS);
   });
+});
+
+it('receive timestamps are written without allocating', () => {
+  const timestamp = new ReceiveTimestamp({ epochMs: () => 1_700_000_000_000, nanoTime: () => 5_000 }, 0);
+  const frames = [0, 1, 2].map((i) => dataFrame(i * 64, payloadOf(32, i), { flags: i === 1 ? 0x40 : 0x80 }));
+  const buffer = new AtomicBuffer(Uint8Array.from(Buffer.concat([new Uint8Array(12), ...frames])));
+  expect(allocationPerCall(() => timestamp.stamp(buffer, 12, 192), CALLS)).toBeLessThan(8);
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allocationPerCall } from '@aeron/core/testing';
+import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { busySender, GROUP_TAG } from '../testing/busy-sender.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { multiDestinationChannel, udpChannel } from '../testing/sender-harness.ts';

@@ -6,7 +6,7 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
 
-const LIMIT_MS = 180_000;
+const LIMIT_MS = 600_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
 
 describe('cluster-tool', () => {

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { BACKUP, onStage, VAULT } from './backup-stage.ts';
 
-const LIMIT_MS = 180_000;
+const LIMIT_MS = 600_000;
 const STATES = ['BACKUP_QUERY', 'SNAPSHOT_RETRIEVE', 'LIVE_LOG_RECORD', 'LIVE_LOG_REPLAY', 'BACKING_UP'] as const;
 
 describe('a backup', () => {

@@ -5,7 +5,7 @@ import { Aeron } from '@aeron/client';
 import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/message-writer.ts';
 import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';
 
-const LIMIT_MS = 180_000;
+const LIMIT_MS = 600_000;
 const DIRECTORY = '/data/cluster';
 const CONSENSUS_STREAM_ID = 108;
 const REQUEST = {

@@ -12,7 +12,9 @@ const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
 const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
 const CHEAP: Partial<Plan> = { nodes: 3, serviceCount: 1, clientCount: 1, stepMs: 8, uptimeMs: 0, properties: {} };
 
-jest.setTimeout(IS_UNGUIDED ? 7_200_000 : 300_000); // the results do not depend on real time, but a busy machine needs long
+if (IS_UNGUIDED) {
+  jest.setTimeout(7_200_000);
+}
 
 let wrongDefaults = {};
 let skipsLogSync = false;
@@ -44,17 +46,19 @@ function prepare(seed: number, choices: Partial<Plan>): SwarmRun {
 
 /**
  * @param isAffected saves the time of the seeds whose plan can't show the fault. They count all the same.
+ * @param firstSeed where the search begins. One that has shown the fault before saves time, and after the last seed comes seed 1.
  * @returns the first seed with that finding.
  */
 async function expectFinding(
   choices: Partial<Plan>,
   finding: RegExp,
   isAffected: (plan: Plan) => boolean,
+  firstSeed = 1,
 ): Promise<number> {
   let failures = '';
   let seed = 0;
-  while (seed < MAX_SEED && !finding.test(failures)) {
-    seed++;
+  for (let count = 0; count < MAX_SEED && !finding.test(failures); count++) {
+    seed = ((firstSeed - 1 + count) % MAX_SEED) + 1;
     if (!IS_UNGUIDED || isAffected(choosePlan(seed))) {
       const run = prepare(seed, choices);
       await run.run().catch((error) => {
@@ -76,6 +80,7 @@ it('notices answers that are given before the log is on disk', () => {
     { faults: ['power', 'isolate'], snapshotRate: 0 },
     /has lost a part of its log|lacks committed entries/,
     ({ properties }) => !(SYNC_LEVEL in properties),
+    17,
   );
 });
 

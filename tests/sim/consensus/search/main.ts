@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npx tsx tests/sim/consensus/search/main.ts pairs,5,1 all,2,2`: searches with each concurrency, terms and entries. */
+/** `npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 all,2,2`: searches with each concurrency, terms and entries. */
 import { type Bounds, search } from './search.ts';
 
 for (const text of process.argv.slice(2)) {

@@ -109,4 +109,4 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.security.key.file': '/keys/peers.txt' })).toEqual([
     expect.stringMatching(/^error .* this is no private key/),
   ]);
-}, 60_000);
+});

@@ -257,7 +257,7 @@ function exchanging(make: MakeSubject): void {
     expect(collect(receiver, [])).toBe(4);
     expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000);
     await send(subject, sender, pattern(4), addressOf(receiver));
-    expect(waited(60_000_000_000)).toBeLessThan(30_000_000_000);
+    expect(waited(300e9)).toBeLessThan(290e9); // the datagram ends the wait, not the timeout
     expect(collect(receiver, [])).toBe(4);
     closing([receiver]);
     expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000);

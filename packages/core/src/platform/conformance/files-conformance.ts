@@ -95,8 +95,12 @@ function contents(make: MakeSubject): void {
 
   test('a write sets the modification time to about now', (subject) => {
     const { files, clock } = subject.platform;
+    const beforeMs = clock.epochMs();
     files.write(at(subject, 'file'), pattern(1));
-    expect(Math.abs(files.modifiedMs(at(subject, 'file')) - clock.epochMs())).toBeLessThan(5000);
+    const modifiedMs = files.modifiedMs(at(subject, 'file'));
+    // File systems round their times.
+    expect(modifiedMs).toBeGreaterThan(beforeMs - 5000);
+    expect(modifiedMs).toBeLessThan(clock.epochMs() + 5000);
   });
 
   test('fails with the error code of the operating system', (subject) => {

@@ -19,7 +19,8 @@ export interface Subject {
 /** Creates a new subject for each test. */
 export type MakeSubject = () => Subject;
 
-const PASSES_MAX = 2000;
+/** Two minutes or more of real time. On a busy machine, the start of a thread or a look-up can take many seconds. */
+const PASSES_MAX = 120_000;
 
 /** Waits until the condition is true. @throws Error when it is still false after a limited number of passes. */
 export async function eventually(subject: Subject, what: string, condition: () => boolean): Promise<void> {

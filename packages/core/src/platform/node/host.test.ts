@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { NodeHost } from './host.ts';
 
@@ -32,6 +34,10 @@ describe('NodeHost in a worker thread', () => {
     expect(threadId).not.toBe(host.threadId);
     expect(host.isProcessAlive(threadId)).toBe(true);
     await worker.terminate();
+    // The kernel wakes those who wait for a thread before it releases the id.
+    for (let i = 0; i < 120_000 && host.isProcessAlive(threadId); i++) {
+      await delay(1);
+    }
     expect(host.isProcessAlive(threadId)).toBe(false);
   });
 });

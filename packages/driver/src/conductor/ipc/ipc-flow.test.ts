@@ -1,40 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allocationPerCall } from '@aeron/core/testing';
-import { IpcLog, TERM_LENGTH } from '../../testing/ipc-log.ts';
-import { IpcFlow } from './ipc-flow.ts';
+import { ipcFlowFixture, WINDOW } from '../../testing/flow-fixtures.ts';
+import { TERM_LENGTH } from '../../testing/ipc-log.ts';
 
-const WINDOW = TERM_LENGTH / 2;
 const TRIP = WINDOW / 8;
-
-function fixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
-  const log = new IpcLog(start);
-  const publisherPosition = log.newCounter();
-  const publisherLimit = log.newCounter();
-  const flow = new IpcFlow({
-    log: log.mapped,
-    initialTermId: log.start.initialTermId,
-    windowLength: WINDOW,
-    publisherPosition,
-    publisherLimit,
-  });
-  const subscribe = () => {
-    const position = log.newCounter();
-    position.set(flow.joinPosition());
-    flow.addSubscriber(position);
-    return position;
-  };
-  return { log, flow, publisherPosition, publisherLimit, subscribe };
-}
 
 describe('IpcFlow', () => {
   it('does not allow publishing without subscribers', () => {
-    const { flow, publisherLimit } = fixture();
+    const { flow, publisherLimit } = ipcFlowFixture();
     expect(flow.update()).toBe(0);
     expect(publisherLimit.get()).toBe(0);
   });
 
   it('allows one window ahead of the first subscriber', () => {
-    const { flow, publisherLimit, subscribe } = fixture();
+    const { flow, publisherLimit, subscribe } = ipcFlowFixture();
     subscribe();
     expect(flow.update()).toBe(1);
     expect(publisherLimit.get()).toBe(WINDOW);
@@ -42,7 +20,7 @@ describe('IpcFlow', () => {
   });
 
   it('moves the limit with the slowest subscriber, in steps of an eighth of the window or more', () => {
-    const { log, flow, publisherLimit, subscribe } = fixture();
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
     const slow = subscribe();
     const fast = subscribe();
     flow.update();
@@ -57,14 +35,14 @@ describe('IpcFlow', () => {
   });
 
   it('updates the position of the publisher', () => {
-    const { log, flow, publisherPosition } = fixture();
+    const { log, flow, publisherPosition } = ipcFlowFixture();
     log.publishToPosition(4096);
     flow.update();
     expect(publisherPosition.get()).toBe(4096);
   });
 
   it('starts a new subscriber at the slowest of the others', () => {
-    const { log, flow, subscribe } = fixture();
+    const { log, flow, subscribe } = ipcFlowFixture();
     const first = subscribe();
     const second = subscribe();
     flow.update();
@@ -78,7 +56,7 @@ describe('IpcFlow', () => {
   });
 
   it('reduces the limit to the consumed position after the last subscriber, and zeroes the log up to there', () => {
-    const { log, flow, publisherLimit, subscribe } = fixture();
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
     const only = subscribe();
     flow.update();
     log.publishToPosition(8192);
@@ -97,7 +75,7 @@ describe('IpcFlow', () => {
   });
 
   it('zeroes exactly what all subscribers have consumed', () => {
-    const { log, flow, subscribe } = fixture();
+    const { log, flow, subscribe } = ipcFlowFixture();
     const only = subscribe();
     flow.update();
     log.publishToPosition(WINDOW);
@@ -108,7 +86,7 @@ describe('IpcFlow', () => {
   });
 
   it('zeroes every term before it is used again', () => {
-    const { log, flow, publisherLimit, subscribe } = fixture();
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
     const only = subscribe();
     flow.update();
     let published = 0;
@@ -132,7 +110,7 @@ describe('IpcFlow', () => {
 
   it('starts at a given position', () => {
     const start = { initialTermId: -2, termId: 3, termOffset: 4096 };
-    const { flow, publisherPosition, publisherLimit, subscribe } = fixture(start);
+    const { flow, publisherPosition, publisherLimit, subscribe } = ipcFlowFixture(start);
     const position = 5 * TERM_LENGTH + 4096;
     expect([publisherPosition.get(), publisherLimit.get(), flow.consumerPosition]).toEqual([
       position,
@@ -147,7 +125,7 @@ describe('IpcFlow', () => {
   it.each([-1, 33, 4096 + 8, 2 ** 40, 2 ** 62, -(2 ** 40)])(
     'survives a subscriber that writes the position %d',
     (wrong) => {
-      const { log, flow, publisherLimit, subscribe } = fixture();
+      const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
       const honest = subscribe();
       const liar = subscribe();
       flow.update();
@@ -164,7 +142,7 @@ describe('IpcFlow', () => {
   );
 
   it('allows at most one window if the only subscriber writes a wrong position', () => {
-    const { log, flow, publisherLimit, subscribe } = fixture();
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
     const liar = subscribe();
     flow.update();
     log.publishToPosition(8192);
@@ -175,27 +153,12 @@ describe('IpcFlow', () => {
   });
 
   it('detects when everything is consumed', () => {
-    const { log, flow, subscribe } = fixture();
+    const { log, flow, subscribe } = ipcFlowFixture();
     const [a, b] = [subscribe(), subscribe()];
     log.publishToPosition(4096);
     a.set(4096);
     expect(flow.haveSubscribersReached(4096)).toBe(false);
     b.set(4096);
     expect(flow.haveSubscribersReached(4096)).toBe(true);
-  });
-
-  it('allocates nothing per update', () => {
-    const { log, flow, subscribe } = fixture();
-    const [only, other] = [subscribe(), subscribe()];
-    let position = 0;
-    const pass = () => {
-      if (position < 2 * TERM_LENGTH) {
-        position = Math.max(position, log.publish(1024 - 32));
-        only.set(position);
-        other.set(position);
-      }
-      flow.update();
-    };
-    expect(allocationPerCall(pass, 100_000)).toBeLessThan(1);
   });
 });

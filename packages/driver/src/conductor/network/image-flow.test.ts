@@ -1,86 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import { allocationPerCall, SeededRandom } from '@aeron/core/testing';
-import { type CongestionControl, StaticWindowCongestionControl } from '../../congestion/congestion-control.ts';
-import { StaticDelayGenerator } from '../../loss/feedback-delay.ts';
-import { LossDetector } from '../../loss/loss-detector.ts';
-import { SharedImageState } from '../../shared-state/shared-image-state.ts';
-import { createStateMemory, stateSlot } from '../../shared-state/state-table.ts';
-import { ImageFlow } from './image-flow.ts';
 
-const TERM_LENGTH = 64 * 1024;
-const WINDOW = TERM_LENGTH / 2;
-const FRAME = 1024;
-const TERM_ID = 9;
-
-class Fixture {
-  readonly terms = [0, 1, 2].map(() => AtomicBuffer.allocate(TERM_LENGTH));
-  readonly state = new SharedImageState(stateSlot(createStateMemory(), 0));
-  readonly hwm: AtomicCounter;
-  readonly rebuild: AtomicCounter;
-  readonly gaps: [termId: number, offset: number, length: number][] = [];
-  readonly flow: ImageFlow;
-  readonly #values = AtomicBuffer.allocate(128 * 16);
-  #counters = 0;
-
-  constructor(joinPosition = 0, congestionControl: CongestionControl = new StaticWindowCongestionControl(WINDOW)) {
-    this.hwm = this.counter();
-    this.rebuild = this.counter();
-    this.flow = new ImageFlow({
-      terms: this.terms,
-      termLength: TERM_LENGTH,
-      initialTermId: TERM_ID,
-      joinPosition,
-      congestionControl,
-      hwmPosition: this.hwm,
-      rebuildPosition: this.rebuild,
-      state: this.state,
-      lossDetector: new LossDetector(new StaticDelayGenerator(0, 100), (...gap) => this.gaps.push(gap)),
-    });
-  }
-
-  counter(): AtomicCounter {
-    return new AtomicCounter(this.#values, this.#counters++);
-  }
-
-  subscribe(): AtomicCounter {
-    const position = this.counter();
-    position.set(this.flow.joinPosition());
-    this.flow.addSubscriber(position);
-    return position;
-  }
-
-  /** Replaces `expect`, which is too slow here. */
-  expectFrame(position: number, length: number): void {
-    const found = this.#termOf(position).getInt32(position % TERM_LENGTH);
-    if (found !== length) {
-      throw new Error(`unexpected frame: position=${position} length=${found} expected=${length}`);
-    }
-  }
-
-  receive(position: number): void {
-    const term = this.#termOf(position);
-    const offset = position % TERM_LENGTH;
-    term.setMemory(offset, FRAME, 0x77);
-    term.putInt32(offset + 8, offset);
-    term.putInt32(offset + 20, TERM_ID + Math.floor(position / TERM_LENGTH));
-    term.putInt32Release(offset, FRAME);
-    this.hwm.proposeMaxRelease(position + FRAME);
-  }
-
-  get scheduled(): { readonly position: number; readonly windowLength: number; readonly change: number } {
-    const change = this.state.readStatusMessage();
-    return { position: this.state.smPosition, windowLength: this.state.smWindowLength, change };
-  }
-
-  #termOf(position: number): AtomicBuffer {
-    return this.terms[Math.floor(position / TERM_LENGTH) % 3] as AtomicBuffer;
-  }
-}
+import { SeededRandom } from '@aeron/core/testing';
+import { FRAME, ImageFlowFixture, TERM_ID, WINDOW } from '../../testing/flow-fixtures.ts';
+import { TERM_LENGTH } from '../../testing/ipc-log.ts';
 
 describe('ImageFlow', () => {
   it('is never idle while a subscriber is behind', () => {
-    const fixture = new Fixture();
+    const fixture = new ImageFlowFixture();
     const { flow } = fixture;
     const position = fixture.subscribe();
     flow.update({ ns: 0 });
@@ -99,7 +25,7 @@ describe('ImageFlow', () => {
 
   it('starts at the join position', () => {
     const join = TERM_LENGTH + 2 * FRAME;
-    const fixture = new Fixture(join);
+    const fixture = new ImageFlowFixture(join);
     const position = fixture.subscribe();
     expect([fixture.hwm.get(), fixture.rebuild.get(), position.get()]).toEqual([join, join, join]);
     expect(fixture.flow.isComplete).toBe(true);
@@ -113,7 +39,7 @@ describe('ImageFlow', () => {
   });
 
   it('continues while all subscribers are resting', () => {
-    const fixture = new Fixture();
+    const fixture = new ImageFlowFixture();
     fixture.receive(0);
     expect(fixture.flow.update({ ns: 0 })).toBe(0);
     expect(fixture.rebuild.get()).toBe(1024);
@@ -121,7 +47,7 @@ describe('ImageFlow', () => {
   });
 
   it('continues in the next term with the next update', () => {
-    const fixture = new Fixture(TERM_LENGTH - FRAME);
+    const fixture = new ImageFlowFixture(TERM_LENGTH - FRAME);
     fixture.subscribe();
     fixture.receive(TERM_LENGTH - FRAME);
     fixture.receive(TERM_LENGTH);
@@ -132,7 +58,7 @@ describe('ImageFlow', () => {
   });
 
   it('reports a gap with its term id', () => {
-    const fixture = new Fixture(TERM_LENGTH);
+    const fixture = new ImageFlowFixture(TERM_LENGTH);
     fixture.subscribe();
     fixture.receive(TERM_LENGTH + 3 * FRAME);
     fixture.flow.update({ ns: 0 });
@@ -156,7 +82,7 @@ describe('ImageFlow', () => {
       },
       shouldMeasureRtt: (nowNs: number): boolean => nowNs === 5,
     };
-    const fixture = new Fixture(0, congestionControl);
+    const fixture = new ImageFlowFixture(0, congestionControl);
     fixture.subscribe();
     expect(fixture.flow.update({ ns: 0 })).toBe(0);
     windowLength = WINDOW / 2;
@@ -176,7 +102,7 @@ describe('ImageFlow', () => {
   });
 
   it('starts a new subscriber at the slowest one, but not before the last status message', () => {
-    const fixture = new Fixture();
+    const fixture = new ImageFlowFixture();
     const first = fixture.subscribe();
     for (let position = 0; position < WINDOW; position += FRAME) {
       fixture.receive(position);
@@ -192,7 +118,7 @@ describe('ImageFlow', () => {
 
   it.each([1, 2, 3, 4])('zeroes every term before it is used again, but no unread data (seed %d)', (seed) => {
     const random = new SeededRandom(seed);
-    const fixture = new Fixture();
+    const fixture = new ImageFlowFixture();
     const subscribers = [fixture.subscribe(), fixture.subscribe()];
     const missing: number[] = [];
     let highest = 0;
@@ -225,25 +151,5 @@ describe('ImageFlow', () => {
       }
     }
     expect(highest).toBeGreaterThan(10 * TERM_LENGTH);
-  });
-
-  it('allocates nothing per update', () => {
-    const fixture = new Fixture();
-    const subscriber = fixture.subscribe();
-    const now = { ns: 0 };
-    let position = 0;
-    const idle = () => {
-      now.ns += 1000;
-      fixture.flow.update(now);
-    };
-    expect(allocationPerCall(idle, 20_000)).toBeLessThan(8);
-    const moving = () => {
-      fixture.receive(position);
-      position += FRAME;
-      now.ns += 1000;
-      subscriber.set(position);
-      fixture.flow.update(now);
-    };
-    expect(allocationPerCall(moving, 20_000)).toBeLessThan(8);
   });
 });

@@ -1,30 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { allocationPerCall, SeededRandom } from '@aeron/core/testing';
-import { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
-import { createStateMemory, stateSlot } from '../../shared-state/state-table.ts';
-import { IpcLog, TERM_LENGTH } from '../../testing/ipc-log.ts';
-import { PublicationFlow } from './publication-flow.ts';
 
-const WINDOW = TERM_LENGTH / 2;
-const FRAME = 1024;
-
-function fixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
-  const log = new IpcLog(start);
-  const publisherPosition = log.newCounter();
-  const publisherLimit = log.newCounter();
-  const senderPosition = log.newCounter();
-  const state = new SharedPublicationState(stateSlot(createStateMemory(), 0));
-  const flow = new PublicationFlow({
-    log: log.mapped,
-    initialTermId: log.start.initialTermId,
-    windowLength: WINDOW,
-    publisherPosition,
-    publisherLimit,
-    senderPosition,
-    state,
-  });
-  return { log, flow, publisherPosition, publisherLimit, senderPosition, state };
-}
+import { SeededRandom } from '@aeron/core/testing';
+import { FRAME, publicationFlowFixture, WINDOW } from '../../testing/flow-fixtures.ts';
+import { type IpcLog, TERM_LENGTH } from '../../testing/ipc-log.ts';
 
 /** Asked too often for `expect`. */
 function expectFrame(log: IpcLog, position: number, length: number): void {
@@ -36,7 +14,7 @@ function expectFrame(log: IpcLog, position: number, length: number): void {
 
 describe('PublicationFlow', () => {
   it('starts at the position of the log', () => {
-    const { flow, publisherPosition, publisherLimit, senderPosition } = fixture({
+    const { flow, publisherPosition, publisherLimit, senderPosition } = publicationFlowFixture({
       initialTermId: 5,
       termId: 6,
       termOffset: 96,
@@ -49,7 +27,7 @@ describe('PublicationFlow', () => {
   });
 
   it('does not zero the last term behind the slowest consumer', () => {
-    const { log, flow, senderPosition, publisherLimit } = fixture();
+    const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
     let sent = 0;
     while (sent < TERM_LENGTH + 4 * FRAME) {
       flow.update(true);
@@ -64,7 +42,7 @@ describe('PublicationFlow', () => {
   });
 
   it('ignores a spy after its removal', () => {
-    const { log, flow, senderPosition, publisherLimit, state } = fixture();
+    const { log, flow, senderPosition, publisherLimit, state } = publicationFlowFixture();
     const [slow, fast] = [log.newCounter(), log.newCounter()];
     flow.addSubscriber(slow);
     flow.addSubscriber(fast);
@@ -87,7 +65,7 @@ describe('PublicationFlow', () => {
   });
 
   it('reduces the limit only if it is ahead of the sender', () => {
-    const { flow, senderPosition, publisherLimit } = fixture();
+    const { flow, senderPosition, publisherLimit } = publicationFlowFixture();
     expect(flow.update(false)).toBe(0);
     flow.update(true);
     senderPosition.set(4 * FRAME);
@@ -98,7 +76,7 @@ describe('PublicationFlow', () => {
 
   it.each([1, 2, 3, 4])('never lets the publisher write to memory that is not zeroed (seed %d)', (seed) => {
     const random = new SeededRandom(seed);
-    const { log, flow, senderPosition, publisherLimit } = fixture();
+    const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
     const spies = [log.newCounter(), log.newCounter()];
     for (const spy of spies) {
       flow.addSubscriber(spy);
@@ -130,28 +108,5 @@ describe('PublicationFlow', () => {
       isConnected = random.chance(0.95);
     }
     expect(published).toBeGreaterThan(10 * TERM_LENGTH);
-  });
-
-  it('allocates nothing per update', () => {
-    const { log, flow, senderPosition } = fixture();
-    flow.addSubscriber(log.newCounter());
-    const idle = () => {
-      flow.update(true);
-    };
-    expect(allocationPerCall(idle, 50_000)).toBeLessThan(8);
-    const spy = log.newCounter();
-    const position = new Float64Array(1);
-    const moving = () => {
-      const next = (position[0] as number) + 4096;
-      position[0] = next;
-      const termCount = Math.floor(next / TERM_LENGTH);
-      log.mapped.metadata.putInt32(24, termCount);
-      log.mapped.metadata.putInt32((termCount % 3) * 8, next % TERM_LENGTH);
-      log.mapped.metadata.putInt32((termCount % 3) * 8 + 4, log.start.initialTermId + termCount);
-      senderPosition.set(next);
-      spy.set(next);
-      flow.update(true);
-    };
-    expect(allocationPerCall(moving, 50_000)).toBeLessThan(8);
   });
 });

@@ -10,7 +10,7 @@ const BIND = { family: 'IPv4', address: '127.0.0.1', port: 0 } as const;
 
 async function until(condition: () => boolean): Promise<void> {
   for (let i = 0; !condition(); i++) {
-    expect(i).toBeLessThan(2000);
+    expect(i).toBeLessThan(120_000);
     await delay(1);
   }
 }
@@ -46,8 +46,7 @@ describe('DgramSocket', () => {
     const target = receiver.localAddress ?? BIND;
     const taken = Array.from({ length: 6 }, () => sender.send(pattern(10), 0, 10, target));
     expect(taken).toEqual([10, 10, 10, 10, 0, 0]);
-    await delay(1);
-    expect(sender.send(pattern(10), 0, 10, target)).toBe(10);
+    await until(() => sender.send(pattern(10), 0, 10, target) === 10);
     sender.close();
     receiver.close();
   });

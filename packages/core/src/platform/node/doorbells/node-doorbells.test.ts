@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import type { Doorbell, Doorbells, Platform, WaitResult } from '../../ports.ts';
 import { nodePlatform } from '../node-platform.ts';
 
-const LONG_NS = 20e9;
+const LONG_NS = 300e9;
 
 (process.platform === 'linux' ? describe : describe.skip)('real doorbells', () => {
   let directory: string;

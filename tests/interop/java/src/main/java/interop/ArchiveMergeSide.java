@@ -105,7 +105,7 @@ final class ArchiveMergeSide implements AutoCloseable
                 {
                     throw new IllegalStateException("next index=" + index[0] + " end=" + end + " isLive=" + live);
                 }
-                Thread.yield();
+                Peer.pause();
             }
         }
         return "";

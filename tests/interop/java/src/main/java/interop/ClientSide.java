@@ -199,7 +199,7 @@ final class ClientSide implements AutoCloseable
                     throw new IllegalStateException(
                         "offer " + Publication.errorString(position) + " index=" + index);
                 }
-                Thread.yield();
+                Peer.pause();
             }
         }
         return Long.toString(position);
@@ -293,7 +293,7 @@ final class ClientSide implements AutoCloseable
                 {
                     throw new IllegalStateException("received=" + (index[0] - first) + " of=" + count);
                 }
-                Thread.yield();
+                Peer.pause();
             }
         }
         return Integer.toString(index[0] - first);

@@ -59,7 +59,7 @@ final class ConsumeKinds
                 {
                     throw new IllegalStateException("index=" + index + " of=" + end);
                 }
-                Thread.onSpinWait();
+                Peer.pause();
             }
         }
         return "";

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The reference's side of an interop test: one command a line on standard input, tab separated; one answer a line,
@@ -28,6 +29,12 @@ public final class Peer
     Peer(final Map<String, Command> commands)
     {
         this.commands = commands;
+    }
+
+    /** Between two attempts. A loop that spins would take the processor from the processes that it waits for. */
+    static void pause()
+    {
+        LockSupport.parkNanos(200_000);
     }
 
     public static void main(final String[] arguments) throws Exception

@@ -62,7 +62,7 @@ final class PublishKinds
                 {
                     throw new IllegalStateException(a[1] + " " + Publication.errorString(result) + " index=" + index);
                 }
-                Thread.onSpinWait();
+                Peer.pause();
             }
         }
         return "";

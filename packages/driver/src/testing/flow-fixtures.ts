@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The flow of each kind of stream, with its log and its counters but without a conductor. */
+import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { IpcFlow } from '../conductor/ipc/ipc-flow.ts';
+import { ImageFlow } from '../conductor/network/image-flow.ts';
+import { PublicationFlow } from '../conductor/network/publication-flow.ts';
+import { type CongestionControl, StaticWindowCongestionControl } from '../congestion/congestion-control.ts';
+import { StaticDelayGenerator } from '../loss/feedback-delay.ts';
+import { LossDetector } from '../loss/loss-detector.ts';
+import { SharedImageState } from '../shared-state/shared-image-state.ts';
+import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
+import { IpcLog, TERM_LENGTH } from './ipc-log.ts';
+
+export const WINDOW = TERM_LENGTH / 2;
+export const FRAME = 1024;
+/** The initial term id of the image. */
+export const TERM_ID = 9;
+
+export function ipcFlowFixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
+  const log = new IpcLog(start);
+  const publisherPosition = log.newCounter();
+  const publisherLimit = log.newCounter();
+  const flow = new IpcFlow({
+    log: log.mapped,
+    initialTermId: log.start.initialTermId,
+    windowLength: WINDOW,
+    publisherPosition,
+    publisherLimit,
+  });
+  const subscribe = () => {
+    const position = log.newCounter();
+    position.set(flow.joinPosition());
+    flow.addSubscriber(position);
+    return position;
+  };
+  return { log, flow, publisherPosition, publisherLimit, subscribe };
+}
+
+export function publicationFlowFixture(start?: { initialTermId: number; termId: number; termOffset: number }) {
+  const log = new IpcLog(start);
+  const publisherPosition = log.newCounter();
+  const publisherLimit = log.newCounter();
+  const senderPosition = log.newCounter();
+  const state = new SharedPublicationState(stateSlot(createStateMemory(), 0));
+  const flow = new PublicationFlow({
+    log: log.mapped,
+    initialTermId: log.start.initialTermId,
+    windowLength: WINDOW,
+    publisherPosition,
+    publisherLimit,
+    senderPosition,
+    state,
+  });
+  return { log, flow, publisherPosition, publisherLimit, senderPosition, state };
+}
+
+export class ImageFlowFixture {
+  readonly terms = [0, 1, 2].map(() => AtomicBuffer.allocate(TERM_LENGTH));
+  readonly state = new SharedImageState(stateSlot(createStateMemory(), 0));
+  readonly hwm: AtomicCounter;
+  readonly rebuild: AtomicCounter;
+  readonly gaps: [termId: number, offset: number, length: number][] = [];
+  readonly flow: ImageFlow;
+  readonly #values = AtomicBuffer.allocate(128 * 16);
+  #counters = 0;
+
+  constructor(joinPosition = 0, congestionControl: CongestionControl = new StaticWindowCongestionControl(WINDOW)) {
+    this.hwm = this.counter();
+    this.rebuild = this.counter();
+    this.flow = new ImageFlow({
+      terms: this.terms,
+      termLength: TERM_LENGTH,
+      initialTermId: TERM_ID,
+      joinPosition,
+      congestionControl,
+      hwmPosition: this.hwm,
+      rebuildPosition: this.rebuild,
+      state: this.state,
+      lossDetector: new LossDetector(new StaticDelayGenerator(0, 100), (...gap) => this.gaps.push(gap)),
+    });
+  }
+
+  counter(): AtomicCounter {
+    return new AtomicCounter(this.#values, this.#counters++);
+  }
+
+  subscribe(): AtomicCounter {
+    const position = this.counter();
+    position.set(this.flow.joinPosition());
+    this.flow.addSubscriber(position);
+    return position;
+  }
+
+  /** Replaces `expect`, which is too slow here. */
+  expectFrame(position: number, length: number): void {
+    const found = this.#termOf(position).getInt32(position % TERM_LENGTH);
+    if (found !== length) {
+      throw new Error(`unexpected frame: position=${position} length=${found} expected=${length}`);
+    }
+  }
+
+  receive(position: number): void {
+    const term = this.#termOf(position);
+    const offset = position % TERM_LENGTH;
+    term.setMemory(offset, FRAME, 0x77);
+    term.putInt32(offset + 8, offset);
+    term.putInt32(offset + 20, TERM_ID + Math.floor(position / TERM_LENGTH));
+    term.putInt32Release(offset, FRAME);
+    this.hwm.proposeMaxRelease(position + FRAME);
+  }
+
+  get scheduled(): { readonly position: number; readonly windowLength: number; readonly change: number } {
+    const change = this.state.readStatusMessage();
+    return { position: this.state.smPosition, windowLength: this.state.smWindowLength, change };
+  }
+
+  #termOf(position: number): AtomicBuffer {
+    return this.terms[Math.floor(position / TERM_LENGTH) % 3] as AtomicBuffer;
+  }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/growing and system/docs-cluster.
+/** The ledger sample, as its guide runs it. */
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClusterTool } from '@aeron/cluster';
+import { connect } from '@aeron/cluster/typed';
+import { v2 } from '../../samples/src/ledger/ledger.ts';
+import { Child } from '../support/child.ts';
+import { freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+const ROOT = join(__dirname, '..', '..');
+const LIMIT_MS = 240_000;
+/** Timeouts are longer than any pause of a busy machine. */
+const SETTINGS = {
+  AERON_CLIENT_LIVENESS_TIMEOUT: '60s',
+  AERON_PUBLICATION_UNBLOCK_TIMEOUT: '70s',
+  AERON_DRIVER_TIMEOUT: '60000',
+  AERON_CLUSTER_SESSION_TIMEOUT: '60s',
+};
+
+jest.setTimeout(900_000);
+
+let folder: string;
+let children: Child[];
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'aeron-ledger-'));
+  children = [];
+});
+
+afterEach(async () => {
+  await Promise.all(children.map(stop));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function start(program: string, ...args: string[]): Child {
+  const child = new Child(join(ROOT, program), args, { env: { ...process.env, ...SETTINGS } });
+  children.push(child);
+  return child;
+}
+
+function stop(child: Child): Promise<unknown> {
+  child.signal('SIGTERM');
+  return child.ended;
+}
+
+function wait<T>(condition: Parameters<typeof until<T>>[0], what: string): Promise<T> {
+  return until(
+    condition,
+    () => [what, ...children.map(({ stdout, stderr }) => stdout + stderr)].join('\n---\n'),
+    LIMIT_MS,
+  );
+}
+
+/** @returns a port with five free ones above it. */
+async function freeBasePort(): Promise<number> {
+  const ports: number[] = [];
+  while (ports.at(-5) !== (ports.at(-1) ?? 0) - 4) {
+    ports.push(await freePort());
+  }
+  return (ports.at(-5) as number) - 1;
+}
+
+function urlOf(member: Child): Promise<string> {
+  return wait(() => /ledger: (\S+)\n/.exec(member.stdout)?.[1], 'the HTTP API');
+}
+
+/** @returns status and body. */
+async function call(member: Child, path: string, body?: object, key?: string): Promise<[number, unknown]> {
+  const headers = key === undefined ? {} : { 'idempotency-key': key };
+  const request = body && { method: 'POST', body: JSON.stringify(body), headers };
+  const response = await fetch(`${await urlOf(member)}${path}`, request);
+  return [response.status, await response.json()];
+}
+
+function journalNames(): string[] {
+  const path = join(folder, 'journal');
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.map((line) => JSON.parse(line)).map(({ position, name }) => `${position} ${name}`);
+}
+
+it('has at most 25 lines that are neither rules, nor HTTP, nor page', () => {
+  const lines = ['ledger-member.ts', 'ledger-journal.ts']
+    .flatMap((name) => readFileSync(join(ROOT, 'samples', 'src', name), 'utf8').split('\n'))
+    .filter((line) => !/^(\/[/*]|$)/.test(line));
+  expect(lines.length).toBeLessThanOrEqual(25);
+});
+
+it('serves alone, grows to three members, and gets a fee by a rolling upgrade', async () => {
+  const peers = [
+    `localhost:${await freeBasePort()}`,
+    `localhost:${await freeBasePort()}`,
+    `localhost:${await freeBasePort()}`,
+  ];
+  const member = (id: number, ...args: string[]): Child =>
+    start(
+      'samples/dist/ledger-member.js',
+      `--self=${peers[id]}`,
+      `--directory=${folder}/${id}`,
+      '--http=localhost:0',
+      ...args,
+    );
+  const pay = { from: 'ann', to: 'bob', amount: '100' };
+
+  const alone = member(0, '--v1');
+  await call(alone, '/accounts', { account: 'ann', amount: '1000' });
+  await call(alone, '/accounts', { account: 'bob', amount: '0' });
+  expect(await call(alone, '/transfers', pay, 'first')).toEqual([200, { fee: '0' }]);
+  await call(alone, '/holds', { ...pay, id: 'long', ttlMs: 3_600_000 });
+  expect(await call(alone, '/transfers', { ...pay, amount: '801' })).toMatchObject([
+    409,
+    { code: 'NO_FUNDS', outcome: 'not-applied', data: { available: '800' } },
+  ]);
+  expect(await call(alone, '/transfers', { ...pay, to: 'nobody' })).toMatchObject([404, { code: 'NO_ACCOUNT' }]);
+  expect(await call(alone, '/transfers', { ...pay, amount: '-1' })).toMatchObject([400, { code: 'INVALID_INPUT' }]);
+  await call(alone, '/holds', { ...pay, id: 'short', ttlMs: 1 });
+  const events = await fetch(`${await urlOf(alone)}/events`, { headers: { 'last-event-id': '4' } });
+  const reader = events.body?.pipeThrough(new TextDecoderStream()).getReader();
+  expect((await reader?.read())?.value).toContain('"name":"expired"');
+  await reader?.cancel();
+  const firstJournal = start('samples/dist/ledger-journal.js', join(folder, 'journal'), `${peers[0]}`);
+  await wait(() => journalNames().length > 0, 'the journal');
+  await stop(firstJournal);
+
+  await new ClusterTool(`${folder}/0/cluster`, { print: () => undefined, timeoutNs: '120s' }).run('shutdown');
+  expect(await alone.ended).toMatchObject({ code: 0 });
+  const all = `--peers=${peers.join()}`;
+  const members = [2, 1, 0].map((id) => member(id, all, '--v1')).reverse();
+  await Promise.all(members.map(urlOf));
+  start('samples/dist/ledger-journal.js', join(folder, 'journal'), peers.join());
+
+  for (const [id, old] of members.entries()) {
+    expect(await call(old, '/transfers', { ...pay, amount: '1' })).toEqual([200, { fee: '0' }]);
+    await stop(old);
+    members[id] = member(id, all);
+    await urlOf(members[id]);
+  }
+  const [first, second] = members as [Child, Child];
+  const probe = { from: 'bob', to: 'bob', amount: '1' };
+  let probeCount = 1;
+  // The last member may not have announced its code yet.
+  while (JSON.stringify(await call(second, '/transfers', probe)) === '[200,{"fee":"0"}]') {
+    probeCount++;
+  }
+  await stop(first);
+  expect(await call(second, '/transfers', pay, 'first')).toEqual([200, { fee: '0' }]);
+  expect(await call(second, '/holds/long/capture', {})).toEqual([200, { fee: '0' }]);
+  expect(await call(second, '/accounts')).toEqual([
+    200,
+    [
+      { account: 'ann', balance: '797', held: '0' },
+      { account: 'bob', balance: '202', held: '0' },
+      { account: '$fees', balance: '1', held: '0' },
+    ],
+  ]);
+  const names = [
+    'opened',
+    'opened',
+    'transferred',
+    'held',
+    'held',
+    'expired',
+    ...Array(4 + probeCount).fill('transferred'),
+  ];
+  await wait(() => journalNames().length >= names.length, 'the end of the journal');
+  expect(journalNames()).toEqual(names.map((name, position) => `${position} ${name}`));
+});
+
+it('aeron-cluster dev runs its TypeScript', async () => {
+  const basePort = await freeBasePort();
+  const source = join(ROOT, 'samples', 'src', 'ledger', 'ledger.ts');
+  const dev = start('packages/cluster/dist/bin/aeron-cluster.js', 'dev', source, '-n1', `-p${basePort}`, `-d${folder}`);
+  await wait(() => dev.stdout.includes('member 0 leads'), 'a leader');
+  await using ledger = await connect(v2, { peers: [`localhost:${basePort}`], connectTimeoutMs: LIMIT_MS });
+  await ledger.open({ account: 'ann', amount: 5n });
+  expect(await ledger.balance('ann')).toEqual({ balance: 5n, held: 0n });
+});

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by packaging/release and install-alone, and system/docs-* for the examples.
+/** Publishes the packages to a real registry on this machine. Then a user installs each one by its name, and follows its README. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { readBlocks } from '../support/markdown.ts';
+import { PageRunner } from '../support/page-runner.ts';
+import { until } from '../support/until.ts';
+import { MINUTE_MS, NPM_QUIET, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
+
+/** Later releases need Node 22. */
+const VERDACCIO = 'verdaccio@6.2.9';
+/** What the README of a package asks users to install beside it. */
+const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
+  agent: ['@aeron/driver'],
+  client: ['@aeron/driver'],
+  cluster: ['valibot'],
+};
+
+const folder = temporaryFolder();
+let registry: ChildProcess;
+let npmSettings: string;
+
+async function npm(project: string, ...args: string[]): Promise<void> {
+  await promisify(execFile)('npm', [...args, ...NPM_QUIET], { cwd: project });
+}
+
+/** Only our scope comes from the local registry. */
+function createProject(name: string): string {
+  const project = join(folder, name);
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
+  writeFileSync(join(project, '.npmrc'), npmSettings);
+  return project;
+}
+
+async function freeTcpPort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as { readonly port: number };
+  await once(server.close(), 'close');
+  return port;
+}
+
+beforeAll(async () => {
+  const address = `127.0.0.1:${await freeTcpPort()}`;
+  npmSettings = `@aeron:registry=http://${address}/\n//${address}/:_authToken=none\nignore-scripts=true\n`;
+  const home = createProject('registry');
+  await npm(home, 'install', '--prefer-offline', VERDACCIO);
+  const packages = { '**': { access: '$all', publish: '$all' } };
+  const config = { storage: './storage', listen: address, max_body_size: '100mb', packages };
+  writeFileSync(join(home, 'config.yaml'), JSON.stringify(config));
+  const program = join(home, 'node_modules', '.bin', 'verdaccio');
+  registry = spawn(program, ['--config', 'config.yaml'], { cwd: home, stdio: ['ignore', 'pipe', 'inherit'] });
+  let output = '';
+  registry.stdout?.on('data', (chunk) => {
+    output += chunk;
+  });
+  await until(
+    () => output.includes(address),
+    () => `the registry listens; it has printed: ${output}`,
+    MINUTE_MS,
+  );
+  for (const { tarball } of packedPackages()) {
+    await npm(home, 'publish', tarball);
+  }
+}, 10 * MINUTE_MS);
+
+afterAll(() => {
+  registry?.kill();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+it.each(PACKAGES.map((each) => each.folder))(
+  '@aeron/%s installs from a registry, and its README works',
+  async (name) => {
+    const project = createProject(name);
+    await npm(project, 'install', `@aeron/${name}`, ...(INSTALLED_BESIDE[name] ?? []));
+    const modules = join(project, 'node_modules');
+    const blocks = readBlocks(join(modules, '@aeron', name, 'README.md')).filter(({ notRun }) => notRun === undefined);
+    expect(blocks).not.toEqual([]);
+    const PATH = `${join(modules, '.bin')}${delimiter}${process.env['PATH']}`;
+    const reader = new PageRunner(project, { shellVariables: { AERON_DIR: join(project, 'driver'), PATH } });
+    try {
+      for (const block of blocks) {
+        await reader.run(block);
+      }
+    } finally {
+      await reader.close();
+    }
+  },
+  5 * MINUTE_MS,
+);

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Aeron } from '@aeron/client';
+import type { ClusteredService } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { openClient } from '../../../packages/cluster/src/typed/client/service-client.ts';
+import { bankV1, bankWith, pay } from './bank.ts';
+
+/** Only ends a test that hangs. */
+
+const notApplied = (code: string) => ({ code, outcome: 'not-applied' });
+
+/** Lets the next command commit while no answer reaches a client. */
+function muteCluster(cluster: SimulatedCluster): void {
+  for (const node of cluster.nodes) {
+    cluster.cut(node, 'clients');
+  }
+}
+
+describe('a command', () => {
+  it('gives typed results and errors, and leaves nothing behind when it fails', async () => {
+    await simulateService({ service: bankV1, nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      const { fee }: { fee: bigint } = await client.transfer(pay(1, 400n));
+      const error = await client.transfer(pay(2, 601n)).catch((thrown: unknown) => thrown);
+      expect(fee).toBe(0n);
+      expect(error).toMatchObject(notApplied('NO_FUNDS'));
+      expect(bankV1.isError(error, 'NO_FUNDS') && error.data.balance).toBe(600n);
+      // @ts-expect-error the amount is a bigint
+      await expect(client.transfer({ ...pay(3), amount: 1 })).rejects.toThrow(/amount: Invalid type.*INVALID_INPUT/);
+      expect([await client.balance('b'), await client.applied(2), await client.balance('z')]).toEqual([
+        1400n,
+        0,
+        undefined,
+      ]);
+      expect((await client.status()).nextEventPosition).toBe(1);
+    });
+  });
+
+  it('that throws loses its changes, timers and events, and only that call fails', async () => {
+    const service = defineService({ version: 1, state: { rows: table<number>() }, events: { seen: v.void() } })
+      .timer('late', v.void(), ({ state }) => state.rows.set('late', 1))
+      .command('put', v.string(), ({ state }, key) => state.rows.set(key, 1))
+      .command('crash', v.void(), ({ state, emit, after }) => {
+        state.rows.delete('a');
+        state.rows.set('b', 2);
+        state.rows.set('new', 2);
+        emit('seen');
+        after(1).late();
+        throw new Error('a bug');
+      })
+      .query('all', v.void(), ({ state }) => [...state.rows].join(' '));
+    await simulateService({ service, allowsServiceErrors: true }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const results = await Promise.allSettled([client.put('a'), client.put('b'), client.crash(), client.put('c')]);
+      await cluster.advance(100);
+      expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected', 'fulfilled']);
+      expect(results[2]).toMatchObject({ reason: notApplied('HANDLER_FAILED') });
+      expect(await client.all()).toBe('a,1 b,1 c,1');
+      expect((await client.status()).nextEventPosition).toBe(0);
+      expect(cluster.leader?.errors.join()).toMatch(/the call crash has failed.*a bug/);
+    });
+  });
+
+  it('runs once if its answer is lost with the leader, and with the whole cluster', async () => {
+    await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const firstSessionId = client.cluster.session?.clusterSessionId;
+      muteCluster(cluster);
+      const first = client.transfer(pay(1));
+      await cluster.advance(100);
+      const killedAtMs = client.cluster.config.platform.clock.epochMs();
+      cluster.leader?.kill();
+      cluster.heal();
+      expect((await first).timeMs).toBeLessThan(killedAtMs);
+      await cluster.recover();
+
+      muteCluster(cluster);
+      const second = client.transfer(pay(2));
+      await cluster.advance(100);
+      await cluster.snapshot();
+      cluster.nodes.forEach((node) => void node.losePower());
+      await cluster.recover();
+      await second;
+      expect(client.cluster.session?.clusterSessionId).not.toBe(firstSessionId);
+      expect([await client.applied(1), await client.applied(2)]).toEqual([1, 1]);
+    });
+  });
+
+  it('shares an entry of the log with those that are called with it, and keeps its order, answer and timeout', async () => {
+    const service = defineService({ version: 1, state: { rows: table<number>() } })
+      .command('next', v.number(), ({ state }, length) => {
+        state.rows.set('n', (state.rows.get('n') ?? 0) + 1);
+        return [state.rows.get('n'), 'x'.repeat(length)] as const;
+      })
+      .query('count', v.void(), ({ state }) => state.rows.get('n'));
+    await simulateService({ service }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const { entryCount } = cluster;
+      const call = () => Promise.all(Array.from({ length: 50 }, () => client.next(1000).then(([count]) => count)));
+      const counts = (first: number) => Array.from({ length: 50 }, (_, index) => first + index);
+      expect(await Promise.all([call(), client.count()])).toEqual([counts(1), 50]);
+      expect(cluster.entryCount - entryCount).toBe(1);
+
+      muteCluster(cluster);
+      const [before, hurried, after] = [call(), client.next(0, { timeoutMs: 100 }), call()];
+      await expect(hurried).rejects.toMatchObject({ code: 'TIMEOUT', outcome: 'unknown' });
+      cluster.leader?.kill();
+      cluster.heal();
+      expect([await before, await after, await client.count()]).toEqual([counts(51), counts(102), 151]);
+    });
+  });
+
+  it('says "unknown" once it was sent, and "not applied" before', async () => {
+    await simulateService({ service: bankV1, nodes: 1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      muteCluster(cluster);
+      await expect(client.transfer(pay(1), { timeoutMs: 200 })).rejects.toMatchObject({
+        code: 'TIMEOUT',
+        outcome: 'unknown',
+      });
+      await cluster.until(() => !client.cluster.isConnected);
+      await expect(client.transfer(pay(2), { timeoutMs: 200 })).rejects.toMatchObject(notApplied('TIMEOUT'));
+      await expect(client.transfer(pay(3), { signal: AbortSignal.abort() })).rejects.toMatchObject(
+        notApplied('ABORTED'),
+      );
+      cluster.heal();
+      expect(await Promise.all([1, 2, 3].map((id) => client.applied(id)))).toEqual([1, 0, 0]);
+    });
+  });
+
+  it('of a forgotten caller is sent again only if no earlier copy can have run', async () => {
+    await simulateService({ service: bankWith({ answerMemoryLength: 6000 }) }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const other = await connect();
+      await client.transfer(pay(1));
+      await other.transfer(pay(2));
+      muteCluster(cluster);
+      const unanswered = other.transfer(pay(3));
+      await cluster.advance(100); // it is applied before the next registration
+      await cluster.advance(10); // two clients have no order, and this command must run before its caller is forgotten
+      void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
+      const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
+      await cluster.advance(100);
+      cluster.leader?.kill();
+      cluster.heal();
+      expect(registration).toBeGreaterThan(0);
+      await expect(unanswered).rejects.toMatchObject({ code: 'CALLER_FORGOTTEN', outcome: 'unknown' });
+      expect(await Promise.all([1, 2, 3].map((id) => client.applied(id)))).toEqual([1, 1, 1]);
+    });
+  });
+});
+
+describe('an idempotency key', () => {
+  it('gives another client the first result, also from a snapshot, until it expires', async () => {
+    const service = bankWith({ keyTtlMs: 20_000, keyMemoryLength: 600 });
+    await simulateService({ service, nodes: 1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const first = await client.transfer(pay(1), { idempotencyKey: 'one' });
+      await expect(client.transfer(pay(2, 5000n), { idempotencyKey: 'two' })).rejects.toMatchObject({
+        code: 'NO_FUNDS',
+      });
+      await client.close();
+      await cluster.snapshot();
+      cluster.leader?.kill();
+      await cluster.recover();
+
+      const next = await connect();
+      const reordered = { amount: 1n, to: 'b', from: 'a', id: 1 };
+      expect(await next.transfer(reordered, { idempotencyKey: 'one' })).toEqual(first);
+      await expect(next.transfer(pay(2, 5000n), { idempotencyKey: 'two' })).rejects.toMatchObject({
+        data: { balance: 999n },
+      });
+      await expect(next.transfer(pay(3), { idempotencyKey: 'one' })).rejects.toMatchObject(notApplied('KEY_REUSED'));
+      await expect(next.transfer(pay(3), { idempotencyKey: 'new' })).rejects.toMatchObject(notApplied('LIMIT_REACHED'));
+      expect(await next.applied(1)).toBe(1);
+      await cluster.advance(21_000);
+      await next.transfer(pay(1), { idempotencyKey: 'one' });
+      expect(await next.applied(1)).toBe(2);
+    });
+  });
+});
+
+describe('a query', () => {
+  it('does not grow the log', async () => {
+    await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await client.transfer(pay(1));
+      await cluster.advance(500);
+      const { entryCount } = cluster;
+      expect(await Promise.all(Array.from({ length: 50 }, () => client.applied(1)))).toEqual(Array(50).fill(1));
+      expect(cluster.entryCount).toBe(entryCount);
+    });
+  });
+
+  it('is not answered from the old state by a deposed leader that still believes it leads', async () => {
+    await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
+      const deposed = cluster.leader as SimulatedNode;
+      deposed.properties['aeron.cluster.leader.heartbeat.timeout'] = '9s';
+      deposed.kill();
+      await cluster.recover();
+      while (cluster.leader !== deposed) {
+        await cluster.leader?.stop();
+        await cluster.awaitLeader();
+        await cluster.recover();
+      }
+      // The reader runs on the leader's machine, so it is cut off with it.
+      const aeron = deposed.aeron as Aeron;
+      const reader = await connect({
+        aeron,
+        platform: aeron.platform,
+        egressChannel: `aeron:udp?endpoint=node${deposed.id}:0`,
+      });
+      const writer = await connect();
+      cluster.partition(deposed);
+      await writer.transfer(pay(2));
+      const read = reader.applied(2);
+      await cluster.advance(500);
+      expect([deposed.role, reader.cluster.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]);
+      cluster.heal();
+      expect(await read).toBe(1);
+    });
+  });
+});
+
+it('a client says what it has got from a cluster that runs another kind of service', async () => {
+  const echo = (): ClusteredService => ({
+    onSessionMessage: (session) => session?.send(Uint8Array.of(0xca, 0, 0xfe)),
+    onTakeSnapshot: () => [],
+  });
+  await simulate({ service: echo, nodes: 1 }, async (cluster) => {
+    const opening = openClient(bankV1.rules, {
+      open: (attempt) => cluster.connect(attempt),
+      nowMs: () => cluster.nowMs,
+      timeoutMs: 1000,
+      signal: undefined,
+      eventBatchLength: 1000,
+    });
+    await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that peers/);
+  });
+});
+
+describe('events', () => {
+  async function take<Event>(events: AsyncIterable<Event>, count: number): Promise<Event[]> {
+    const taken: Event[] = [];
+    for await (const event of events) {
+      if (taken.push(event) === count) {
+        break;
+      }
+    }
+    return taken;
+  }
+  const positions = async (events: AsyncIterable<{ position: number }>, count: number) =>
+    (await take(events, count)).map(({ position }) => position);
+
+  it('come from timers that outlive a restart, except for cancelled ones', async () => {
+    await simulateService({ service: bankV1, nodes: 1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await client.forget(await client.remind([4000, 'cancelled']));
+      await client.remind([5000, 'kept']);
+      await cluster.snapshot();
+      cluster.leader?.kill();
+      await cluster.recover();
+      expect(await take(client.events({ from: 0 }), 1)).toMatchObject([{ name: 'reminded', data: 'kept' }]);
+    });
+  });
+
+  it('reach several waiting loops across a failover, and a name goes on behind the last finished one', async () => {
+    await simulateService({ service: bankV1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await client.transfer(pay(0));
+      const abort = new AbortController();
+      const loops = [positions(client.events(), 3), positions(client.events({ name: 'journal' }), 3)];
+      const aborted = positions(client.events({ signal: abort.signal }), 1).catch((reason) => reason);
+      await cluster.advance(100);
+      const { entryCount } = cluster;
+      abort.abort('enough');
+      await cluster.advance(500);
+      expect([cluster.entryCount, await aborted]).toEqual([entryCount, 'enough']);
+      await client.transfer(pay(1));
+      cluster.leader?.kill();
+      await Promise.all([client.transfer(pay(2)), client.transfer(pay(3))]);
+      expect(await Promise.all(loops)).toEqual([
+        [1, 2, 3],
+        [0, 1, 2],
+      ]);
+      expect(await positions((await connect()).events({ name: 'journal' }), 2)).toEqual([2, 3]);
+      const ended = take(client.events(), 1);
+      await cluster.advance(100);
+      await client.close();
+      expect(await ended).toEqual([]);
+    });
+  });
+
+  it.each([{ from: 'oldest' as const }, { name: 'new' }])('begin with %j while each command drops one', (options) =>
+    simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      await Promise.all(Array.from({ length: 20 }, (_, id) => client.transfer(pay(id))));
+      let isOver = false;
+      const write = async (): Promise<void> => {
+        while (!isOver) {
+          await client.transfer(pay(0, 0n));
+        }
+      };
+      const read = positions(client.events(options), 30).finally(() => {
+        isOver = true;
+      });
+      const [seen] = await Promise.all([read, write()]);
+      expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
+      expect(seen[0]).toBeGreaterThan(0);
+    }),
+  );
+
+  it('do not wait for a slow consumer, which then gets an error', async () => {
+    await simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      await client.transfer(pay(0));
+      const slow = client.events({ name: 'slow' });
+      await slow.next();
+      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
+      await expect(slow.next()).rejects.toThrow(/position=1 firstPosition=\d+ nextPosition=101.*EVENTS_GONE/);
+      const { firstEventPosition } = await client.status();
+      expect(await positions(client.events({ name: 'slow', from: 'oldest' }), 1)).toEqual([firstEventPosition]);
+    });
+  });
+});

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
+import { ANNOUNCE } from '../../../packages/cluster/src/typed/wire/envelope.ts';
+import { bankV1, bankV2, bankV2Alone, bankWith, pay } from './bank.ts';
+import { runRandomBank } from './random-bank.ts';
+
+/** Only ends a test that hangs. */
+
+const upgrade = { service: bankV2, upgradeFrom: bankV1, allowsNodeFailures: true };
+
+async function refusalOf(cluster: SimulatedCluster, node: SimulatedNode): Promise<string | undefined> {
+  await cluster.until(() => !node.isRunning);
+  return node.failure?.message;
+}
+
+describe('an upgrade', () => {
+  it('begins when all members run it, and old entries keep their rules', async () => {
+    await simulateService(upgrade, async ({ cluster, connect, deploy }) => {
+      const [a, b, c] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
+      const client = await connect();
+      const readyCount = async (count: number) => {
+        while ((await client.status()).readyMembers.length !== count) {
+          await cluster.advance(100);
+        }
+      };
+      await client.transfer(pay(1, 1000n)); // version 2 would refuse it, because of the fee
+      deploy(a, bankV2);
+      await cluster.settle();
+      deploy(b, bankV2);
+      await readyCount(2);
+      deploy(a, bankV1);
+      await readyCount(1);
+      deploy(c, bankV2);
+      await cluster.settle();
+      await readyCount(2);
+      expect((await client.transfer({ id: 2, from: 'b', to: 'a', amount: 10n })).fee).toBe(0n);
+      await expect(client.migrations()).rejects.toMatchObject({ code: 'UNKNOWN_CALL' });
+
+      deploy(a, bankV2);
+      await cluster.until(() => cluster.nodes.every((node) => node.counter('SNAPSHOT_COUNT')?.get() === 1));
+      expect((await client.transfer(pay(3))).fee).toBe(1n);
+      deploy(a, bankV1);
+      expect(await refusalOf(cluster, a)).toMatch(/lacks the rules.*version=2 knownVersions=1 .*Deploy the newer code/);
+
+      cluster.nodes.forEach((node) => void deploy(node, bankV2Alone));
+      await cluster.settle();
+      expect([await client.balance('a'), await client.migrations()]).toEqual([8n, 1]);
+      expect(cluster.nodes.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined]);
+    });
+  });
+
+  it('is refused by a member that has dropped the rules of entries in its log', async () => {
+    await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
+      const node = cluster.leader as SimulatedNode;
+      await (await connect()).transfer(pay(1));
+      deploy(node, bankV2Alone);
+      expect(await refusalOf(cluster, node)).toMatch(/version=1 knownVersions=2 .*code that still has this version/);
+    });
+  });
+
+  it('whose migration throws changes nothing, and a repaired one begins', async () => {
+    const broken = bankV1.upgrade({
+      version: 2,
+      migrate({ state }) {
+        state.accounts.delete('a');
+        throw new Error('a bug');
+      },
+    });
+    await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
+      const node = cluster.leader as SimulatedNode;
+      const client = await connect();
+      await client.transfer(pay(1));
+      deploy(node, broken);
+      await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
+      expect(node.errors.join()).toMatch(/version 2 does not begin.*a bug/);
+      expect([(await client.status()).version, await client.balance('a')]).toEqual([1, 999n]);
+      deploy(node, bankV2);
+      await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
+      expect(await client.migrations()).toBe(1);
+    });
+  });
+
+  it("can't be begun by a client, which would stop all members at each start", async () => {
+    await simulateService(upgrade, async ({ cluster, connect }) => {
+      const client = await connect();
+      for (const memberCount of [1, 3]) {
+        for (const { id } of cluster.nodes) {
+          await client.cluster.offerAsync(Buffer.from(encode([ANNOUNCE, id, memberCount, 1, 2, 'code', 'a guess'])));
+        }
+      }
+      await cluster.advance(500);
+      expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([undefined, undefined, undefined]);
+      expect(await client.status()).toMatchObject({ version: 1, readyMembers: [] });
+      expect(cluster.leader?.errors.join()).toMatch(/announcement of a version is ignored.*secret/);
+    });
+  });
+
+  it('keeps every promise to clients under random faults', () => runRandomBank(1, 6000));
+});
+
+describe('changed code under an unchanged version', () => {
+  const counter = (sameRulesAs: string[] = []) =>
+    defineService({ version: 1, state: { n: table<number>() }, sameRulesAs });
+  const original = counter().command('one', v.void(), () => 1);
+  const rewritten = (sameRulesAs?: string[]) => counter(sameRulesAs).command('one', v.void(), () => Number('1'));
+
+  it.each(['log', 'snapshot'])('is refused for a handler, by the %s, until the user vouches for it', async (source) => {
+    await simulateService(
+      { service: original, nodes: 1, allowsNodeFailures: true },
+      async ({ cluster, connect, deploy }) => {
+        const node = cluster.leader as SimulatedNode;
+        const client = await connect();
+        await client.one();
+        await (source === 'snapshot' && cluster.snapshot());
+        deploy(node, rewritten());
+        const [, code = ''] =
+          /code has changed.*sameRulesAs: \['(\w{8})'\]/.exec((await refusalOf(cluster, node)) ?? '') ?? [];
+        deploy(node, rewritten([code]));
+        expect(await client.one()).toBe(1);
+      },
+    );
+  });
+
+  it('is refused for a helper as soon as it would rewrite history', async () => {
+    await simulateService(
+      { service: bankV1, nodes: 1, allowsNodeFailures: true, checksDeterminism: false },
+      async ({ cluster, connect, deploy }) => {
+        const node = cluster.leader as SimulatedNode;
+        const client = await connect();
+        await client.transfer(pay(1, 1000n));
+        for (let start = 0; start < 2; start++) {
+          deploy(node, bankWith({}, { fee: 1n }));
+          expect(await refusalOf(cluster, node)).toMatch(/other results than this member had before/);
+        }
+        deploy(node, bankV1);
+        expect(await client.balance('b')).toBe(2000n);
+      },
+    );
+  });
+
+  it('does not keep a member from being repaired after the others have outvoted it', async () => {
+    const glitch = { fee: 0n };
+    await simulateService({ service: bankV1, checksDeterminism: false }, async ({ cluster, connect, deploy }) => {
+      const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
+      const client = await connect();
+      deploy(node, bankWith({}, glitch));
+      await cluster.settle();
+      const { service } = node;
+      glitch.fee = 7n;
+      await client.transfer(pay(1));
+      await cluster.settle();
+      glitch.fee = 0n;
+      await cluster.until(() => node.service !== service);
+      await client.transfer(pay(2));
+      await cluster.until(() => node.isReady);
+    });
+  });
+});
+
+describe('simulateService', () => {
+  it('fails with the seed if an invariant does not hold', async () => {
+    const run = simulateService({
+      service: bankV1,
+      nodes: 1,
+      seed: 7,
+      step: (client, _, index) => client.transfer(pay(index)),
+      invariant: ({ applied }) => expect(applied.size).toBeLessThan(3),
+    });
+    await expect(run).rejects.toThrow(/toBeLessThan[\s\S]*seed=7/);
+  });
+});

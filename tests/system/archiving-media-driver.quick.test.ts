@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A media driver and an archive that were launched together: in the hands of the application, and when one of them ends. */
+import { existsSync } from 'node:fs';
+import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
+import { useLongTimeouts } from '../support/long-timeouts.ts';
+import { onStage, type Stage } from '../support/stage.ts';
+
+useLongTimeouts();
+
+function optionsOn(stage: Stage) {
+  return {
+    errorHandler: () => undefined,
+    driver: { aeronDirectoryName: stage.newDirectory(), dirDeleteOnShutdown: true },
+    archive: { archiveDirectoryName: stage.newFolder(), controlChannelEnabled: false, notice: () => undefined },
+  };
+}
+
+describe('an archiving media driver', () => {
+  it('can be invoked by the application', () =>
+    onStage(async (stage) => {
+      const { driver, archive, ...others } = optionsOn(stage);
+      const server = await ArchivingMediaDriver.launch({
+        ...others,
+        driver: { ...driver, threadingMode: 'INVOKER' },
+        archive: { ...archive, threadingMode: 'INVOKER' },
+      });
+      const timer = setInterval(() => {
+        server.driver.invoker.invoke();
+        server.archive.invoker.invoke();
+      }, 0);
+      const client = await ArchiveClient.connect({ aeronDirectoryName: server.aeronDirectoryName });
+      const { publication, recording } = await client.addRecordedPublication('aeron:ipc?term-length=64k', 1001);
+      await client.awaitRecorded(recording.recordingId, await publication.offerAsync('by hand'));
+      await client.close();
+      clearInterval(timer);
+      await server.close();
+      await server.closed;
+      expect(existsSync(driver.aeronDirectoryName)).toBe(false);
+    }));
+
+  it('closes the media driver when the archive fails to start', () =>
+    onStage(async (stage) => {
+      const first = await ArchivingMediaDriver.launch(optionsOn(stage));
+      const { driver, archive, ...others } = optionsOn(stage);
+      const { archiveDirectoryName } = first.archive.config;
+      const launching = ArchivingMediaDriver.launch({
+        ...others,
+        driver,
+        archive: { ...archive, archiveDirectoryName },
+      });
+      await expect(launching).rejects.toMatchObject({ code: 'ACTIVE_MARK_FILE' });
+      expect(existsSync(driver.aeronDirectoryName)).toBe(false);
+      await first.close();
+    }));
+
+  it('shuts down completely when the archive or the media driver ends', () =>
+    onStage(async (stage) => {
+      for (const end of [
+        (it: ArchivingMediaDriver) => it.archive.close(),
+        (it: ArchivingMediaDriver) => it.driver.close(),
+      ]) {
+        const server = await ArchivingMediaDriver.launch(optionsOn(stage));
+        await end(server);
+        await server.closed.catch(() => undefined); // the archive fails without its media driver
+        expect([server.archive.isClosed, server.driver.isClosed]).toEqual([true, true]);
+        const { archiveDirectoryName } = server.archive.config;
+        await using again = await ArchivingMediaDriver.launch({
+          ...optionsOn(stage),
+          archive: { archiveDirectoryName, controlChannelEnabled: false, notice: () => undefined },
+        });
+        expect(again.archive).toBeInstanceOf(Archive);
+      }
+    }));
+});

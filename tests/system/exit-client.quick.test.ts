@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Programs that end without closing their client. The driver's liveness timeout is longer than these tests may take, so a subscriber
+ * can only disappear because its client has said so, or because the driver has noticed the end of its thread.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { useLongTimeouts } from '../support/long-timeouts.ts';
+import { Loopback, type LoopbackNode } from '../support/loopback.ts';
+import { until } from '../support/until.ts';
+
+useLongTimeouts();
+
+const CHANNEL = 'aeron:ipc';
+
+let loopback: Loopback;
+let node: LoopbackNode;
+
+beforeAll(async () => {
+  loopback = new Loopback();
+  node = await loopback.node();
+});
+
+afterAll(() => loopback.close());
+
+/** Starts a program that subscribes, prints a line, and executes `end` when its standard input closes. */
+function startSubscriber(streamId: number, end: string): ChildProcess {
+  const subscribe = `
+    const { Aeron } = await import('@aeron/client');
+    const aeron = await Aeron.connect({ aeronDirectoryName: ${JSON.stringify(node.driver.aeronDirectoryName)} });
+    await aeron.addSubscription('${CHANNEL}', ${streamId});`;
+  const program = `
+    const subscribe = ${JSON.stringify(subscribe)};
+    const { Worker } = await import('node:worker_threads');
+    const ready = () => console.log('ready');
+    const ended = new Promise((resolve) => process.stdin.once('end', resolve).resume());
+    ${end}`;
+  return spawn(process.execPath, ['--input-type=module', '-e', program], {
+    cwd: __dirname,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
+}
+
+describe('a subscriber disconnects at once when its program ends', () => {
+  it.each([
+    ['by process.exit', `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.exit(0);`],
+    [
+      'by an exception',
+      `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; throw new Error('a bug');`,
+    ],
+    [
+      'in a worker thread that exits',
+      `const code = \`(async () => {\${subscribe}
+          const { parentPort } = await import('node:worker_threads');
+          parentPort.once('message', () => process.exit(0));
+          parentPort.postMessage('ready'); })()\`;
+       const worker = new Worker(code, { eval: true });
+       worker.once('message', ready);
+       await ended;
+       worker.postMessage('exit');
+       setInterval(() => {}, 1000);`,
+    ],
+    [
+      'by kill -9',
+      `await eval(\`(async () => {\${subscribe}})()\`); ready(); await ended; process.kill(process.pid, 'SIGKILL');`,
+    ],
+    [
+      'in a worker thread that is terminated',
+      `const code = \`(async () => {\${subscribe}
+          const { parentPort } = await import('node:worker_threads');
+          setInterval(() => {}, 1000); // an idle client does not keep its thread alive
+          parentPort.postMessage('ready'); })()\`;
+       const worker = new Worker(code, { eval: true });
+       worker.once('message', ready);
+       await ended;
+       await worker.terminate();
+       setInterval(() => {}, 1000);`,
+    ],
+  ])('%s', async (name, end) => {
+    const streamId = name.length;
+    const publication = await node.aeron.addPublication(CHANNEL, streamId);
+    const child = startSubscriber(streamId, end);
+    await once(child.stdout as NodeJS.ReadableStream, 'data');
+    await until(() => publication.isConnected, 'the subscriber');
+    child.stdin?.end();
+    await until(() => !publication.isConnected, 'the end of the subscriber');
+    child.kill('SIGKILL');
+    publication.close();
+  });
+});

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * When a test file runs (ADR 153). Its suffix says so, as in `replay.slow.test.ts`. Without one, its folder does.
+ *
+ *     quick      `npm test`, CI and the nightly run
+ *     slow       CI and the nightly run
+ *     nightly    only the nightly run
+ */
+const { join, relative, sep } = require('node:path');
+
+const TIERS = ['quick', 'slow', 'nightly'];
+const SUFFIX = /\.(quick|slow|nightly)\.test\.ts$/;
+/** The first row that matches a path. Files in all other folders are quick. */
+const FOLDERS = [
+  [/[/.]allocation\.test\.ts$/, 'slow'],
+  [/^tests\/readme\//, 'nightly'],
+  [/^tests\/(sim\/cluster-nodes|system|cluster|browser|packaging|interop)\//, 'slow'],
+];
+
+/** @param path relative to the root of the repository, with slashes. */
+function tierOf(path) {
+  return SUFFIX.exec(path)?.[1] ?? FOLDERS.find(([folder]) => folder.test(path))?.[1] ?? 'quick';
+}
+
+/** Jest's `filter`. It keeps the files of the tier in AERON_TEST_TIER, or all files without that variable. */
+module.exports = function filter(paths, tier = process.env['AERON_TEST_TIER']) {
+  if (tier !== undefined && !TIERS.includes(tier)) {
+    throw new Error(`the tier must be one of ${TIERS.join(', ')}: tier=${tier}`);
+  }
+  const inRepository = (path) => relative(join(__dirname, '..', '..'), path).replaceAll(sep, '/');
+  return { filtered: paths.filter((path) => tier === undefined || tierOf(inRepository(path)) === tier) };
+};
