@@ -54,5 +54,5 @@ jobs:
         with:
           go-version: stable
           cache-dependency-path: tests/interop/go/go.sum
-      # The step `browser` uses the browser of the runner, or installs Chromium.
+      # The step `chromium` uses the browser of the runner, or installs Chromium.
       - run: bash .ci/run

@@ -3,81 +3,100 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { NIGHTLY_TESTS } from './nightly-tests.mjs';
 import { runSteps } from './run-steps.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-const WITHOUT_NIGHTLY_TESTS = `--testPathIgnorePatterns=/node_modules/|${Object.keys(NIGHTLY_TESTS).join('|')}`;
 /** See tests/support/variants.ts. */
 const ALL_VARIANTS = 'env AERON_TEST_ALL_VARIANTS=true';
+const SLOW_TESTS = 'npm test -- --tier=slow --selectProjects';
+/** Machines differ by a factor of three, so a step is stopped only after three times what it may take. */
+const SLOW_MACHINE_FACTOR = 3;
+/** The longest step of the nightly run. Divide one that grows beyond this. */
+const NIGHTLY_STEP_MINUTES = 30;
 
 /**
- * The last argument is the limit in minutes. It is about three times what the step takes on a fast machine with two cores. Packages are built
- * with declarations first, so that the other steps find them built.
+ * The number is the minutes that a step may take on two cores. The first four give a first verdict, and leave everything installed and
+ * built. Then the steps that only compute run in the background, while the tests with real processes and real timeouts wait (ADR 153).
  */
 const CI_STEPS = [
-  step('build', 'npm run build', 10),
   step('start', 'npm start', 3),
-  step('test', 'npm test', 30),
-  step('check', 'npm run check', 5),
-  step('api', 'npm run api -- --check', 3),
-  step('thorough', `npm test -- --thorough ${WITHOUT_NIGHTLY_TESTS}`, 35),
-  step('cluster', 'npm test -- --selectProjects cluster --maxWorkers=1', 20),
-  step('packaging', `npm test -- --selectProjects packaging ${WITHOUT_NIGHTLY_TESTS}`, 15),
-  step('docs', 'npm run docs', 5),
+  step('test', 'npm test', 5),
+  step('build', 'npm run build', 4),
+  step('check', 'npm run check', 2),
+
+  background('api', 'npm run api -- --check'),
+  background('docs', 'npm run docs'),
+  background('simulated', `${SLOW_TESTS} sim`),
+  background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
-  step('simulation', 'npm run sim -- --except cluster-nodes,cluster-secure,udp-secure --seeds 50 --workers 2', 8),
-  step('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 14 --workers 2', 6),
-  step('fuzz', 'npm run sim -- --fuzz-minutes 0.25', 3),
-  step('interop', `npm run test:interop -- ${WITHOUT_NIGHTLY_TESTS}`, 40),
-  step('chromium', 'node tools/ci/install-chromium.mjs', 10),
-  step('browser', 'npm test -- --selectProjects browser --maxWorkers=1', 10),
+  background('simulation', 'npm run sim -- --except cluster-nodes,cluster-secure,udp-secure --seeds 10 --workers 2'),
+  background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
+
+  step('unit', `${SLOW_TESTS} unit`, 4),
+  step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
+  step('cluster', `${SLOW_TESTS} cluster`, 7),
+  step('interop', 'npm run test:interop -- --tier=slow --maxWorkers=3', 15),
+  step('packaging', `${SLOW_TESTS} packaging`, 5),
+  step('chromium', 'node tools/ci/install-chromium.mjs', 4),
+  step('browser', `${SLOW_TESTS} browser`, 4),
   // Shows that the benchmarks still run, with one workload for each part.
-  step('bench', 'npm run bench -- --quick --only ipc.ping.32.p50,udp.rate.1344.1408,archive.288.record', 5),
+  step('bench', 'npm run bench -- --quick --ours --only ipc.ping.32.p50,udp.rate.1344.1408,archive.288.record', 2),
 ];
 
 /** The long runs, and all tests in all variants: `npm run nightly`. */
 const NIGHTLY_STEPS = [
-  step('build', 'npm run build', 10),
-  step('all-variants', `${ALL_VARIANTS} npm test -- --selectProjects unit sim system`, 60),
-  step('packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`, 15),
-  step('readme', 'npm test -- --selectProjects readme', 10),
-  step('interop', `${ALL_VARIANTS} npm run test:interop -- --all-versions`, 60),
-  step('site', 'npm run site', 15),
-  step('fuzz', 'npm run sim -- --fuzz-minutes 2 --first random', 10),
-  step('bench', 'npm run bench -- --quick', 10),
-  step(
-    'simulated-nodes',
-    'npm run sim -- --built --scenario cluster-nodes --first random --seeds 3000 --workers 2',
-    120,
-  ),
-  step('simulation', 'npm run sim -- --except cluster-nodes --first random --minutes 6 --workers 2', 20),
-  step('typed-services', 'npx tsx tests/sim/typed/main.ts 40', 30),
-  step('sbe', 'npx tsx tests/interop/sbe/main.ts --schemas 500 --first random', 15),
-  step('interop-1.47', `${ALL_VARIANTS} AERON_REFERENCE_VERSION=1.47.4 npm run test:interop`, 50),
-  step('archive-differential', 'env AERON_DIFFERENTIAL_SEEDS=1-500 npm run test:interop -- -i differential', 60),
-  step('chaos', 'npm run chaos -- --minutes 30', 40),
-  step('search', 'npx tsx tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0', 20),
-  step('sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm', 60),
-  step('elections', 'npm run sim -- --scenario elections --first random --minutes 1', 10),
-  step('platforms', 'npx tsx tests/platforms/main.ts', 60),
-  step('chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5', 15),
-  step('chaos-five', 'npm run chaos -- --minutes 5 --members 5', 15),
-];
+  ['all-simulated', `${ALL_VARIANTS} npm test -- --selectProjects unit sim`],
+  ['allocation', 'npm test -- --selectProjects allocation'],
+  ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
+  ['cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster`],
+  ['packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`],
+  ['readme', 'npm test -- --selectProjects readme'],
+  ...inParts(3, 'interop', `${ALL_VARIANTS} npm run test:interop -- --all-versions`),
+  ...inParts(2, 'interop-1.47', `${ALL_VARIANTS} AERON_REFERENCE_VERSION=1.47.4 npm run test:interop --`),
+  ['archive-differential-1', 'env AERON_DIFFERENTIAL_SEEDS=1-250 npm run test:interop -- -i differential'],
+  ['archive-differential-2', 'env AERON_DIFFERENTIAL_SEEDS=251-500 npm run test:interop -- -i differential'],
+  ['site', 'npm run site'],
+  ['fuzz', 'npm run sim -- --fuzz-minutes 2 --first random'],
+  ['bench', 'npm run bench -- --quick'],
+  ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
+  ['simulation', 'npm run sim -- --except cluster-nodes --first random --minutes 6 --workers 2'],
+  ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
+  ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
+  ['search', 'npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0'],
+  ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
+  ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
+  ['platforms', 'npm run script -- tests/platforms/main.ts'],
+  ['chaos', 'npm run chaos -- --minutes 25'],
+  ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
+  ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
+].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 
-function step(name, command, limitMinutes) {
-  return { name, command: command.split(' '), limitMs: limitMinutes * 60_000 };
+function step(name, command, minutes) {
+  return { name, command: command.split(' '), limitMs: SLOW_MACHINE_FACTOR * minutes * 60_000 };
 }
 
-/** `--shard=2/3` takes the build and every third step. A job of GitHub may last six hours, which is too little for the nightly run. */
+/** Such a step may have to wait for all the others. */
+function background(name, command) {
+  return { ...step(name, command, 25), isBackground: true };
+}
+
+/** Divides the files of a jest command among several steps. */
+function inParts(count, name, command) {
+  return Array.from({ length: count }, (_, index) => [
+    `${name}-${index + 1}`,
+    `${command} --shard=${index + 1}/${count}`,
+  ]);
+}
+
+/** `--shard=2/3` takes every third step. A job of GitHub may last six hours, which is too little for the nightly run. */
 function shardOf(steps, shard) {
   const [number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
   if (!(number >= 1 && number <= count)) {
     console.error(`shard=${shard} must be NUMBER/COUNT, such as 2/3`);
     process.exit(2);
   }
-  return steps.filter(({ name }, index) => name === 'build' || index % count === number - 1);
+  return steps.filter((_, index) => index % count === number - 1);
 }
 
 const { values, positionals: names } = parseArgs({

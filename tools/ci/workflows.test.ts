@@ -34,6 +34,11 @@ interface Workflow {
 const scripts = (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: Record<string, string> })
   .scripts;
 
+/** From the lock file, because `npm test` installs only what it needs. */
+const programs = Object.values<{ bin?: object }>(
+  JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages,
+).flatMap(({ bin = {} }) => Object.keys(bin));
+
 const workflows = readdirSync(folder).map((file): [string, Workflow, string] => {
   const text = readFileSync(join(folder, file), 'utf8');
   return [file, parse(text, { strict: true, uniqueKeys: true }) as Workflow, text];
@@ -51,7 +56,7 @@ function problemWith(command: string): string | undefined {
     case 'sudo':
       return problemWith(command.replace(/^\s*sudo -E env \S+/, ''));
     case 'npx':
-      return existsSync(join(root, 'node_modules', '.bin', first)) ? undefined : `no such program: ${first}`;
+      return programs.includes(first) ? undefined : `no such program: ${first}`;
     case 'bash':
     case 'node':
       return existsSync(join(root, first)) ? undefined : `no such file: ${first}`;
@@ -133,9 +138,4 @@ describe('the test of commands', () => {
     ['node tools/none.mjs', 'no such file: tools/none.mjs'],
     ['curl somewhere', 'no such command: curl'],
   ])('finds %s', (command, problem) => expect(problemWith(command)).toBe(problem));
-});
-
-it('the files that only run at night exist', () => {
-  const paths = readFileSync(join(__dirname, 'nightly-tests.mjs'), 'utf8').match(/tests\/\S+\.test\.ts/g);
-  expect(paths?.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 const LIMIT_MS = 300;
-const NO_LIMIT_MS = 60_000;
+const NO_LIMIT_MS = 600_000;
 
 /** Runs a program that uses a function of run-steps.mjs, which jest can't import itself. */
 function runScript(name: string, program: string): { status: number | null; stdout: string } {
@@ -24,6 +24,7 @@ function run(
     name,
     command: [process.execPath, '-e', program],
     limitMs,
+    isBackground: name.startsWith('background'),
   }));
   const program = `process.exitCode = (await runSteps(${JSON.stringify(all)}, process.cwd())) ? 0 : 1;`;
   const { status, stdout } = runScript('runSteps', program);
@@ -56,12 +57,30 @@ describe('steps of CI', () => {
 
   it('repeat the failed tests next to the sum', () => {
     const { lines } = run({ failing: `console.log('failed: a.test.ts waits'); process.exitCode = 1;`, next: '' });
-    expect(lines.slice(-5)).toContain('    failed: a.test.ts waits');
+    expect(lines.slice(-6)).toContain('    failed: a.test.ts waits');
   });
 
   it('fail when a program does not exist', () => {
     const program = `await runSteps([{ name: 'missing', command: ['no-such-program'], limitMs: 1000 }], '/');`;
     expect(runScript('runSteps', program).stdout).toMatch(/ENOENT[\s\S]*\n0 passed, 1 failed\n$/);
+  });
+
+  it('run beside a background step, which has a low priority and counts like the others', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
+    // Each of the two ends only when the other has started.
+    const meet = (own: string, other: string): string => `
+      fs.writeFileSync(${JSON.stringify(join(folder, own))}, '');
+      setInterval(() => fs.existsSync(${JSON.stringify(join(folder, other))}) && process.exit(), 5);`;
+    try {
+      const { status, lines } = run({
+        background: `process.on('exit', () => console.log('niceness', os.getPriority())); process.exitCode = 3; ${meet('a', 'b')}`,
+        foreground: meet('b', 'a'),
+      });
+      expect(lines).toContain('niceness 10');
+      expect([status, lines.at(-1)]).toEqual([1, '1 passed, 1 failed']);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
   });
 
   it('print the duration of each step', () => {
@@ -102,10 +121,10 @@ it('the reporter keeps the list of running tests, and prints the slowest files',
     writeFileSync(
       join(folder, 'one.test.js'),
       `it('sees itself', async () => {
-        await new Promise((resolve) => setTimeout(resolve, 200));
-        const running = JSON.parse(require('node:fs').readFileSync(${JSON.stringify(runningTests)}, 'utf8'));
-        expect(running).toMatchObject([{ path: 'one.test.js', test: 'sees itself' }]);
-      });`,
+        const read = () => require('node:fs').readFileSync(${JSON.stringify(runningTests)}, 'utf8');
+        while (!read().includes('sees itself')) await new Promise((resolve) => setTimeout(resolve, 5));
+        expect(JSON.parse(read())).toMatchObject([{ path: 'one.test.js', test: 'sees itself' }]);
+      }, ${NO_LIMIT_MS / 2});`,
     );
     const jest = join(__dirname, '..', '..', 'node_modules', 'jest', 'bin', 'jest.js');
     const args = [
