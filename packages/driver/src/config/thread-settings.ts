@@ -34,7 +34,7 @@ export const threadSettings = settingsTable(
     }),
     suppliersModule: text({
       property: 'aeron.driver.suppliers.module',
-      doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. See `DriverSuppliers`.',
+      doc: 'A module (package, URL or path) whose export `suppliers` replaces parts of the driver. A relative path begins with `./`. See `DriverSuppliers`.',
     }),
     conductorIdleStrategy: idleStrategySetting('aeron.conductor.idle.strategy', 'wake', 'the thread of the conductor'),
     conductorIdleStrategyInitArgs: idleStrategyArgsSetting('aeron.conductor.idle.strategy'),
