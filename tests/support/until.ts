@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Waits for other processes by checking a condition repeatedly, never by sleeping for a fixed time. */
-import { setTimeout as sleep } from 'node:timers/promises';
 
 const LIMIT_MS = 60_000;
 const LONGEST_PAUSE_MS = 20;
-/** Some conditions map files and read all counters. Such a one rests this many times as long as it has run, up to a limit. */
+/** A costly check, such as one that reads all counters, is followed by a pause of this many times its duration. So it takes a tenth of a core. */
 const REST_FACTOR = 9;
 const LONGEST_REST_MS = 100;
 
@@ -13,11 +12,13 @@ const LONGEST_REST_MS = 100;
  * processor to the processes that it waits for.
  *
  * @param sinceMs `Date.now()` at the start of the wait, or at its last progress.
+ * @param shortestMs the least pause.
  */
-export function pause(sinceMs: number): Promise<void> {
+export function pause(sinceMs: number, shortestMs = 0): Promise<void> {
   const waitedMs = Date.now() - sinceMs;
+  const pauseMs = Math.max(shortestMs, Math.min(LONGEST_PAUSE_MS, waitedMs / 10));
   return new Promise((resolve) =>
-    waitedMs < 2 ? setImmediate(resolve) : setTimeout(resolve, Math.min(LONGEST_PAUSE_MS, waitedMs / 10)),
+    waitedMs < 2 && pauseMs <= 1 ? setImmediate(resolve) : setTimeout(resolve, pauseMs),
   );
 }
 
@@ -44,6 +45,6 @@ export async function until<T>(
     if (Date.now() - startMs > limitMs) {
       throw new Error(`timeout after ${limitMs} ms: ${typeof describe === 'string' ? describe : describe()}`);
     }
-    await Promise.all([pause(startMs), restMs > 1 && sleep(restMs)]);
+    await pause(startMs, restMs);
   }
 }

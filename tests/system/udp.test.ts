@@ -7,12 +7,9 @@ import type { Aeron, Publication, Subscription } from '@aeron/client';
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
-import { useLongTimeouts } from '../support/long-timeouts.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
-
-useLongTimeouts();
 
 const STREAM = 1001;
 const RESPONSES = 1002;

@@ -2,6 +2,7 @@
 // Runs every npm script. In a fresh clone it first installs and builds what is missing. It is plain JavaScript without dependencies, because
 // nothing is installed yet.
 import { execFile, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -22,7 +23,7 @@ const tasks = {
   sim: ['tests', sim],
   bench: ['everything', bench],
   chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
-  interop: ['everything', () => script('tests/interop/main.ts', withoutTier(args))],
+  interop: ['everything', () => script('tests/interop/main.ts', applyTier(args))],
   script: ['everything', () => script(args[0], args.slice(1))],
   build: ['everything', build],
   codegen: ['everything', () => node(bin('tsx'), [join(root, 'tools', 'codegen', 'main.ts'), ...args])],
@@ -66,11 +67,11 @@ async function test() {
   if (args.some((argument) => argument.endsWith('packaging'))) {
     ensureDeclared(root);
   }
-  return jest(withoutTier(args.length === 0 ? ['--tier=quick'] : args));
+  return jest(applyTier(args.length === 0 ? ['--tier=quick'] : args));
 }
 
-/** Jest refuses unknown options, so the tier reaches tools/jest/tiers.cjs through the environment. */
-function withoutTier(all) {
+/** Passes `--tier=…` to tools/jest/tiers.cjs through the environment, because jest refuses unknown options. @returns the other arguments. */
+function applyTier(all) {
   const option = all.find((argument) => argument.startsWith('--tier='));
   if (option !== undefined) {
     process.env['AERON_TEST_TIER'] = option.slice('--tier='.length);
@@ -101,6 +102,10 @@ async function bench() {
  * @param config tsconfig.base.json has no paths to the sources, so with it the program uses the built packages.
  */
 async function script(path, scriptArgs, config = 'tsconfig.json') {
+  if (path === undefined || !existsSync(join(root, path))) {
+    console.error(`name a program by its path in the repository, such as tests/platforms/main.ts: path=${path}`);
+    return 2;
+  }
   await bundle(['samples']);
   return node(bin('tsx'), ['--tsconfig', join(root, config), join(root, path), ...scriptArgs]);
 }

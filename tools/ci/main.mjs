@@ -16,7 +16,7 @@ const SLOW_MACHINE_FACTOR = 3;
 const NIGHTLY_STEP_MINUTES = 30;
 
 /**
- * The number is the minutes that a step may take on two cores. The first four give a first verdict, and leave everything installed and
+ * The last argument of `step` is the minutes that it may take on two cores. The first four steps give a first verdict, and leave everything installed and
  * built. Then the steps that only compute run in the background, while the tests with real processes and real timeouts wait (ADR 153).
  */
 const CI_STEPS = [
@@ -27,7 +27,7 @@ const CI_STEPS = [
 
   background('api', 'npm run api -- --check'),
   background('docs', 'npm run docs'),
-  background('simulated', `${SLOW_TESTS} sim`),
+  background('sim-tests', `${SLOW_TESTS} sim`),
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background('simulation', 'npm run sim -- --except cluster-nodes,cluster-secure,udp-secure --seeds 10 --workers 2'),
@@ -46,7 +46,7 @@ const CI_STEPS = [
 
 /** The long runs, and all tests in all variants: `npm run nightly`. */
 const NIGHTLY_STEPS = [
-  ['all-simulated', `${ALL_VARIANTS} npm test -- --selectProjects unit sim`],
+  ['all-unit-and-sim', `${ALL_VARIANTS} npm test -- --selectProjects unit sim`],
   ['allocation', 'npm test -- --selectProjects allocation'],
   ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
   ['cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster`],

@@ -67,7 +67,7 @@ describe('steps of CI', () => {
 
   it('run beside a background step, which has a low priority and counts like the others', () => {
     const folder = mkdtempSync(join(tmpdir(), 'aeron-ci-test-'));
-    // Each of the two ends only when the other has started.
+    // Each step waits for a file of the other one, so both end only if they run at the same time.
     const meet = (own: string, other: string): string => `
       fs.writeFileSync(${JSON.stringify(join(folder, own))}, '');
       setInterval(() => fs.existsSync(${JSON.stringify(join(folder, other))}) && process.exit(), 5);`;

@@ -3,15 +3,15 @@
  * When a test file runs (ADR 153). Its suffix says so, as in `replay.slow.test.ts`. Without one, its folder does.
  *
  *     quick      `npm test`, CI and the nightly run
- *     slow       CI and the nightly run
+ *     slow       CI and, except for the browser tests, the nightly run
  *     nightly    only the nightly run
  */
 const { join, relative, sep } = require('node:path');
 
 const TIERS = ['quick', 'slow', 'nightly'];
 const SUFFIX = /\.(quick|slow|nightly)\.test\.ts$/;
-/** The first row that matches a path. Files in all other folders are quick. */
-const FOLDERS = [
+/** For a file without such a suffix, the first row that matches its path counts. All other files are quick. */
+const DEFAULT_TIERS = [
   [/[/.]allocation\.test\.ts$/, 'slow'],
   [/^tests\/readme\//, 'nightly'],
   [/^tests\/(sim\/cluster-nodes|system|cluster|browser|packaging|interop)\//, 'slow'],
@@ -19,7 +19,7 @@ const FOLDERS = [
 
 /** @param path relative to the root of the repository, with slashes. */
 function tierOf(path) {
-  return SUFFIX.exec(path)?.[1] ?? FOLDERS.find(([folder]) => folder.test(path))?.[1] ?? 'quick';
+  return SUFFIX.exec(path)?.[1] ?? DEFAULT_TIERS.find(([pattern]) => pattern.test(path))?.[1] ?? 'quick';
 }
 
 /** Jest's `filter`. It keeps the files of the tier in AERON_TEST_TIER, or all files without that variable. */

@@ -25,7 +25,7 @@ export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, l
 }
 
 /**
- * Verifies data frames that were read, up to the first that is not complete.
+ * Verifies the payload checksums of data frames that were read. It stops at the first frame that was read only in part.
  *
  * @param offset of the first frame, whose length is `frameLength` whatever the buffer says.
  * @param end of what was read.

@@ -13,7 +13,7 @@ const MAX_LISTED_COUNT = 100;
 const support = new WeakMap<ArchiveSession, boolean>();
 
 /**
- * All that the session records or replicates from now on gets frame checksums, and is synced unless level 0 is explicit.
+ * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the sync level was set to 0.
  *
  * @returns the sync level of these recordings; undefined if the archive can't protect them.
  */

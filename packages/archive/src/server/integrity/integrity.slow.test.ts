@@ -132,7 +132,7 @@ describe('a short commit', () => {
     expect([await member.run(listDamage), await member.read(0)]).toEqual([[], TEXTS]);
   });
 
-  // The first sector of the commit file has the confirmation. The copy is in the sectors 1 to 3, or 8 to 10.
+  // Sector 0 of the commit file has the confirmed position. The copy of the last frames is in sectors 1 to 3, or 8 to 10.
   it.each<[string, (sector: number) => boolean, (sector: number) => boolean, boolean]>([
     ['only the commit file', () => true, () => false, true],
     ['the commit file and a part of the segment', () => true, (sector) => sector !== 1, true],
