@@ -28,7 +28,10 @@ const counter = (id: number) => new AtomicCounter(values, id);
 function newPublicationFlow() {
   const length = computeLogLength(TERM_LENGTH, 4096);
   const file = { path: '/log', length, memory: new ArrayBuffer(length), memoryOffset: 0 };
-  const log = new MappedLog({ ...file, sync: () => undefined, unmap: () => undefined }, TERM_LENGTH);
+  const log = new MappedLog(
+    { ...file, sync: () => undefined, discard: () => false, unmap: () => undefined },
+    TERM_LENGTH,
+  );
   const start = { initialTermId: 0, termId: 0, termOffset: 0 };
   const stream = { registrationId: 1, sessionId: 2, streamId: 3, isExclusive: false, params: PLAIN_PARAMS, start };
   initialiseLog(log.metadata, ipcLogParameters(stream, 4096));

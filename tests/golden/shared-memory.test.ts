@@ -265,6 +265,7 @@ describe('the loss report', () => {
       memory,
       memoryOffset: 0,
       sync: ignore,
+      discard: () => false,
       unmap: ignore,
     });
     report

@@ -213,7 +213,7 @@ describe('a killed client with many resources', () => {
           .counters()
           .map(({ label }) => label.split(':')[0])
           .sort(),
-      ).toEqual(['client-heartbeat', 'pub-lmt', 'pub-pos (concurrent)', 'sub-pos']);
+      ).toEqual(['client-heartbeat', 'log-mem', 'pub-lmt', 'pub-pos (concurrent)', 'sub-pos']);
       expect(view.system('BYTES_CURRENTLY_MAPPED')).toBeLessThan(mappedBefore);
       expect(view.system('CLIENT_TIMEOUTS')).toBe(1);
       await publish(survivor, mine, 1, 0, 500);

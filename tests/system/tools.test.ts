@@ -217,7 +217,7 @@ describe('aeron-stat', () => {
   it('filters counters, as text and as JSON', async () => {
     const { counters } = await json('aeron-stat', 'watch=false', 'type=^[1-9]', `session=^${exclusive.sessionId}$`);
     const labels = counters.map(({ label }: { label: string }) => label.split(':')[0]);
-    expect(labels).toEqual(['Datagram transport', 'client-heartbeat', 'pub-pos (exclusive)', 'pub-lmt']);
+    expect(labels).toEqual(['Datagram transport', 'client-heartbeat', 'pub-pos (exclusive)', 'pub-lmt', 'log-mem']);
     expect(counters[3].key).toEqual({
       registrationId: exclusive.registrationId,
       sessionId: exclusive.sessionId,

@@ -29,6 +29,7 @@ const medium: Medium = {
         streams.set(originalRegistrationId, [
           describeCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId, originalRegistrationId, 0),
           describeCounter(DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE.typeId, originalRegistrationId, 0),
+          describeCounter(DRIVER_COUNTERS.LOG_MEMORY.typeId, originalRegistrationId, 0),
         ]);
       }
       for (const { registrationId, followers } of subscribers) {

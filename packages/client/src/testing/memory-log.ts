@@ -87,6 +87,7 @@ const MEMORY: FileMapper = {
     memory: new ArrayBuffer(length),
     memoryOffset: 0,
     sync: () => undefined,
+    discard: () => false,
     unmap: () => undefined,
   }),
 };

@@ -24,6 +24,7 @@ export function sharedLogMapper(mapper: FileMapper): FileMapper {
           return file.memory;
         },
         sync: () => file.sync(),
+        discard: (offset, length) => file.discard(offset, length),
         unmap() {
           if (users.delete(user) && users.size === 0) {
             logs.delete(path);

@@ -34,6 +34,13 @@ export class TermCleaner {
     this.#kind = kind;
   }
 
+  /** Leaves out a range that reads as zeros already. */
+  skip(start: number, end: number): void {
+    if (start <= this.position && this.position < end) {
+      this.position = end;
+    }
+  }
+
   /**
    * Clears whole frame slots behind `position`, at most up to the end of the term.
    *

@@ -138,6 +138,11 @@ export const DRIVER_COUNTERS = {
     kind: 'gauge',
     doc: '1 if the bootstrap neighbour is in use.',
   },
+  LOG_MEMORY: position(
+    10_002,
+    'log-mem',
+    'Memory that the log of a publication or an image holds. Updated periodically. The reference has no such counter.',
+  ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>;
 
 /** Type id of all system counters. */

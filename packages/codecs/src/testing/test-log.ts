@@ -141,6 +141,7 @@ export class MemoryMapper implements FileMapper {
       memory,
       memoryOffset: 0,
       sync: () => undefined,
+      discard: () => false,
       unmap: () => {
         this.unmapped++;
       },

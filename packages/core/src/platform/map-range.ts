@@ -49,3 +49,8 @@ export function asFileError(error: unknown, action: string, path: string, length
   const size = length === undefined ? '' : ` length=${length}`;
   return new AeronError(kind, `can't ${action} file: ${code} path=${path}${size}`, { cause: error });
 }
+
+/** Whether a range lies within a mapping. The operating system would apply a call to whatever lies behind it. */
+export function isInside(mapping: { readonly length: number }, offset: number, length: number): boolean {
+  return offset >= 0 && length >= 0 && offset + length <= mapping.length;
+}

@@ -145,6 +145,14 @@ export interface MappedFile {
   /** Writes modified pages to the disk. */
   sync(): void;
   /**
+   * Gives whole pages of a writable mapping back to the file system. They then read as zeros in all processes, and take space again when
+   * they are touched. Nobody may write to them during the call.
+   *
+   * @param offset in the region. Like `length`, a multiple of the page size.
+   * @returns false if the platform or the file system has no holes.
+   */
+  discard(offset: number, length: number): boolean;
+  /**
    * Unmaps the region and releases the file at once. Views that are still in use become empty or read zeros; they never crash the
    * process. Idempotent.
    */

@@ -138,6 +138,8 @@ export type ReceiverCommand =
     }
   | { readonly kind: 'remove-receive-destination'; readonly endpointId: number; readonly destinationId: number }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
+  /** Gives back the pages of an image between two positions of one term, unless packets have reached them. */
+  | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }
   /** The response publication exists. Send its session id in RSP_SETUP frames until it is connected. */
   | {
       readonly kind: 'response-session';

@@ -21,6 +21,7 @@ import type { DriverEvents } from '../events/driver-events.ts';
 import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
 import { StateSlots } from '../shared-state/state-table.ts';
 import { ClientProxy } from './client-proxy.ts';
+import { LogMemories } from './streams/log-memory.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
 
@@ -41,6 +42,7 @@ export class BaseDependencies {
   readonly natives: NativeResourceProxy;
 
   readonly stateSlots: StateSlots;
+  readonly logMemories: LogMemories;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has moved that tick forward. */
@@ -57,7 +59,8 @@ export class BaseDependencies {
     this.watches = threadWatches(resources.platform);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
-    this.natives = new NativeResourceProxy(resources, queues);
+    this.logMemories = new LogMemories(Math.max(resources.platform.host.pageSize, config.filePageSize));
+    this.natives = new NativeResourceProxy(resources, queues, () => this.logMemories.promisedLength);
     this.stateSlots = new StateSlots(stateMemory);
   }
 

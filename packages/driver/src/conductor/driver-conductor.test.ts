@@ -134,7 +134,12 @@ describe('adding a publication', () => {
       }
     });
     const stream = `${correlationId} ${event.sessionId} ${STREAM} aeron:ipc?alias=a`;
-    expect(labels).toEqual([`client-heartbeat: id=${CLIENT}`, `pub-pos (concurrent): ${stream}`, `pub-lmt: ${stream}`]);
+    expect(labels).toEqual([
+      `client-heartbeat: id=${CLIENT}`,
+      `pub-pos (concurrent): ${stream}`,
+      `pub-lmt: ${stream}`,
+      `log-mem: ${stream}`,
+    ]);
     expect(driver.counters.getCounterTypeId(event.publicationLimitCounterId)).toBe(1);
     expect(driver.systemCounters.get('BYTES_CURRENTLY_MAPPED').get()).toBe(3 * 64 * 1024 + 4096);
   });

@@ -63,6 +63,7 @@ export class DriverConductor implements Agent {
       () => this.#commands.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => natives.doWork(),
+      () => dependencies.logMemories.doWork(clock.now),
       () => this.#trackStreams(clock.now),
     ];
     // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
@@ -78,6 +79,7 @@ export class DriverConductor implements Agent {
     this.#tickStages = [
       ...ticked.map((list) => (nowNs: number, nowMs: number) => list.onTimeEvent(nowNs, nowMs)),
       (nowNs) => this.#checkBlockedCommands(nowNs),
+      () => dependencies.logMemories.onTick(),
     ];
     resources.systemCounters.get('RESOLUTION_CHANGES').appendToLabel(`: driverName=${config.resolverName ?? 'null'}`);
     this.#blockedCommands = this.#startTimers();
@@ -91,7 +93,9 @@ export class DriverConductor implements Agent {
   }
 
   hasPendingWork(): boolean {
-    return this.#hasCommands() || this.#clock.nanoTime() > this.#dependencies.nextTickNs;
+    const nowNs = this.#clock.nanoTime();
+    const { nextTickNs, logMemories } = this.#dependencies;
+    return this.#hasCommands() || nowNs > nextTickNs || logMemories.isBusyDue(nowNs);
   }
 
   #hasCommands(): boolean {
@@ -100,6 +104,7 @@ export class DriverConductor implements Agent {
     return (
       toDriver.producerPosition !== toDriver.consumerPosition ||
       this.#commands.isBusy ||
+      this.#dependencies.logMemories.isWorking ||
       this.#agentEvents.hasPendingWork ||
       sender.hasUnsent ||
       receiver.hasUnsent ||

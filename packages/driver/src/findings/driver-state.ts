@@ -39,6 +39,8 @@ export interface StreamState {
   /** Published, or received without gaps. */
   readonly position: Reading;
   readonly naks: Count;
+  /** Memory that its log holds. Null if the driver does not tell, as those of the reference. */
+  readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
 }
 

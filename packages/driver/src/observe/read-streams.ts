@@ -22,6 +22,7 @@ export function readPublications(sample: Sample): PublicationState[] {
   const senderLimits = byRegistration(sample, DRIVER_COUNTERS.SENDER_LIMIT);
   const events = byRegistration(sample, DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS);
   const naks = byRegistration(sample, DRIVER_COUNTERS.SENDER_NAKS_RECEIVED);
+  const memories = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
   return [...byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT)].map(([id, counter]) => {
     const readers = subscribers.get(id) ?? [];
@@ -52,6 +53,7 @@ export function readPublications(sample: Sample): PublicationState[] {
               backPressure: trends.count(`events ${id}`, events.get(id)?.value),
             },
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
+      memoryBytes: memories.get(id)?.value ?? null,
       backPressuredMs: trends.heldMs(`full ${id}`, isConnected && isFull && hasBacklog),
       unconnectedMs: trends.heldMs(`unconnected ${id}`, !isConnected, published),
       subscribers: readers.map((reader) => subscriberOf(sample, reader, id, published)),
@@ -63,6 +65,7 @@ export function readImages(sample: Sample, losses: readonly StreamLoss[]): Image
   const { trends } = sample;
   const highWaterMarks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_HWM);
   const naks = byRegistration(sample, DRIVER_COUNTERS.RECEIVER_NAKS_SENT);
+  const memories = byRegistration(sample, DRIVER_COUNTERS.LOG_MEMORY);
   const subscribers = subscribersBySource(sample);
   const lost = new Map(losses.map((loss) => [`${loss.streamId} ${loss.sessionId}`, loss.totalBytesLost]));
   return [...byRegistration(sample, DRIVER_COUNTERS.RECEIVER_POSITION)].map(([id, counter]) => {
@@ -77,6 +80,7 @@ export function readImages(sample: Sample, losses: readonly StreamLoss[]): Image
       highWaterMark,
       gapMs: trends.heldMs(`gap ${id}`, readers.length > 0 && highWaterMark > received, received),
       naks: trends.count(`naks ${id}`, naks.get(id)?.value),
+      memoryBytes: memories.get(id)?.value ?? null,
       lostBytes: trends.count(`lost ${id}`, lost.get(`${identity.streamId} ${identity.sessionId}`)),
       subscribers: readers.map((reader) => subscriberOf(sample, reader, id, received)),
     };

@@ -19,7 +19,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
   tryFillGap,
 } from '@aeron/codecs/internal';
-import type { CycleTime } from '@aeron/core/internal';
+import { type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
@@ -36,6 +36,7 @@ export class ImageFeedback {
   overRunThreshold = 0;
   readonly #dependencies: ReceiverImageDependencies;
   readonly #startPosition: number = 0;
+  readonly #sentPosition = new Int64Cell();
   #lastSmChange: number;
   #lastLossChange: number;
   #lastRttRequest: number;
@@ -148,6 +149,8 @@ export class ImageFeedback {
     endpoint.send(statusMessage, connections);
     receiver.counters.statusMessagesSent.incrementRelease();
     this.lastSmPosition = position;
+    this.#sentPosition.value = position;
+    state.putSentSmPosition(this.#sentPosition);
     this.overRunThreshold = position + termLength / 2;
     this.#lastSmChange = change;
     this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;

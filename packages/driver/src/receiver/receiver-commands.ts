@@ -32,6 +32,7 @@ export function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, imag
     'add-image': ({ image }) => images.add(image, endpoints.find(image.endpointId)),
     'remove-cool-down': (command) => images.removeCoolDown(command, endpoints.find(command.endpointId)),
     'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.feedback.reject(reason),
+    'discard-pages': ({ correlationId, start, end }) => images.find(correlationId)?.discardAhead(start, end),
     'response-session': ({ correlationId, responseSessionId }) =>
       images.find(correlationId)?.feedback.setResponseSession(responseSessionId),
   };

@@ -185,6 +185,14 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
   }
 
+  /** Gives back pages that no packet has reached yet. Only the receiver can do that, because it is their writer. @cold */
+  discardAhead(start: number, end: number): void {
+    const { log, hwmPosition } = this.#dependencies;
+    if (hwmPosition.get() <= start) {
+      log.discard(start, end);
+    }
+  }
+
   /** Releases the log. Do not use the image afterwards. */
   release(): void {
     this.#dependencies.log.unmap();

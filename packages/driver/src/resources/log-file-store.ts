@@ -48,11 +48,12 @@ export class LogFileStore {
    * Creates a zeroed file with three terms and the metadata.
    *
    * @param isSparse false reserves the disk space.
+   * @param promisedLength bytes of the free space that belong to other logs.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
    */
-  create(log: LogId, termLength: number, isSparse: boolean): void {
+  create(log: LogId, termLength: number, isSparse: boolean, promisedLength = 0): void {
     const logLength = computeLogLength(termLength, this.#settings.filePageSize);
-    this.#checkStorage(logLength);
+    this.#checkStorage(logLength, promisedLength);
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
     if (isSparse) {
       this.#createSparse(path, logLength);
@@ -96,7 +97,7 @@ export class LogFileStore {
     return isSmall ? [...this.#sparseLengths.values()].reduce((sum, length) => sum + length, 0) : 0;
   }
 
-  #checkStorage(logLength: number): void {
+  #checkStorage(logLength: number, promisedLength: number): void {
     const {
       performStorageChecks,
       aeronDirectoryName: aeronDirectory,
@@ -105,7 +106,10 @@ export class LogFileStore {
     if (!performStorageChecks) {
       return;
     }
-    const usable = Math.max(0, this.#files.usableSpace(aeronDirectory) - this.#promisedSpace());
+    const usable = Math.max(
+      0,
+      this.#files.usableSpace(aeronDirectory) - Math.max(this.#promisedSpace(), promisedLength),
+    );
     if (usable < logLength) {
       throw new AeronError(
         'STORAGE_SPACE',

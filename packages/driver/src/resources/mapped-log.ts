@@ -38,6 +38,15 @@ export class MappedLog {
     return new MappedLog(file, termLength);
   }
 
+  /**
+   * Gives the pages between two positions of one term back to the file system. See `MappedFile.discard`.
+   *
+   * @returns false if the file system has no holes.
+   */
+  discard(start: number, end: number): boolean {
+    return this.#file.discard(start % (this.terms.length * this.termLength), end - start);
+  }
+
   /** The buffers must not be used afterwards. */
   unmap(): void {
     this.#file.unmap();

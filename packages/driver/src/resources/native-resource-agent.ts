@@ -109,9 +109,9 @@ export class NativeResourceAgent implements Agent {
   };
 
   #createLog(command: Command<'create-log'>): NativeResourceAnswer {
-    const { requestId, log, termLength, isSparse } = command;
+    const { requestId, log, termLength, isSparse, promisedLength } = command;
     try {
-      this.#dependencies.store.create(log, termLength, isSparse);
+      this.#dependencies.store.create(log, termLength, isSparse, promisedLength);
       return { kind: 'done', requestId };
     } catch (error) {
       return { kind: 'failed', requestId, ...errorAnswer(error) };

@@ -21,6 +21,8 @@ export type NativeResourceCommand =
       readonly log: LogId;
       readonly termLength: number;
       readonly isSparse: boolean;
+      /** Bytes that other logs have given back and may need again. */
+      readonly promisedLength: number;
     }
   | {
       readonly kind: 'resolve-channel';

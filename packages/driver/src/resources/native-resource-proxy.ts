@@ -50,13 +50,16 @@ export class NativeResourceProxy {
   /** Deletes files after the agent has ended. */
   readonly #store: LogFileStore;
   readonly #pending = new Map<number, Pending>();
+  readonly #promisedLength: () => number;
   #nextRequestId = 1;
   #isClosed = false;
 
-  constructor(resources: ProxyResources, queues: DriverQueues) {
+  /** @param promisedLength returns the bytes that logs have given back and may need again. */
+  constructor(resources: ProxyResources, queues: DriverQueues, promisedLength: () => number) {
     const { platform, config, systemCounters, onError } = resources;
     const failedOffers = systemCounters.get('NATIVE_RESOURCE_AGENT_PROXY_FAILS');
     this.#resources = resources;
+    this.#promisedLength = promisedLength;
     this.#outbox = new AgentOutbox(queues.proxy('to-native'), () => void failedOffers.incrementRelease());
     this.#answers = queues.inbox('from-native');
     this.#store = new LogFileStore(platform, config, onError);
@@ -78,7 +81,14 @@ export class NativeResourceProxy {
 
   newLog(log: LogId, termLength: number, isSparse: boolean): LogRequest {
     return this.#request(
-      (requestId) => ({ kind: 'create-log', requestId, log, termLength, isSparse }),
+      (requestId) => ({
+        kind: 'create-log',
+        requestId,
+        log,
+        termLength,
+        isSparse,
+        promisedLength: this.#promisedLength(),
+      }),
       () => this.#map(log, termLength),
       log,
     );

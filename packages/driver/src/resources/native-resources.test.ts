@@ -69,7 +69,7 @@ function fixture({
   };
   const agent = new NativeResourceAgent({ commands, answers, store, channels, onFreeFail, onError }, freeLimit, 'nra');
   const queues = { proxy: () => commands, inbox: () => answers } as Partial<DriverQueues> as DriverQueues;
-  const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues);
+  const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues, () => 0);
   agent.onStart();
   return { files: platform.files, disk: host.disk, errors, counts, systemCounters, agent, proxy };
 }

@@ -17,7 +17,7 @@ describe('receiver liveness', () => {
       if (random.chance(0.2)) {
         expect(liveness.remove(low, high)).toBe(model.delete(key));
       } else if (random.chance(0.6)) {
-        liveness.onStatusMessage(low, high, { ns: nowNs });
+        liveness.onStatusMessage(low, high, { ns: nowNs }, { position: 0 });
         model.set(key, nowNs);
       } else {
         liveness.onIdle({ ns: nowNs }, TIMEOUT_NS);
@@ -34,10 +34,10 @@ describe('receiver liveness', () => {
   it('is bounded, and still updates known receivers', () => {
     const liveness = new ReceiverLiveness();
     for (let i = 0; i < MAX_LIVE_RECEIVERS + 10; i++) {
-      liveness.onStatusMessage(i, 0, { ns: 0 });
+      liveness.onStatusMessage(i, 0, { ns: 0 }, { position: 0 });
     }
     expect(liveness.receiverCount).toBe(MAX_LIVE_RECEIVERS);
-    liveness.onStatusMessage(5, 0, { ns: 500 });
+    liveness.onStatusMessage(5, 0, { ns: 500 }, { position: 0 });
     liveness.onIdle({ ns: TIMEOUT_NS }, TIMEOUT_NS);
     expect(liveness.receiverCount).toBe(1);
     expect(liveness.contains(5, 0)).toBe(true);

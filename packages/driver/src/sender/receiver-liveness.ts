@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. Runs in the sender. A receiver
- * id uses all 64 bits, so it is stored as two int32 words.
+ * id uses all 64 bits, so it is stored as two int32 words. It also knows from where receivers may still ask for data.
  *
  * @hot
  */
-import type { CycleTime } from '@aeron/core/internal';
+import type { CycleTime, Int64Cell } from '@aeron/core/internal';
 
 /** Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected anyway. */
 export const MAX_LIVE_RECEIVERS = 4096;
@@ -16,6 +16,10 @@ export class ReceiverLiveness {
   #lowWords = new Int32Array(INITIAL_CAPACITY);
   #highWords = new Int32Array(INITIAL_CAPACITY);
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
+  #positions = new Float64Array(INITIAL_CAPACITY);
+  /** The range of the last positions of receivers that are not tracked. A silent one may come back and send a NAK. */
+  #lowestUntracked = Number.POSITIVE_INFINITY;
+  #highestUntracked = Number.NEGATIVE_INFINITY;
   #count = 0;
   /** Lower bound for the time of every receiver's last report. */
   #oldestReportNs = 0;
@@ -28,10 +32,11 @@ export class ReceiverLiveness {
     return this.#count;
   }
 
-  onStatusMessage(idLow: number, idHigh: number, now: CycleTime): void {
+  onStatusMessage(idLow: number, idHigh: number, now: CycleTime, report: { readonly position: number }): void {
     let index = this.#indexOf(idLow, idHigh);
     if (index < 0) {
       if (this.#count === MAX_LIVE_RECEIVERS) {
+        this.#untrack(report.position);
         return;
       }
       if (this.#count === this.#lowWords.length) {
@@ -43,6 +48,28 @@ export class ReceiverLiveness {
       this.#oldestReportNs = index === 0 ? now.ns : this.#oldestReportNs;
     }
     this.#lastReportNs[index] = now.ns;
+    this.#positions[index] = report.position;
+  }
+
+  /** For a stream with one receiver: whoever reports has replaced those that fell silent. */
+  forgetSilent(): void {
+    this.#lowestUntracked = Number.POSITIVE_INFINITY;
+    this.#highestUntracked = Number.NEGATIVE_INFINITY;
+  }
+
+  /**
+   * Lowers `position` to the lowest position that a receiver has reported.
+   *
+   * @param resendStart silent receivers below it can't be helped any more, and do not count.
+   */
+  lowerToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
+    if (this.#highestUntracked < resendStart.value) {
+      this.forgetSilent();
+    }
+    position.value = Math.min(position.value, this.#lowestUntracked);
+    for (let i = 0; i < this.#count; i++) {
+      position.value = Math.min(position.value, this.#positions[i] as number);
+    }
   }
 
   contains(idLow: number, idHigh: number): boolean {
@@ -69,12 +96,18 @@ export class ReceiverLiveness {
     for (let i = this.#count - 1; i >= 0; i--) {
       const lastNs = this.#lastReportNs[i] as number;
       if (lastNs <= thresholdNs) {
+        this.#untrack(this.#positions[i] as number);
         this.#removeAt(i);
       } else if (lastNs < oldestNs) {
         oldestNs = lastNs;
       }
     }
     this.#oldestReportNs = oldestNs;
+  }
+
+  #untrack(position: number): void {
+    this.#lowestUntracked = Math.min(this.#lowestUntracked, position);
+    this.#highestUntracked = Math.max(this.#highestUntracked, position);
   }
 
   #indexOf(idLow: number, idHigh: number): number {
@@ -92,6 +125,7 @@ export class ReceiverLiveness {
     this.#lowWords[index] = this.#lowWords[last] as number;
     this.#highWords[index] = this.#highWords[last] as number;
     this.#lastReportNs[index] = this.#lastReportNs[last] as number;
+    this.#positions[index] = this.#positions[last] as number;
   }
 
   /** @cold */
@@ -104,5 +138,8 @@ export class ReceiverLiveness {
     this.#lowWords.set(lowWords);
     this.#highWords.set(highWords);
     this.#lastReportNs.set(lastReportNs);
+    const positions = this.#positions;
+    this.#positions = new Float64Array(capacity);
+    this.#positions.set(positions);
   }
 }

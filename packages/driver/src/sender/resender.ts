@@ -14,12 +14,14 @@ import {
   indexByPosition,
   TermScanner,
 } from '@aeron/codecs/internal';
-import type { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { DataSenderOptions } from './data-sender.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
 export class Resender {
+  /** Nothing below this position is resent, because its pages may have been given back. It only grows. */
+  readonly start = new Int64Cell();
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;
   readonly #initialTermId: number;
@@ -42,11 +44,17 @@ export class Resender {
     this.#windowLength = (log.termLength >> 1) + computeMaxMessageLength(log.termLength);
   }
 
+  /** Raises `start` to what is out of reach for every NAK. */
+  followSender(sent: Int64Cell): void {
+    this.start.value = Math.max(this.start.value, sent.value - this.#windowLength);
+  }
+
   /** @param length within the term. */
   resend(termId: number, termOffset: number, length: number): void {
     const senderPosition = this.#senderPosition.getPlain();
     const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
-    const isInWindow = position >= 0 && position >= senderPosition - this.#windowLength && position < senderPosition;
+    const isInWindow =
+      position >= this.start.value && position >= senderPosition - this.#windowLength && position < senderPosition;
     if (!isInWindow) {
       return;
     }

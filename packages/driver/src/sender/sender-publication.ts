@@ -51,6 +51,9 @@ const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /** How long the sender stops following the spies for a receiver that is about to join. */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 
+/** Interval at which the conductor is told what no receiver needs any more. */
+const RESEND_START_INTERVAL_NS = 50_000_000;
+
 /** Interval at which an idle stream checks the timeouts of its receivers. */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
 
@@ -94,6 +97,7 @@ export class SenderPublication {
   readonly #frames: StreamFrames;
   readonly #dataSender: DataSender;
   readonly #retransmits: RetransmitHandler;
+  readonly #resender: Resender;
   readonly #resend: Resend;
   readonly #watch: Watch | undefined;
   #lastDataNs = 0;
@@ -108,6 +112,10 @@ export class SenderPublication {
   /** Time and position of the last SETUP that no receiver was known to wait for. */
   #invitationNs = Number.NEGATIVE_INFINITY;
   #invitationPosition = 0;
+  /** A receiver that has got a SETUP needs the stream from there, before its first status message arrives. */
+  #setupPosition = 0;
+  #setupDeadlineNs = Number.NEGATIVE_INFINITY;
+  #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
   /** Whether the last pass found no data, so that the conductor may skip the stream. */
   #isQuiet = true;
   #hasInitialConnection = false;
@@ -143,6 +151,7 @@ export class SenderPublication {
       backPressureEvents: new AtomicCounter(counterValues, spec.senderBackPressureCounterId),
     };
     const resender = new Resender(dataOptions);
+    this.#resender = resender;
     this.#dataSender = new DataSender({ ...dataOptions, maxSendsPerPass: config.maxMessagesPerSend });
     this.#resend = (termId, termOffset, length) => {
       if (events.isOn.RESEND) {
@@ -191,6 +200,9 @@ export class SenderPublication {
       this.#onIdle(now);
     }
     this.#retransmits.processTimeouts(this.#resend, now);
+    if (now.ns > this.#resendStartDeadlineNs) {
+      this.#showResendStart(now);
+    }
     this.#restUntilNs = this.#isResting
       ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, this.#lastDataNs + HEARTBEAT_INTERVAL_NS)
       : Number.NEGATIVE_INFINITY;
@@ -247,7 +259,11 @@ export class SenderPublication {
         this.#state.hasUnicastEos = true;
       }
     } else {
-      this.#liveness.onStatusMessage(idLow, idHigh, now);
+      this.#liveness.onStatusMessage(idLow, idHigh, now, report);
+    }
+    if (!this.spec.isMulticastSemantics) {
+      this.#liveness.forgetSilent();
+      this.#setupDeadlineNs = Number.NEGATIVE_INFINITY;
     }
     this.#hasInitialConnection = true;
     this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
@@ -330,6 +346,10 @@ export class SenderPublication {
       this.#invitationNs = now.ns;
       this.#invitationPosition = position;
     }
+    if (now.ns > this.#setupDeadlineNs) {
+      this.#setupPosition = position;
+    }
+    this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
     if (!this.#frames.sendSetup(this.#termIdAt(position), this.#termOffsetAt(position))) {
       this.#counters.onShortSend();
     }
@@ -401,6 +421,20 @@ export class SenderPublication {
     this.#showRequiredReceivers();
     this.#liveness.onIdle(now, this.#connectionTimeoutNs);
     this.#showReceivers();
+  }
+
+  #showResendStart(now: CycleTime): void {
+    const { start } = this.#resender;
+    const needed = this.#cell;
+    this.#resendStartDeadlineNs = now.ns + RESEND_START_INTERVAL_NS;
+    this.#position.getInto(needed);
+    this.#resender.followSender(needed);
+    this.#liveness.lowerToSlowest(needed, start);
+    if (now.ns <= this.#setupDeadlineNs) {
+      needed.value = Math.min(needed.value, this.#setupPosition);
+    }
+    start.value = Math.max(start.value, needed.value);
+    this.#state.putResendStart(start);
   }
 
   #showReceivers(): void {

@@ -31,6 +31,53 @@ function connected(overrides: Partial<SenderPublicationSpec> = {}, options: Send
   return stream;
 }
 
+describe('what the conductor may give back', () => {
+  const LENGTH = 4 * MTU_LENGTH;
+
+  function sent(isMulticastSemantics: boolean) {
+    const stream = connected({ isMulticastSemantics });
+    for (let i = 0; i < LENGTH / MTU_LENGTH; i++) {
+      stream.publication.publish(FULL_PAYLOAD);
+    }
+    stream.harness.run(ROUND_TRIP);
+    const report = (receiverId: bigint, position: number, flags = 0): number => {
+      stream.peer.sendStatusMessage({ receiverId, position, flags });
+      stream.harness.run(100 * MS);
+      return stream.publication.state.resendStartPosition;
+    };
+    return { ...stream, report };
+  }
+
+  it('ends at the position of the receiver, also after it has fallen silent, until another one replaces it', () => {
+    const { harness, publication, report } = sent(false);
+    expect(report(1n, MTU_LENGTH)).toBe(MTU_LENGTH);
+    harness.run(20 * SECOND, 100 * MS);
+    expect(publication.state.resendStartPosition).toBe(MTU_LENGTH);
+    expect(report(2n, LENGTH)).toBe(LENGTH);
+  });
+
+  it('ends at the last SETUP of a group for a while, and then at its slowest receiver, even a silent one', () => {
+    const { harness, report } = sent(true);
+    expect(report(1n, MTU_LENGTH)).toBe(0);
+    for (let i = 0; i < 10; i++) {
+      report(2n, LENGTH);
+      harness.run(SECOND, 100 * MS);
+    }
+    expect(report(2n, LENGTH)).toBe(MTU_LENGTH);
+  });
+
+  it('is never resent', () => {
+    const { harness, peer, report } = sent(false);
+    report(1n, MTU_LENGTH);
+    peer.sendNak(0, MTU_LENGTH);
+    harness.run(20 * MS);
+    expect(harness.system('RETRANSMITS_SENT')).toBe(0);
+    peer.sendNak(MTU_LENGTH, MTU_LENGTH);
+    harness.run(20 * MS);
+    expect(harness.system('RETRANSMITS_SENT')).toBe(1);
+  });
+});
+
 describe('a new stream', () => {
   it('sends a SETUP at once and every 100 ms until the first status message', () => {
     const { harness, peer } = unicast();

@@ -35,6 +35,7 @@ const RTT_CHANGE_OFFSET = 88;
 const IS_EOS_OFFSET = 92;
 const IS_REVOKED_OFFSET = 96;
 const TRANSPORT_COUNT_OFFSET = 100;
+const SENT_SM_POSITION_OFFSET = 104;
 const IS_DEACTIVATED_OFFSET = 112;
 const RECEIVER_CHANGE_OFFSET = 116;
 const GAP_HEAD_OFFSET = 120;
@@ -249,6 +250,15 @@ export class SharedImageState {
   }
   set activeTransportCount(value: number) {
     this.#buffer.putInt32Release(this.#start + TRANSPORT_COUNT_OFFSET, value);
+  }
+
+  /** Writer: receiver. The position of its last status message. It inserts no packets below it. */
+  get sentSmPosition(): number {
+    return this.#buffer.getInt64Volatile(this.#start + SENT_SM_POSITION_OFFSET);
+  }
+
+  putSentSmPosition(position: Int64Cell): void {
+    storeInt64ReleaseCell(this.#buffer, (this.#start + SENT_SM_POSITION_OFFSET) >> 3, position);
   }
 
   /** Writer: receiver. It ignores further packets, because there are no subscriptions or the image timed out. */

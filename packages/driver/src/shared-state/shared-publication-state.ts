@@ -3,12 +3,13 @@
  * The state that the conductor's and the sender's half of a network publication share, in one slot of shared memory. Each field has
  * one writer. Positions and limits are counters, not part of this.
  */
-import type { AtomicBuffer } from '@aeron/core/internal';
+import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import { type StateSlot, WakeList } from './state-table.ts';
 import { Waker } from './wake-flags.ts';
 
 const RECEIVERS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
+const RESEND_START_POSITION_OFFSET = 8;
 const HAS_SPIES_OFFSET = 64;
 const IS_END_OF_STREAM_OFFSET = 68;
 const IS_REVOKED_OFFSET = 72;
@@ -63,6 +64,15 @@ export class SharedPublicationState {
   }
   set hasUnicastEos(value: boolean) {
     this.#setFlag(HAS_UNICAST_EOS_OFFSET, value);
+  }
+
+  /** Writer: sender. It resends nothing below this position any more. */
+  get resendStartPosition(): number {
+    return this.#buffer.getInt64Volatile(this.#start + RESEND_START_POSITION_OFFSET);
+  }
+
+  putResendStart(position: Int64Cell): void {
+    storeInt64ReleaseCell(this.#buffer, (this.#start + RESEND_START_POSITION_OFFSET) >> 3, position);
   }
 
   /** Writer: conductor. */

@@ -57,6 +57,7 @@ export class IpcLog {
         memory: new ArrayBuffer(length),
         memoryOffset: 0,
         sync: () => undefined,
+        discard: () => false,
         unmap: () => {
           this.isUnmapped = true;
         },

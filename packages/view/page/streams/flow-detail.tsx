@@ -10,6 +10,7 @@ import { culpritOf, isSkewed, stateOf, titleOf } from './flow-facts.ts';
 export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow; onClose: () => void }) {
   const { source, publication, images } = flow;
   const sender = publication?.sender ?? undefined;
+  const memories = [publication ?? [], images].flat().flatMap(({ memoryBytes }) => memoryBytes ?? []);
   const close = useRef<HTMLButtonElement>(null);
   useLayoutEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
@@ -64,6 +65,7 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
         <Facts
           facts={{
             Session: String(source.sessionId),
+            Memory: memories.length === 0 ? undefined : bytesText(memories.reduce((sum, bytes) => sum + bytes)),
             'Back-pressured':
               publication &&
               (publication.backPressuredMs > 0 ? `for ${durationText(publication.backPressuredMs)}` : 'no'),

@@ -34,6 +34,7 @@ const stream = {
   channel: text,
   position: reading,
   naks: count,
+  memoryBytes: v.nullable(number),
   subscribers: list(subscriber),
 };
 const publication = v.object({

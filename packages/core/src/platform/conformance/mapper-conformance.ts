@@ -204,6 +204,21 @@ function unmapping(make: MakeSubject): void {
     expect(bytesOf(mapper.map(pathOf(subject), { access: 'read-only' }))[3]).toBe(77);
   });
 
+  test('discarded pages read as zeros in every mapping, where the platform has holes', (subject) => {
+    const { mapper, host } = subject.platform;
+    const page = host.pageSize;
+    const mapped = mapper.create(pathOf(subject), 3 * page, { sparse: true });
+    const other = mapper.map(pathOf(subject), { access: 'read-write' });
+    bytesOf(mapped).fill(7);
+    expect(mapped.discard(2 * page, 2 * page)).toBe(false);
+    const left = mapped.discard(page, page) ? 0 : 7;
+    const bytes = bytesOf(other);
+    expect([page - 1, page, 2 * page - 1, 2 * page].map((offset) => bytes[offset])).toEqual([7, left, left, 7]);
+    other.unmap();
+    mapped.unmap();
+    expect(mapped.discard(0, page)).toBe(false);
+  });
+
   test('reading or writing a stale view is harmless', (subject) => {
     const mapped = create(subject);
     const view = bytesOf(mapped);

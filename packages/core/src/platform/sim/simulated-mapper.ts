@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The mapping port of a simulated process. All mappings of a file on a host share its memory. */
 import { AeronError } from '../../errors/aeron-error.ts';
-import { asFileError, checkedMapRange, checkNewLength } from '../map-range.ts';
+import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../ports.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
@@ -116,6 +116,15 @@ class SimulatedMappedFile implements MappedFile {
 
   sync(): void {
     this.#calls?.sync();
+  }
+
+  discard(offset: number, length: number): boolean {
+    const isWholePages = offset % SIMULATED_PAGE_SIZE === 0 && length % SIMULATED_PAGE_SIZE === 0;
+    if (this.#calls === undefined || !isWholePages || !isInside(this, offset, length)) {
+      return false;
+    }
+    new Uint8Array(this.#memory, this.#memoryOffset + offset, length).fill(0);
+    return true;
   }
 
   unmap(): void {

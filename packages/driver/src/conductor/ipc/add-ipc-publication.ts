@@ -65,7 +65,8 @@ function newPublication(
       isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
-    const fields = { ...stream, isExclusive, params, start, log, counters: { publisherPosition, publisherLimit } };
+    const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
+    const fields = { ...stream, isExclusive, params, start, log, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

@@ -72,6 +72,10 @@ export class IpcFlow extends PublisherFlow {
     return this.slowestBelow(this.consumedPosition);
   }
 
+  override neededPosition(): number {
+    return this.joinPosition();
+  }
+
   /** Without subscribers the publisher must not write what nobody will read. */
   private pullLimitBack(): number {
     const position = this.consumedPosition;

@@ -7,6 +7,7 @@ import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../../testing/ipc-log.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import { SubscriptionLink } from '../registry/subscription-link.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
+import { LogMemories } from '../streams/log-memory.ts';
 import { IpcPublication } from './ipc-publication.ts';
 
 const SECOND = 1e9;
@@ -32,6 +33,7 @@ class Environment {
       subscriptionLinks: this.subscriptionLinks,
       sessionIds: { remove: note('ended') },
       natives: { free: note('free log') },
+      logMemories: new LogMemories(4096),
       resources: {},
       clientProxy: {
         wakeClients: () => undefined,
@@ -67,7 +69,7 @@ function fixture(overrides: { isExclusive?: boolean } = {}) {
       params: PLAIN_PARAMS,
       start: log.start,
       log: log.mapped,
-      counters: { publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
+      counters: { logMemory: log.newCounter(), publisherPosition: log.newCounter(), publisherLimit: log.newCounter() },
     },
     environment.dependencies,
   );

@@ -49,6 +49,7 @@ describe('the counters of the network', () => {
         row('SENDER_LIMIT', CLIENT),
         row('SENDER_BACK_PRESSURE_EVENTS', CLIENT),
         row('SENDER_NAKS_RECEIVED', CLIENT),
+        row('LOG_MEMORY', CLIENT),
       ]),
     });
   });
@@ -70,6 +71,7 @@ describe('the counters of the network', () => {
       'rcv-hwm': [3, CLIENT, correlationId],
       'rcv-pos': [5, CLIENT, correlationId],
       'rcv-naks-sent': [20, CLIENT, correlationId],
+      'log-mem': [10_002, CLIENT, correlationId],
     });
   });
 
@@ -107,7 +109,7 @@ describe('the counters of the network', () => {
     const scene = new NetworkScene({ imageLivenessTimeoutNs: '1s' });
     const { registrationId, endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
     const { stateIndex } = scene.activeImage(endpointId, { sessionId: SESSION, streamId: STREAM }).spec;
-    expect(Object.keys(facts(scene))).toHaveLength(9);
+    expect(Object.keys(facts(scene))).toHaveLength(10);
     scene.remove('SUBSCRIPTION', registrationId);
     for (const image of scene.agents.images) {
       image.isDeactivated = true;

@@ -15,7 +15,11 @@ import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from
 import type { CongestionControl, RebuildProgress } from '../../congestion/congestion-control.ts';
 import type { ImageLossDetector } from '../../loss/image-loss-detector.ts';
 import type { SharedImageState } from '../../shared-state/shared-image-state.ts';
+import type { LogUse } from '../streams/log-memory.ts';
 import { SubscribedFlow } from '../streams/subscribed-flow.ts';
+
+/** Less progress frees no page. */
+const REPORTED_STEP_LENGTH = 4096;
 
 export interface ImageFlowFields {
   readonly terms: readonly AtomicBuffer[];
@@ -32,7 +36,7 @@ export interface ImageFlowFields {
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
-export class ImageFlow extends SubscribedFlow {
+export class ImageFlow extends SubscribedFlow implements LogUse {
   private readonly terms: readonly AtomicBuffer[];
   private readonly termLength: number;
   private readonly hwmPosition: AtomicCounter;
@@ -52,6 +56,8 @@ export class ImageFlow extends SubscribedFlow {
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
+  /** Whether the next update reports any progress of the subscribers, so that both ends can give back what they have read. */
+  private isReportWanted = false;
   private rttChangeNumber: number;
 
   constructor(fields: ImageFlowFields) {
@@ -115,7 +121,9 @@ export class ImageFlow extends SubscribedFlow {
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const window = congestionControl.windowLength;
-    const isDue = isForced || slowest > this.smPosition.value + (window >> 2) || window !== this.smWindowLength;
+    const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
+    this.isReportWanted = false;
+    const isDue = isForced || slowest > this.smPosition.value + step || window !== this.smWindowLength;
     if (!isDue) {
       return 0;
     }
@@ -125,6 +133,24 @@ export class ImageFlow extends SubscribedFlow {
     this.smWindowLength = window;
     this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
+  }
+
+  /** Also makes the next update report what the subscribers have read since the last status message. */
+  neededPosition(): number {
+    this.isReportWanted = true;
+    return this.slowestBelow(this.state.sentSmPosition);
+  }
+
+  writtenPosition(): number {
+    return this.hwmPosition.get();
+  }
+
+  reachPosition(): number {
+    return this.smPosition.value + this.termLength / 2;
+  }
+
+  onDiscarded(start: number, end: number): void {
+    this.cleaner.skip(start, end);
   }
 
   /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */

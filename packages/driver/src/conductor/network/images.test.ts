@@ -67,6 +67,7 @@ describe('an image', () => {
       `rcv-hwm: ${stream}`,
       `rcv-pos: ${stream}`,
       `rcv-naks-sent: ${stream}`,
+      `log-mem: ${stream}`,
     ]);
     const told = available(events);
     expect(told.map((fields) => fields['subscriptionRegistrationId'])).toEqual(

@@ -32,6 +32,7 @@ export interface NetworkPublicationCounters {
   readonly senderLimit: AtomicCounter;
   readonly senderBackPressure: AtomicCounter;
   readonly senderNaksReceived: AtomicCounter;
+  readonly logMemory: AtomicCounter;
 }
 
 /** @source aeron-driver/NetworkPublication */

@@ -77,6 +77,7 @@ function allocateCounters(
     senderLimit: newCounter(DRIVER_COUNTERS.SENDER_LIMIT),
     senderBackPressure: newCounter(DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS),
     senderNaksReceived: newCounter(DRIVER_COUNTERS.SENDER_NAKS_RECEIVED),
+    logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY),
   };
 }
 

@@ -41,7 +41,7 @@ export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorD
       link,
       position: keep(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
     }));
-    const { counters, naksSent, ...parts } = allocateCounters(spec, dependencies, keep);
+    const { counters, naksSent, logMemory, ...parts } = allocateCounters(spec, dependencies, keep);
     const stateIndex = stateSlots.allocate();
     keep({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
@@ -50,7 +50,8 @@ export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorD
     const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
     const { terms, termLength } = log;
     const flow = new ImageFlow({ ...parts, terms, termLength, initialTermId, joinPosition, state, lossDetector });
-    const image = new PublicationImage({ ...spec, sourceIdentity, state, stateIndex, flow, counters }, dependencies);
+    const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
+    const image = new PublicationImage(fields, dependencies);
     endpoint.addImage();
     images.add(image);
     const receiverSpec: ReceiverImageSpec = {
@@ -96,6 +97,7 @@ function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencie
     hwmPosition: newCounter(DRIVER_COUNTERS.RECEIVER_HWM),
     rebuildPosition: newCounter(DRIVER_COUNTERS.RECEIVER_POSITION),
     naksSent: newCounter(DRIVER_COUNTERS.RECEIVER_NAKS_SENT),
+    logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY),
     counters,
   };
 }

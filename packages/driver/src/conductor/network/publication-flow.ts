@@ -51,6 +51,10 @@ export class PublicationFlow extends PublisherFlow {
     return this.senderPosition.get();
   }
 
+  override neededPosition(): number {
+    return this.slowestBelow(this.state.resendStartPosition);
+  }
+
   override update(hasConsumers: boolean): number {
     const hasPublished = this.samplePublisher();
     const hasSent = this.senderPosition.getInto(this.sent);

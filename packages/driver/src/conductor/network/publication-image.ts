@@ -19,6 +19,7 @@ import { closeEach } from '../all-or-nothing.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
+import type { LogMemory } from '../streams/log-memory.ts';
 import type { StreamDependencies } from '../streams/stream-dependencies.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
@@ -62,6 +63,8 @@ export interface PublicationImageFields extends NewImageSpec {
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
+  /** One of `counters`. */
+  readonly logMemory: AtomicCounter;
   /** Closed with the image. */
   readonly counters: readonly AtomicCounter[];
 }
@@ -85,6 +88,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationImageState>;
   readonly #topics: StreamTopics;
+  readonly #memory: LogMemory;
   readonly #consumedStepLength: number;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
@@ -112,6 +116,13 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
+    const { log, flow: use, isSparse, logMemory: counter, correlationId } = fields;
+    const discardAhead = (start: number, end: number): boolean => {
+      dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
+      return true;
+    };
+    const { logMemories, onError, clock } = dependencies;
+    this.#memory = logMemories.add({ log, use, isSparse, counter, discardAhead, onError }, clock.nanoTime());
   }
 
   get state(): PublicationImageState {
@@ -184,6 +195,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   close(): void {
+    this.#dependencies.logMemories.remove(this.#memory);
     this.#topics.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);

@@ -24,7 +24,7 @@ function connect({ state }: ScenePublication, isConnected = true): void {
 
 describe('with many idle publications', () => {
   it('the conductor updates a publication immediately if the sender wakes it, and the others in turns', () => {
-    const scene = new NetworkScene();
+    const scene = new NetworkScene({}, 1024);
     const all = Array.from({ length: FEW_STREAMS + 6 }, (_, i) =>
       scene.publication(ENDPOINT, { streamId: STREAM + i }),
     );
@@ -79,6 +79,7 @@ describe('adding a network publication', () => {
       `snd-lmt: ${stream}`,
       `snd-bpe: ${stream}`,
       `snd-naks-received: ${stream}`,
+      `log-mem: ${stream}`,
     ]);
     expect(scene.driver.counterValue(status)).toBe(1);
     expect(scene.errors).toEqual([]);
@@ -99,6 +100,7 @@ describe('adding a network publication', () => {
       'snd-lmt',
       'snd-bpe',
       'snd-naks-received',
+      'log-mem',
     ]);
     const { publication } = scene.agents.last('add-publication');
     expect(publication).toMatchObject({ flowControl: 'min,g:/2', isMulticastSemantics: true });

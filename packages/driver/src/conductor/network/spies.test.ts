@@ -157,7 +157,7 @@ describe('a spy', () => {
   });
 
   it('does not get the stream if all counters are in use, but the others do', () => {
-    const scene = new NetworkScene({}, 46 + 9 + 1);
+    const scene = new NetworkScene({}, 46 + 10 + 1);
     const publication = scene.publication();
     expect(namesOf(scene.addSubscription(SPY))).toContain('ON_AVAILABLE_IMAGE');
     expect(namesOf(scene.addSubscription(SPY))).toEqual(['ON_SUBSCRIPTION_READY']);

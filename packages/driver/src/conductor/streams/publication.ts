@@ -22,6 +22,7 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { BlockedPublisherCheck } from './blocked-publisher-check.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
+import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
@@ -48,6 +49,7 @@ export interface PublicationFields extends PublicationLogStream {
 export interface PublisherCounters {
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
+  readonly logMemory: AtomicCounter;
 }
 
 export function publisherFlowFields({ log, start, params, counters }: PublicationFields): PublisherFlowFields {
@@ -76,6 +78,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
   readonly #topics: StreamTopics;
+  readonly #memory: LogMemory;
   #refCount = 0;
   /** Publishers that do not signal their messages. */
   #silentCount = 0;
@@ -105,6 +108,17 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#topics = new StreamTopics(this, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
+    this.#memory = dependencies.logMemories.add(
+      {
+        log,
+        use: flow,
+        isSparse: params.isSparse,
+        counter: fields.counters.logMemory,
+        discardAhead: (start, end) => this.#discardAhead(start, end),
+        onError: (error) => void (this.isCorrupt || this.#onCorrupt(error)),
+      },
+      clock.nanoTime(),
+    );
   }
 
   abstract readonly stateIndex: number;
@@ -225,6 +239,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   close(): void {
     const { registrationId, log } = this;
+    this.dependencies.logMemories.remove(this.#memory);
     this.#topics.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
@@ -278,6 +293,12 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     } catch (error) {
       this.#onCorrupt(error);
     }
+  }
+
+  #discardAhead(start: number, end: number): boolean {
+    const isDone = this.flow.discardAhead(this.log, start, end);
+    this.#topics.window.signal(); // a publisher may have found the window closed
+    return isDone;
   }
 
   #countSilent(change: number): void {

@@ -7,8 +7,9 @@
  */
 
 import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
-import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { MappedLog } from '../../resources/mapped-log.ts';
+import type { LogUse } from './log-memory.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 export interface PublisherFlowFields {
@@ -21,7 +22,7 @@ export interface PublisherFlowFields {
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
-export abstract class PublisherFlow extends SubscribedFlow {
+export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   override readonly windowLength: number;
   protected readonly termLength: number;
   protected readonly producers: ProducerPosition;
@@ -52,6 +53,47 @@ export abstract class PublisherFlow extends SubscribedFlow {
    * @returns 1 if the limit has moved, else 0.
    */
   abstract update(hasConsumers: boolean): number;
+
+  abstract neededPosition(): number;
+
+  writtenPosition(): number {
+    return this.samplePublisherPosition();
+  }
+
+  /** Any number of publishers can pass the limit at once, but none of them leaves its term. */
+  reachPosition(): number {
+    return (Math.floor(Math.max(this.limit.value, this.producers.value) / this.termLength) + 1) * this.termLength;
+  }
+
+  onDiscarded(start: number, end: number): void {
+    this.cleaner.skip(start, end);
+  }
+
+  /**
+   * @cold Gives back pages in front of the publishers, which are back pressured meanwhile.
+   * @returns false if they have moved since the last sample. Then nothing was done.
+   * @throws AeronError LOG_BUFFER_CORRUPT if a message has got into the range all the same.
+   */
+  discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
+    const published = this.producers.value;
+    this.publisherLimit.set(Math.min(this.limit.value, published));
+    this.publisherLimit.getAndAdd(0); // a full barrier before the next sample
+    try {
+      if (this.samplePublisherPosition() !== published) {
+        return false;
+      }
+      if (log.discard(start, end) && this.samplePublisherPosition() > start) {
+        const facts = `path=${log.path} position=${this.producers.value} start=${start}`;
+        throw new AeronError(
+          'LOG_BUFFER_CORRUPT',
+          `a message was written while its pages were given back: ${facts}: add the publication again, or use sparse=false`,
+        );
+      }
+      return true;
+    } finally {
+      this.publisherLimit.setFrom(this.limit);
+    }
+  }
 
   /** Returns the position of the publisher and updates its counter. */
   samplePublisherPosition(): number {

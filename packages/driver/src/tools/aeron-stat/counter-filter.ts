@@ -31,6 +31,7 @@ export type CounterFilter = Readonly<Partial<Record<FilterName, RegExp>>>;
 
 const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
+  DRIVER_COUNTERS.LOG_MEMORY.typeId,
   DRIVER_COUNTERS.SENDER_POSITION.typeId,
   DRIVER_COUNTERS.RECEIVER_HWM.typeId,
   DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,

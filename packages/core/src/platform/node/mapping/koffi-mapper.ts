@@ -6,6 +6,7 @@
  * take its place until the garbage collector finds that no view is left.
  */
 import { AeronError } from '../../../errors/aeron-error.ts';
+import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
@@ -99,6 +100,14 @@ class KoffiMappedFile implements MappedFile {
       );
     }
     flushDrive(this.path);
+  }
+
+  discard(offset: number, length: number): boolean {
+    const region = this.#region;
+    if (region === undefined || !isInside(this, offset, length)) {
+      return false;
+    }
+    return region.native.discard?.(region.address + BigInt(offset), length) ?? false;
   }
 
   unmap(): void {

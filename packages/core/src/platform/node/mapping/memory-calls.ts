@@ -14,6 +14,8 @@ export interface NativeMemory {
    * @returns false if the platform can't do that.
    */
   release(memory: bigint | Buffer, length: number): boolean;
+  /** Makes a hole in the mapped file. Absent where the platform has no such call. */
+  discard?(memory: bigint | Uint8Array, length: number): boolean;
   sync(address: bigint, length: number): boolean;
   /**
    * Reserves disk space for the first `length` bytes of the file, and extends a shorter file.

@@ -5,6 +5,7 @@
  */
 import { isMainThread } from 'node:worker_threads';
 import { AeronError } from '../../../errors/aeron-error.ts';
+import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { loadOptionalModule } from '../optional-module.ts';
 import { detach } from './detach.ts';
@@ -136,6 +137,14 @@ class MmapIoMappedFile implements MappedFile {
       throw new AeronError('FILE_ACCESS', `can't write mapped pages to the disk: path=${this.path}`, { cause });
     }
     flushDrive(this.path);
+  }
+
+  discard(offset: number, length: number): boolean {
+    const native = nativeMemory();
+    if (this.#buffer === undefined || native instanceof Error || !isInside(this, offset, length)) {
+      return false;
+    }
+    return native.discard?.(this.#buffer.subarray(offset, offset + length), length) ?? false;
   }
 
   /** The package unmaps a Buffer when it is detached or collected. On Node 20, which can't detach it, koffi releases the file at once. */

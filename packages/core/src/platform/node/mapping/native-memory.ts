@@ -12,6 +12,8 @@ const PROTECTION_READ = 1;
 const PROTECTION_WRITE = 2;
 const MAP_SHARED = 1;
 const MAP_PRIVATE = 2;
+/** Linux only. */
+const MADV_REMOVE = 9;
 /** Linux only: reserves no swap space. Omitted on processors where it has another value. */
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
@@ -75,6 +77,7 @@ function bind(koffi: Koffi): NativeMemory {
   const fallocate = find('int', 'posix_fallocate', 'int, int64_t, int64_t');
   const munmap = library.func('int munmap(void *, size_t)');
   const msync = library.func('int msync(void *, size_t, int)');
+  const madvise = library.func('int madvise(void *, size_t, int)');
   const pageLength = library.func('int getpagesize()')() as number;
   if (mmap === undefined) {
     throw new Error('the C library has no mmap function');
@@ -98,6 +101,7 @@ function bind(koffi: Koffi): NativeMemory {
       const flags = MAP_PRIVATE | replaceFlags | noReserve;
       return replaceFlags !== 0 && !isFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0));
     },
+    discard: (memory, length) => process.platform === 'linux' && madvise(memory, length, MADV_REMOVE) === 0,
     sync: (address, length) => msync(address, length, syncFlag) === 0,
     reserve: (descriptor, length) => {
       if (fallocate === undefined) {

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets the memory of a log follow its backlog: gives the pages that nobody needs back to the file system. A fast stream keeps its pages,
+ * because a page fault costs ten times as much as writing the page. See ADR 177. Conductor only.
+ *
+ *     given back ┐     not needed     needed          written     reach
+ *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position
+ *
+ * The log is a ring. After a whole lap, the oldest pages are those that the writer takes next, so it must be held while they go.
+ */
+import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
+import type { MappedLog } from '../../resources/mapped-log.ts';
+
+/** Above this rate a stream is fast. At this rate, page faults take 1.5 % of a core. */
+const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
+/** Above this rate a slow stream is also looked at between the timer ticks. */
+const BUSY_BYTES_PER_SECOND = 256 * 1024;
+const BUSY_INTERVAL_NS = 50_000_000;
+/** Ticks can come early. A rate needs this much time. */
+const MIN_RATE_INTERVAL_NS = 500_000_000;
+/** The most that one duty cycle gives back, which takes about a millisecond. */
+const STEP_LENGTH = 4 * 1024 * 1024;
+/** Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet. */
+const MARGIN_LENGTH = 512 * 1024;
+const MARGINS_PER_TERM = 4;
+
+/** What the flow control of a stream knows of its log. */
+export interface LogUse {
+  /** Nobody can read below this position any more, now or later. */
+  neededPosition(): number;
+  /** The end of what was written or claimed. */
+  writtenPosition(): number;
+  /** Nothing is written at or behind this position until the conductor allows it. */
+  reachPosition(): number;
+  /** The range reads as zeros now, so it needs no cleaning. */
+  onDiscarded(start: number, end: number): void;
+}
+
+export interface LogMemoryFields {
+  readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
+  readonly use: LogUse;
+  readonly isSparse: boolean;
+  /** Shows how many bytes the log holds. */
+  readonly counter: AtomicCounter;
+  /** Gives back pages that the writer can reach, by the positions that it would write. @returns false to be asked again later. */
+  readonly discardAhead: (start: number, end: number) => boolean;
+  /** Gets the error after which the log is left alone. */
+  readonly onError: ErrorHandler;
+}
+
+/** The pages of one log. */
+export class LogMemory {
+  isBusy = false;
+  readonly #fields: LogMemoryFields;
+  readonly #pageLength: number;
+  readonly #ringLength: number;
+  #canDiscard: boolean;
+  #hasFailed = false;
+  /** The pages below this position were given back, or were left for the next lap. */
+  #heldStart: number;
+  /** The end of the pages that were left for the next lap. */
+  #marginEnd = 0;
+  #heldLength = 0;
+  #peakLength = 0;
+  #isFast = false;
+  #ratePosition: number;
+  #rateNs: number;
+
+  constructor(fields: LogMemoryFields, pageLength: number, nowNs: number) {
+    const { log, use, isSparse } = fields;
+    this.#fields = fields;
+    this.#pageLength = pageLength;
+    this.#ringLength = log.terms.length * log.termLength;
+    this.#canDiscard = isSparse && pageLength <= log.termLength;
+    this.#ratePosition = use.writtenPosition();
+    this.#rateNs = nowNs;
+    this.#heldStart = this.#pageDown(this.#ratePosition);
+    this.#show(this.#ratePosition);
+  }
+
+  /** Bytes that the log once held at the same time and has given back. It may need them again. */
+  get promisedLength(): number {
+    return this.#peakLength - this.#heldLength;
+  }
+
+  /** Gives back the next pages, if the stream is slow. @returns their length in bytes. */
+  step(nowNs: number): number {
+    if (this.#hasFailed) {
+      return 0;
+    }
+    try {
+      const needed = this.#fields.use.neededPosition();
+      const written = this.#fields.use.writtenPosition();
+      this.#measure(written, nowNs);
+      this.#show(written);
+      const length = this.#canDiscard && !this.#isFast ? this.#discard(Math.min(needed, written), written) : 0;
+      this.#show(written);
+      return length;
+    } catch (error) {
+      this.#hasFailed = true;
+      this.isBusy = false;
+      this.#fields.onError(toError(error));
+      return 0;
+    }
+  }
+
+  #measure(written: number, nowNs: number): void {
+    const length = written - this.#ratePosition;
+    const intervalNs = nowNs - this.#rateNs;
+    if (intervalNs < MIN_RATE_INTERVAL_NS) {
+      this.#isFast ||= length > FAST_BYTES_PER_SECOND;
+      return;
+    }
+    const rate = (length * NS_PER_SECOND) / intervalNs;
+    this.#isFast = rate > FAST_BYTES_PER_SECOND;
+    this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
+    this.#ratePosition = written;
+    this.#rateNs = nowNs;
+  }
+
+  #discard(needed: number, written: number): number {
+    const { log, use, discardAhead } = this.#fields;
+    const { termLength } = log;
+    const ringLength = this.#ringLength;
+    const marginEnd = this.#pageUp(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
+    if (marginEnd - ringLength > this.#heldStart) {
+      this.#heldStart = marginEnd - ringLength;
+      this.#marginEnd = marginEnd;
+    }
+    const start = this.#heldStart;
+    const termEnd = start - (start % termLength) + termLength;
+    const end = Math.min(this.#pageDown(needed), termEnd, this.#pageUp(start + STEP_LENGTH));
+    if (end <= start) {
+      return 0;
+    }
+    if (start + ringLength < use.reachPosition()) {
+      if (!discardAhead(start + ringLength, end + ringLength)) {
+        return 0;
+      }
+    } else if (log.discard(start, end)) {
+      use.onDiscarded(start, end);
+    } else {
+      // The cleaner goes on writing zeros, so the log fills up.
+      this.#canDiscard = false;
+      this.isBusy = false;
+      return 0;
+    }
+    this.#heldStart = end;
+    return end - start;
+  }
+
+  #show(written: number): void {
+    const { log, counter, isSparse } = this.#fields;
+    const ringLength = this.#ringLength;
+    const usedLength = Math.max(this.#pageUp(written), this.#marginEnd) - this.#heldStart;
+    const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
+    this.#heldLength = termsLength + log.length - ringLength;
+    this.#peakLength = Math.max(this.#peakLength, this.#heldLength);
+    counter.set(this.#heldLength);
+  }
+
+  #pageDown(position: number): number {
+    return position - (position % this.#pageLength);
+  }
+
+  #pageUp(position: number): number {
+    return this.#pageDown(position + this.#pageLength - 1);
+  }
+}
+
+/** The logs of a driver. Each is looked at in every timer tick, and a duty cycle gives back only so much. */
+export class LogMemories {
+  readonly #pageLength: number;
+  readonly #all = new Set<LogMemory>();
+  /** Those that may have pages to give back. */
+  readonly #due = new Set<LogMemory>();
+  readonly #busy = new Set<LogMemory>();
+  #busyDeadlineNs = 0;
+
+  constructor(pageLength: number) {
+    this.#pageLength = pageLength;
+  }
+
+  /** Bytes that the logs have given back and may need again. New logs must leave them free. */
+  get promisedLength(): number {
+    let length = 0;
+    for (const memory of this.#all) {
+      length += memory.promisedLength;
+    }
+    return length;
+  }
+
+  get isWorking(): boolean {
+    return this.#due.size > 0;
+  }
+
+  add(fields: LogMemoryFields, nowNs: number): LogMemory {
+    const memory = new LogMemory(fields, this.#pageLength, nowNs);
+    this.#all.add(memory);
+    return memory;
+  }
+
+  remove(memory: LogMemory): void {
+    this.#all.delete(memory);
+    this.#due.delete(memory);
+    this.#busy.delete(memory);
+  }
+
+  onTick(): void {
+    this.#makeDue(this.#all);
+  }
+
+  isBusyDue(nowNs: number): boolean {
+    return this.#busy.size > 0 && nowNs > this.#busyDeadlineNs;
+  }
+
+  /** @returns 1 if it has given pages back, else 0. */
+  doWork(now: CycleTime): number {
+    if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
+      this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;
+      this.#makeDue(this.#busy);
+    }
+    return this.#due.size === 0 ? 0 : this.#stepDue(now.ns);
+  }
+
+  #makeDue(memories: ReadonlySet<LogMemory>): void {
+    for (const memory of memories) {
+      this.#due.add(memory);
+    }
+  }
+
+  #stepDue(nowNs: number): number {
+    let total = 0;
+    for (const memory of this.#due) {
+      const length = memory.step(nowNs);
+      this.#due.delete(memory);
+      if (length > 0) {
+        this.#due.add(memory); // behind the others
+      }
+      this.#busy[memory.isBusy ? 'add' : 'delete'](memory);
+      total += length;
+      if (total >= STEP_LENGTH) {
+        break;
+      }
+    }
+    return Math.sign(total);
+  }
+}

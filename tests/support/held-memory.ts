@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the files of a driver take on their file system. */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+const BLOCK_LENGTH = 512;
+
+/** Bytes that each log of a driver holds, publications first. */
+export function heldByLogs(directory: string): number[] {
+  return ['publications', 'images'].flatMap((folder) =>
+    readdirSync(join(directory, folder)).map((name) => statSync(join(directory, folder, name)).blocks * BLOCK_LENGTH),
+  );
+}

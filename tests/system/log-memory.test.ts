@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The memory of a log follows its backlog, with default settings. */
+import { DRIVER_COUNTERS } from '@aeron/codecs';
+import { heldByLogs } from '../support/held-memory.ts';
+import { freePort } from '../support/ports.ts';
+import { onStage } from '../support/stage.ts';
+import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
+
+jest.setTimeout(120_000);
+
+const MIB = 1024 * 1024;
+const DEFAULTS = { 'aeron.timer.interval': '@null', 'aeron.ipc.term.buffer.length': '@null' };
+const onLinux = process.platform === 'linux' ? it : it.skip;
+
+onLinux.each(variants(['DEDICATED', 'SHARED'], (mode) => mode === 'DEDICATED'))(
+  'streams that have filled their logs hold at most 1 MiB each when they rest, and then go on: %s',
+  async (mode) => {
+    await onStage(async (stage) => {
+      const directory = stage.newDirectory();
+      await stage.startDriver(directory, { ...DEFAULTS, 'aeron.threading.mode': mode });
+      const programs = [
+        stage.startProgram('streams.mjs', directory, 'aeron:ipc', '1', '160000'),
+        stage.startProgram('streams.mjs', directory, `aeron:udp?endpoint=127.0.0.1:${await freePort()}`, '1', '40000'),
+      ];
+      const untilDone = (text: string) =>
+        until(
+          () => programs.every(({ stdout }) => stdout === text),
+          () => `the messages: ${programs.map(({ stderr }) => stderr)}`,
+        );
+      await untilDone('done\n');
+      const view = stage.view(directory);
+      const shown = () => view.counters().filter(({ typeId }) => typeId === DRIVER_COUNTERS.LOG_MEMORY.typeId);
+      await until(
+        () => Math.max(...heldByLogs(directory), ...shown().map(({ value }) => value)) <= MIB,
+        () => `small logs: ${heldByLogs(directory)}`,
+      );
+      expect([heldByLogs(directory).length, shown().length]).toEqual([3, 3]);
+      for (const program of programs) {
+        program.signal('SIGUSR2');
+      }
+      await untilDone('done\ndone\n');
+      expect(view.system('ERRORS')).toBe(0);
+    });
+  },
+);
