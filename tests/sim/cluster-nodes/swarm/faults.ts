@@ -24,6 +24,9 @@ export interface Fault {
   readonly cutsPower?: true;
 }
 
+/** These steps may hit a majority, so cluster time may follow them. */
+export const MAX_CLOCK_STEP_MS = 4000;
+
 const CRASHES = ['kill', 'power'] as const;
 const PARTS = ['driver', 'archive', 'module', 'service'] as const;
 /** Calls for the log far outnumber those for the other files. */
@@ -48,7 +51,7 @@ export const FAULTS = {
     },
     isMasked: true,
   },
-  clock: { begin: ({ node, random }) => node.stepClock(random.nextBetween(-4000, 4000)) },
+  clock: { begin: ({ node, random }) => node.stepClock(random.nextBetween(-MAX_CLOCK_STEP_MS, MAX_CLOCK_STEP_MS)) },
   'clients-cut': {
     begin: ({ cluster, node, random }) =>
       random.chance(0.5) ? cluster.cut('clients', node) : cluster.cut(node, 'clients'),

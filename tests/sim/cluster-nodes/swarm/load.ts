@@ -21,6 +21,9 @@ export class Load {
   readonly answers = new Map<number, number>();
   /** Two messages that got the same number. */
   conflict: string | undefined;
+  /** The cluster time of the last answer, minus the true time at its arrival. */
+  clockErrorMs = 0;
+  maxClockErrorMs = 0;
   readonly #cluster: SimulatedCluster;
   readonly #plan: Plan;
   readonly #random: SeededRandom;
@@ -28,6 +31,7 @@ export class Load {
   /** By the index of a message: `sentLength` after it. */
   readonly #sentLengths: number[] = [];
   #burstEndMs = 0;
+  #isTiming = false;
   #isOver = false;
 
   constructor(cluster: SimulatedCluster, plan: Plan) {
@@ -43,7 +47,8 @@ export class Load {
   async connect(): Promise<void> {
     while (this.#clients.length < this.#plan.clientCount) {
       const client = await this.#cluster.connect();
-      client.on('message', (message) => this.#onAnswer(message.text()));
+      const { clock } = this.#cluster.world.platform('clients');
+      client.on('message', (message) => this.#onAnswer(message.text(), message.timestamp - clock.epochMs()));
       this.#clients.push(client);
     }
   }
@@ -54,6 +59,19 @@ export class Load {
     this.#burstEndMs = this.#cluster.nowMs + durationMs;
     this.#cluster.setCalmStep(1);
     return durationMs;
+  }
+
+  /** Sends one short message, and times it with short steps. */
+  async isAnsweredWithin(limitMs: number): Promise<boolean> {
+    const cluster = this.#cluster;
+    const { sentCount: index } = this;
+    const endMs = cluster.nowMs + limitMs;
+    this.#isTiming = true;
+    cluster.setCalmStep(1);
+    this.#send(this.#clients[0] as ClusterClient, 1, [16]);
+    await cluster.until(() => this.answeredIndex >= index || cluster.nowMs > endMs);
+    this.#isTiming = false;
+    return this.answeredIndex >= index;
   }
 
   stop(): void {
@@ -68,7 +86,7 @@ export class Load {
       this.sentLength - (this.#sentLengths[this.answeredIndex] ?? 0) > MAX_CALM_BACKLOG_LENGTH;
     while (!this.#isOver) {
       const { nowMs } = cluster;
-      cluster.setCalmStep(isBurst() || isCatchingUp() || hasBacklog() ? 1 : this.#plan.calmStepMs);
+      cluster.setCalmStep(this.#isTiming || isBurst() || isCatchingUp() || hasBacklog() ? 1 : this.#plan.calmStepMs);
       // A follower can't gain on a load that fills the window, so the load that lasts has short messages.
       const lengths = isCatchingUp() && !isBurst() ? [16] : this.#plan.messageLengths;
       for (const client of this.#clients) {
@@ -91,7 +109,9 @@ export class Load {
     }
   }
 
-  #onAnswer(text: string): void {
+  #onAnswer(text: string, clockErrorMs: number): void {
+    this.clockErrorMs = clockErrorMs;
+    this.maxClockErrorMs = Math.max(this.maxClockErrorMs, clockErrorMs);
     const [index = -1, number = -1] = text.split(' ').map(Number);
     const known = this.answers.get(number) ?? index;
     if (known !== index) {

@@ -4,10 +4,12 @@
  * (Groce et al., "Swarm Testing", ISSTA 2012). A setting that is not named here has the default that ships.
  */
 import { SeededRandom } from '@aeron/core/testing';
+import { ACCIDENT_KINDS, type AccidentKind } from './accidents.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 
 export const SYNC_LEVEL = 'aeron.archive.file.sync.level';
 export const RETENTION = 'aeron.cluster.retention.snapshots';
+const RETENTION_INTERVAL = 'aeron.cluster.retention.interval';
 
 export interface Plan {
   readonly nodes: number;
@@ -35,6 +37,8 @@ export interface Plan {
   readonly earlySnapshotCount: number;
   readonly roundCount: number;
   readonly faults: readonly FaultKind[];
+  /** Comes before the faults. */
+  readonly accident?: AccidentKind | undefined;
   readonly properties: Readonly<Record<string, string | undefined>>;
 }
 
@@ -69,6 +73,20 @@ const LONG_LOADS = [
 
 export function choosePlan(seed: number): Plan {
   const random = new SeededRandom(-seed);
+  const plan = chooseFaults(random, seed);
+  const kinds = ACCIDENT_KINDS.filter((kind) => plan.nodes > 1 || kind.endsWith('clock'));
+  return random.chance(0.3) ? withAccident(plan, random.pick(kinds)) : plan;
+}
+
+export function withAccident(plan: Plan, accident: AccidentKind): Plan {
+  if (accident !== 'stays-away') {
+    return { ...plan, accident };
+  }
+  const properties = { ...plan.properties, ...SHORTEST_LENGTHS, [RETENTION]: '1', [RETENTION_INTERVAL]: '200ms' };
+  return { ...plan, ...LONG_LOADS[0], accident, properties };
+}
+
+function chooseFaults(random: SeededRandom, seed: number): Plan {
   const nodes = random.pick([1, 3, 3, 3, 3, 3, 3, 3, 3, 5]);
   const settings = random.chance(0.6) ? chooseSettings(random) : {};
   const faults = random.shuffle([...FAULT_KINDS]).slice(0, random.pick([2, 3, 4, 6, FAULT_KINDS.length]));
@@ -105,7 +123,7 @@ function chooseSettings(random: SeededRandom): Plan['properties'] {
     ...(random.chance(0.2) && { 'aeron.cluster.snapshot.log.length': '256k' }),
     ...(random.chance(0.5) && {
       [RETENTION]: random.pick(['1', '1', '2']),
-      'aeron.cluster.retention.interval': '200ms',
+      [RETENTION_INTERVAL]: '200ms',
     }),
     ...(random.chance(0.3) && {
       'aeron.cluster.leader.heartbeat.timeout': '2s',

@@ -10,7 +10,15 @@ import { SwarmRun } from './swarm-run.ts';
 
 const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
 const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
-const CHEAP: Partial<Plan> = { nodes: 3, serviceCount: 1, clientCount: 1, stepMs: 8, uptimeMs: 0, properties: {} };
+const CHEAP: Partial<Plan> = {
+  nodes: 3,
+  serviceCount: 1,
+  clientCount: 1,
+  stepMs: 8,
+  uptimeMs: 0,
+  properties: {},
+  accident: undefined,
+};
 
 if (IS_UNGUIDED) {
   jest.setTimeout(7_200_000);

@@ -2,7 +2,8 @@
 /** The course of one run: rounds of faults under load, then the checks of liveness. The kit compares all applied entries meanwhile. */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { createTally } from '../tally-service.ts';
-import { FAULTS, type Fault, type FaultKind, skewed } from './faults.ts';
+import { ACCIDENTS, type AccidentKind } from './accidents.ts';
+import { FAULTS, type Fault, type FaultKind, MAX_CLOCK_STEP_MS, skewed } from './faults.ts';
 import { Load } from './load.ts';
 import { type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
 import { Supervisor } from './supervisor.ts';
@@ -14,6 +15,8 @@ type TallyCluster = SimulatedCluster<ReturnType<typeof createTally>>;
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 const LIVENESS_LIMIT_MS = 45_000;
 const POLL_MS = 100;
+/** It includes the time that an answer takes. */
+const CLOCK_TOLERANCE_MS = 2500;
 /** Some end before anybody notices them, some cause elections, and some outlast all timeouts. */
 const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
 /** Enough for a restart, and for an election without the silent members. */
@@ -56,7 +59,7 @@ export class Script {
 
   async #runRounds(): Promise<void> {
     const { random, nodes } = this.#cluster;
-    let isHealthy = true;
+    let isHealthy = this.#plan.accident === undefined || (await this.#runAccident(this.#plan.accident));
     for (let round = 1; round <= this.#plan.roundCount; round++) {
       await this.#cluster.advance(isHealthy ? this.#plan.restMs : 0);
       if (round === 1) {
@@ -79,8 +82,46 @@ export class Script {
     }
     this.#endFaults(1);
     await this.#recover();
+    await this.#checkClusterTime();
     await this.#compareStates();
     this.#supervisor.stop();
+  }
+
+  /** @returns whether the cluster has recovered. Otherwise the first faults meet the accident, or its repair. */
+  async #runAccident(kind: AccidentKind): Promise<boolean> {
+    const cluster = this.#cluster;
+    const { random, nodes } = cluster;
+    const node = (random.chance(0.6) ? cluster.leader : undefined) ?? random.pick(nodes);
+    await cluster.advance(this.load.burst());
+    this.#count(kind);
+    await ACCIDENTS[kind]({
+      cluster,
+      plan: this.#plan,
+      load: this.load,
+      node,
+      expect: (what, condition) => this.#expect(what, condition),
+      takeOut: () => {
+        this.#supervisor.held.add(node);
+        this.#supervisor.excuse(node);
+        this.#damaged.set(node, node.service);
+      },
+    });
+    if (random.chance(0.5)) {
+      return false;
+    }
+    this.#endFaults(1);
+    await this.#recover();
+    return true;
+  }
+
+  /** Timers and idempotency keys count in cluster time. They keep their durations if it has never left the true time. */
+  async #checkClusterTime(): Promise<void> {
+    const { load } = this;
+    const toleranceMs = CLOCK_TOLERANCE_MS + MAX_CLOCK_STEP_MS * (this.actions.get('clock') ?? 0);
+    await this.#expect('cluster time to be right', () => load.clockErrorMs > -toleranceMs);
+    if (load.maxClockErrorMs > toleranceMs) {
+      throw new Error(`cluster time has followed a wrong clock: aheadMs=${load.maxClockErrorMs}`);
+    }
   }
 
   async #takeEarlySnapshots(): Promise<void> {

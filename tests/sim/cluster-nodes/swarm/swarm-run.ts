@@ -9,6 +9,7 @@ import { Attacker } from '../../attacker.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { createTally } from '../tally-service.ts';
+import { prepareForeignVolumes } from './accidents.ts';
 import { giveKeys } from './keys.ts';
 import { choosePlan, type Plan } from './plan.ts';
 import { Script } from './script.ts';
@@ -47,6 +48,9 @@ export class SwarmRun implements SimulatedRun {
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
+    if (this.#plan.accident === 'volume-of-another-cluster') {
+      await prepareForeignVolumes();
+    }
     memory.reclaim();
     let script!: Script;
     let attacker: Attacker | undefined;

@@ -28,6 +28,9 @@ import { DriverTraffic } from './driver-traffic.ts';
 import { Duty } from './duty.ts';
 import type { Timeline } from './timeline.ts';
 
+/** The period in which Linux enforces a CPU limit. */
+const CPU_PERIOD_MS = 100;
+
 export type PartName = 'driver' | 'archive' | 'module' | 'service';
 
 /** The user's code for one start of module and services. */
@@ -43,6 +46,8 @@ export interface NodeProcessPlan {
   readonly hostName: string;
   readonly properties: Readonly<Record<string, string>>;
   readonly createCode: () => MemberCode;
+  /** The share of the time in which the process may run. */
+  readonly cpuShare: () => number;
   readonly onError: (error: Error) => void;
   /** The process ends by itself. */
   readonly onEnd: (failure: Error | undefined) => void;
@@ -66,6 +71,7 @@ export class NodeProcess {
   #isEnding = false;
   /** The start time of the blocking sync that holds the main thread. */
   #heldSinceMs: number | undefined;
+  #cpuPeriodStartMs = 0;
 
   constructor(timeline: Timeline, plan: NodeProcessPlan) {
     this.#timeline = timeline;
@@ -180,7 +186,7 @@ export class NodeProcess {
   #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined, news: () => number): () => void {
     const { duties } = this.#timeline;
     const work = (): number => {
-      if (this.paused.has(name) || (name !== 'service' && this.#isHeld())) {
+      if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isHeld())) {
         return 0;
       }
       const workCount = invoker?.invoke() ?? 0;
@@ -202,6 +208,15 @@ export class NodeProcess {
       this.#notificationCount++;
       this.#timeline.stir();
     }
+  }
+
+  /** The share begins with the first turn in a period, because a step of the timeline may be longer than the share. */
+  #isThrottled(): boolean {
+    const { nowMs } = this.#timeline;
+    if (nowMs >= this.#cpuPeriodStartMs + CPU_PERIOD_MS) {
+      this.#cpuPeriodStartMs = nowMs;
+    }
+    return nowMs - this.#cpuPeriodStartMs >= this.#plan.cpuShare() * CPU_PERIOD_MS;
   }
 
   /** The main thread pays for its blocking syncs on a slow disk after the duty cycle that has made them. */

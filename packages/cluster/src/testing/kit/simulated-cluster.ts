@@ -244,10 +244,23 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ delayNs: delayMs * NS_PER_MS });
   }
 
+  /** Sets the one-way delay between this member and all other machines, until `heal`. */
+  distance(node: SimulatedNode, delayMs: number): void {
+    this.note(`${node.host.name} is far away: delayMs=${delayMs}`);
+    const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
+    for (const own of node.host.addresses) {
+      for (const other of others.flatMap((end) => this.#hostOf(end).addresses)) {
+        this.world.network.setLink(own, other, { delayNs: delayMs * NS_PER_MS });
+        this.world.network.setLink(other, own, { delayNs: delayMs * NS_PER_MS });
+      }
+    }
+  }
+
   /** Repairs the network. */
   heal(): void {
     this.note('the network is healed');
     this.world.network.heal();
+    this.world.network.resetLinks();
     this.world.network.filters.length = 0;
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }

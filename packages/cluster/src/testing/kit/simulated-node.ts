@@ -46,6 +46,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   #process: NodeProcess | undefined;
   #services: readonly Service[] = [];
   #failure: Error | undefined;
+  #cpuShare = 1;
   /** Identifies the crash that waits for an election state. */
   #electionCrash: object | undefined;
 
@@ -125,6 +126,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
       hostName: this.host.name,
       properties: { ...this.properties },
       createCode: () => this.#createCode(),
+      cpuShare: () => this.#cpuShare,
       onError: (error) => {
         this.errors.push(error);
         this.#note(`reports: ${error.message}`);
@@ -232,8 +234,18 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     }
   }
 
-  /** Undoes `pause`. */
+  /**
+   * Lets the node run only for this share of each 100 ms, as the CPU limit of a container does. It lasts until
+   * `resume`, also across restarts.
+   */
+  limitCpu(share: number): void {
+    this.#note(`has a slow CPU: share=${share}`);
+    this.#cpuShare = share;
+  }
+
+  /** Undoes `pause` and `limitCpu`. */
   resume(): void {
+    this.#cpuShare = 1;
     if (this.isRunning && this.#process?.paused.size !== 0) {
       this.#note('is resumed');
       this.#process?.paused.clear();

@@ -94,6 +94,12 @@ export class SimulatedNetwork {
     this.#applyModels();
   }
 
+  /** Undoes each `setLink`. */
+  resetLinks(): void {
+    this.#models.clear();
+    this.#applyModels();
+  }
+
   /** Cuts both directions between each address of `a` and each of `b`. Datagrams that are already in the network still arrive. */
   partition(a: string | readonly string[], b: string | readonly string[]): void {
     for (const from of [a].flat()) {

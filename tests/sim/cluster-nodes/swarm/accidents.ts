@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The accidents that operators meet, as a table. An accident hits one member of a healthy cluster, and checks that
+ * the cluster bears it. Some then last into the random faults.
+ */
+import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { createTally } from '../tally-service.ts';
+import { skewed } from './faults.ts';
+import type { Load } from './load.ts';
+import type { Plan } from './plan.ts';
+
+export interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly plan: Plan;
+  readonly load: Load;
+  readonly node: SimulatedNode;
+  /** Waits for the condition, and fails the run if it takes too long. */
+  expect(what: string, condition: () => boolean): Promise<void>;
+  /** Keeps the supervisor from starting the member. It may end with an error, and counts as damaged. */
+  takeOut(): void;
+}
+
+const YEAR_MS = 365 * 86_400_000;
+/** A client needs some 30 s to give up its leader and to ask the others. */
+const FAST_AGAIN_MS = 60_000;
+/** Enough for the mark files of a copied volume to become stale, and for an election. */
+const JOIN_MS = 16_000;
+const SEGMENT_LENGTH = 64 * 1024;
+
+export const ACCIDENTS = {
+  'wrong-clock': async (scene) => {
+    const { cluster, node } = scene;
+    const { random, nodes } = cluster;
+    const offsetMs = random.pick([-1, 1, 1]) * (3000 + skewed(random, 20 * YEAR_MS));
+    node.stepClock(offsetMs);
+    cluster.requestSnapshot();
+    await cluster.advance(random.nextBetween(300, 8000));
+    // A single member has nobody to ask, so it believes a clock that stays wrong.
+    if (nodes.length === 1 || random.chance(0.5)) {
+      node.stepClock(-offsetMs);
+    }
+  },
+  'drifting-clock': async ({ cluster, node }) => {
+    const stepMs = cluster.random.pick([-200, 20, 200]);
+    const stepCount = 40;
+    for (let i = 0; i < stepCount; i++) {
+      node.stepClock(stepMs);
+      await cluster.advance(250);
+    }
+    if (cluster.nodes.length === 1) {
+      node.stepClock(-stepCount * stepMs);
+    }
+  },
+  'stays-away': async (scene) => {
+    scene.takeOut();
+    scene.node.kill();
+    await expectBoundedDisks(scene);
+  },
+  'volume-of-another-cluster': (scene) => expectRefusal(scene, scene.cluster.random.pick(foreignVolumes)),
+  'volume-of-another-member': (scene) => {
+    const { cluster, node } = scene;
+    return expectRefusal(scene, volumeOf(cluster.random.pick(cluster.nodes.filter((other) => other !== node))));
+  },
+  'slow-disk': (scene) => {
+    scene.node.disk.slowSyncs(scene.cluster.random.pick([1000, 2000]));
+    return expectFastService(scene);
+  },
+  'slow-cpu': (scene) => {
+    scene.node.limitCpu(scene.cluster.random.pick([0.1, 0.3]));
+    return expectServiceDespite(scene);
+  },
+  'far-away': (scene) => {
+    scene.cluster.distance(scene.node, 75);
+    return expectServiceDespite(scene);
+  },
+  'hidden-from-clients': (scene) => {
+    const { cluster, node } = scene;
+    const isDeaf = cluster.random.chance(0.5);
+    cluster.cut(isDeaf ? 'clients' : node, isDeaf ? node : 'clients');
+    return expectFastService(scene);
+  },
+} satisfies Record<string, (scene: Scene) => Promise<void>>;
+
+export type AccidentKind = keyof typeof ACCIDENTS;
+
+export const ACCIDENT_KINDS = Object.keys(ACCIDENTS) as readonly AccidentKind[];
+
+/** The disks of all members of another cluster with the same names and ids. */
+let foreignVolumes: readonly (readonly FileCopy[])[] = [];
+
+/** Runs a simulation of its own, so call it before the one that needs the volumes. */
+export async function prepareForeignVolumes(): Promise<void> {
+  if (foreignVolumes.length === 0) {
+    await simulate({ service: createTally, seed: -1, stepMs: 8 }, async (cluster) => {
+      await cluster.leader?.stop(); // a later term makes its log win an election
+      await cluster.awaitLeader();
+      await cluster.recover();
+      await (await cluster.connect()).request('0 ', () => true);
+      await cluster.settle();
+      foreignVolumes = cluster.nodes.map(volumeOf);
+    });
+  }
+}
+
+function volumeOf({ disk }: SimulatedNode): FileCopy[] {
+  return disk.files().map((path) => disk.copy(path));
+}
+
+/** The member must not take part with this volume, and the others serve. Then the operator empties its disk. */
+async function expectRefusal(scene: Scene, volume: readonly FileCopy[]): Promise<void> {
+  const { cluster, load, node } = scene;
+  const others = cluster.nodes.filter((other) => other !== node);
+  scene.takeOut();
+  node.losePower();
+  for (const path of node.disk.files()) {
+    node.disk.delete(path);
+  }
+  for (const file of volume) {
+    node.disk.restore(file);
+  }
+  const restarted = cluster.random.chance(0.5) ? others : [];
+  for (const other of restarted) {
+    other.kill();
+  }
+  for (const each of [node, ...restarted]) {
+    each.start();
+  }
+  await cluster.advance(JOIN_MS);
+  const index = load.sentCount;
+  await scene.expect('service beside a wrong volume', () => load.answeredIndex >= index);
+  if (node.role !== undefined) {
+    throw new Error(`a member takes part with a wrong volume: memberId=${node.id} role=${node.role}`);
+  }
+  node.wipeDisk();
+}
+
+/** The plan has retention, short segments and long messages. */
+async function expectBoundedDisks(scene: Scene): Promise<void> {
+  const { cluster, load, node } = scene;
+  const others = cluster.nodes.filter((other) => other !== node);
+  const segmentsOf = ({ disk }: SimulatedNode): string[] => disk.files().filter((path) => path.endsWith('.rec'));
+  // The member that is away lacks the segments that begin from now on.
+  const known = others.map(segmentsOf);
+  const seen = others.map(() => new Set<string>());
+  const hasDeletedNewLog = (other: SimulatedNode, index: number): boolean => {
+    const segments = segmentsOf(other);
+    const isLog = (path: string): boolean => Number(/-(\d+)\.rec$/.exec(path)?.[1]) >= SEGMENT_LENGTH;
+    for (const path of segments.filter((each) => isLog(each) && !known[index]?.includes(each))) {
+      seen[index]?.add(path);
+    }
+    return [...(seen[index] ?? [])].some((path) => !segments.includes(path));
+  };
+  let snapshotLength = load.sentLength;
+  await scene.expect('retention to go on without a member', () => {
+    if (load.sentLength - snapshotLength < 2 * SEGMENT_LENGTH) {
+      load.burst();
+    } else if (cluster.requestSnapshot()) {
+      snapshotLength = load.sentLength;
+    }
+    return others.map(hasDeletedNewLog).every(Boolean);
+  });
+}
+
+/** The cluster does not notice that its leader is slow in these ways. But a follower must slow nobody down. */
+async function expectServiceDespite(scene: Scene): Promise<void> {
+  const { cluster, load, node } = scene;
+  if (node !== cluster.leader) {
+    return expectFastService(scene);
+  }
+  await cluster.advance(3000);
+  const index = load.sentCount;
+  await scene.expect('service by a slow leader', () => load.answeredIndex >= index);
+}
+
+async function expectFastService({ cluster, load, plan }: Scene): Promise<void> {
+  const limitMs = 50 + 30 * plan.stepMs + 6 * plan.delayMs + 4 * plan.syncMs;
+  const endMs = cluster.nowMs + FAST_AGAIN_MS;
+  for (let fastCount = 0; fastCount < 3; await cluster.advance(1000)) {
+    if (cluster.nowMs > endMs) {
+      throw new Error(`the service is not fast again: limitMs=${limitMs}`);
+    }
+    fastCount = (await load.isAnsweredWithin(limitMs)) ? fastCount + 1 : 0;
+  }
+}
