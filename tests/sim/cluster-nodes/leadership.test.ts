@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** When whole nodes change their leader and when they do not, with the timeouts that ship. */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
+import { parseClusterMembers } from '@aeron/cluster/config/cluster-members';
 import { ELECTION_STATES, MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
@@ -129,6 +130,73 @@ it.each<[string, (scene: Scene) => void]>([
 
 // The network drops the leader's long datagrams. The requests are short, so the log still reaches the followers.
 // The leader goes on committing, and does not notice that a long answer is stuck. ADR 100 accepts this limit.
+/** Sends a message every half second. @returns the time that the last one took. */
+async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
+  for (const endMs = scene.cluster.nowMs + durationMs; scene.cluster.nowMs < endMs; await scene.cluster.advance(500)) {
+    await count(scene.client);
+  }
+  return answerMs(scene);
+}
+
+describe('a slow disk', () => {
+  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated', (syncMs) =>
+    play(async (scene) => {
+      const { cluster, client, leader } = scene;
+      const before = await count(client);
+      let sentCount = 0;
+      leader.disk.slowSyncs(syncMs);
+      for (const endMs = cluster.nowMs + 20_000; cluster.nowMs < endMs && cluster.leader === leader; sentCount++) {
+        await count(client);
+        await cluster.advance(300);
+      }
+      expect(cluster.leader).not.toBe(leader);
+      expect(await count(client)).toBe(before + sentCount + 1);
+      expect(await answerMs(scene)).toBeLessThan(50);
+    }),
+  );
+
+  it.each<[string, (scene: Scene) => readonly SimulatedNode[]]>([
+    ['all members', ({ cluster }) => cluster.nodes],
+    ['the leader and a follower', ({ leader, follower }) => [leader, follower]],
+  ])('on %s changes no leader', (_, slowOf) =>
+    play(async (scene) => {
+      const termId = scene.leader.leadershipTermId;
+      for (const [index, node] of slowOf(scene).entries()) {
+        node.disk.slowSyncs(node === scene.leader ? 300 : 200 + 20 * index);
+      }
+      await keepAsking(scene, 15_000);
+      expect(scene.cluster.leader?.leadershipTermId).toBe(termId);
+    }),
+  );
+});
+
+describe('a leader that clients can not reach', () => {
+  it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
+    play(async (scene) => {
+      const { cluster, leader } = scene;
+      cluster.cut(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
+      expect(await answerMs(scene)).toBeLessThan(22_000);
+      expect(cluster.leader).not.toBe(leader);
+      const termId = cluster.leader?.leadershipTermId;
+      expect(await keepAsking(scene, 8000)).toBeLessThan(50);
+      expect(cluster.leader?.leadershipTermId).toBe(termId);
+    }),
+  );
+
+  it('stays while clients come and go through the followers', () =>
+    play(async ({ cluster, client, leader, follower }) => {
+      const termId = leader.leadershipTermId;
+      await client.close();
+      const { ingressEndpoint } =
+        parseClusterMembers(follower.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
+      for (let i = 0; i < 3; i++) {
+        await (await cluster.connect({ ingressEndpoints: `${follower.id}=${ingressEndpoint}` })).close();
+        await cluster.advance(6000);
+      }
+      expect(cluster.leader?.leadershipTermId).toBe(termId);
+    }));
+});
+
 describe('an MTU black hole that only an answer meets', () => {
   const LONG_ANSWER = 'x'.repeat(2000);
   const createTalker = (): ClusteredService => ({

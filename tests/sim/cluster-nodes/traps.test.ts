@@ -7,29 +7,6 @@ import { createTally as service } from './tally-service.ts';
 
 const seed = Number(process.env['AERON_SIM_SEED'] ?? 1);
 
-it('steps of the wall clock close no session, start no election, and never turn cluster time back', () =>
-  simulate({ service, seed }, async (cluster) => {
-    const client = await cluster.connect();
-    const { session } = client;
-    const timestamps: number[] = [];
-    client.on('message', ({ timestamp }) => timestamps.push(timestamp));
-    const follower = cluster.nodes.filter(({ role }) => role === 'FOLLOWER').slice(1);
-    for (const group of [follower, [await cluster.awaitLeader()], cluster.nodes]) {
-      for (const offsetMs of [15_000, -30_000]) {
-        for (const node of group) {
-          node.stepClock(offsetMs);
-        }
-        await cluster.advance(1000);
-        await expectService(cluster, client, 1000);
-      }
-    }
-    await cluster.advance(12_000); // longer than any liveness timeout
-    await expectService(cluster, client, 1000);
-    expect(client.session).toEqual(session);
-    expect(timestamps).toEqual([...timestamps].sort((a, b) => a - b));
-    expect(cluster.nodes.flatMap(({ errors }) => errors)).toEqual([]);
-  }));
-
 it('a session has no gap in either direction, however long its client was cut off', () => {
   const numbering = (): ClusteredService => {
     const counts = new Map<number | undefined, number>();

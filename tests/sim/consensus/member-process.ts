@@ -88,6 +88,7 @@ export class MemberProcess {
       type: 'localStatus',
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
       isStorageLow: this.disk.isLow,
+      hasHeardClient: false,
       publishedPosition: this.publication?.log.endPosition ?? 0,
       receivesLiveLog: this.#image?.hasLiveLog === true,
     });

@@ -39,6 +39,7 @@ import {
 } from './config/cluster-client-options.ts';
 import { parseEndpoints } from './config/ingress-endpoints.ts';
 import { AsyncConnect, type OpenedSession } from './connect/async-connect.ts';
+import { IngressMembers } from './connect/ingress-members.ts';
 import { MemberIngress } from './connect/member-ingress.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress/egress-listener.ts';
 import { EgressStream } from './egress/egress-stream.ts';
@@ -56,6 +57,7 @@ const STATES = {
 export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LEADER_CONNECTION' | 'CLOSED';
 
 const SEND_ATTEMPTS = 3;
+const CALL_INTERVAL_NS = 250e6;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
@@ -76,6 +78,9 @@ export class AeronCluster {
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
   #ingress: MemberIngress;
+  /** The publications to all members, while the client has no leader. */
+  #members: IngressMembers | undefined;
+  #callAtNs = 0;
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
@@ -257,6 +262,8 @@ export class AeronCluster {
     const from = this.state;
     if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
       this.#ingress.poll();
+    } else if (from === 'AWAIT_NEW_LEADER') {
+      this.#callAllMembers();
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
       this.#end(
@@ -354,13 +361,32 @@ export class AeronCluster {
   }
 
   #awaitNewLeader(): void {
+    const nowNs = this.config.platform.clock.nanoTime();
     this.#ingress.close();
-    this.#enter('AWAIT_NEW_LEADER', this.config.platform.clock.nanoTime() + this.#newLeaderTimeoutNs);
+    this.#callAtNs = nowNs + CALL_INTERVAL_NS;
+    this.#enter('AWAIT_NEW_LEADER', nowNs + this.#newLeaderTimeoutNs);
+  }
+
+  /**
+   * The leader may be alive, and only cut off from its clients. It transfers leadership when it learns that they reach
+   * the followers. The keep-alive names no term, so it does nothing else.
+   */
+  #callAllMembers(): void {
+    const nowNs = this.config.platform.clock.nanoTime();
+    if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined) {
+      this.#callAtNs = nowNs + CALL_INTERVAL_NS;
+      this.#members ??= new IngressMembers(this.aeron, this.config);
+      const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
+      message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
+      this.#members.offerToAll(buffer, message.encodedLength);
+    }
   }
 
   #enter(state: AeronClusterState, deadlineNs: number): void {
     this.#state.transition(state);
     this.#deadlineNs = deadlineNs;
+    this.#members?.close();
+    this.#members = undefined;
   }
 
   #end(reason: string): void {

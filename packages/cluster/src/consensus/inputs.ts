@@ -26,6 +26,12 @@ export interface LogProgress {
   readonly polledPosition: number;
 }
 
+/** The leader has appended entries up to here. The adapter says so with the next tick. */
+export interface LogAppended {
+  readonly type: 'logAppended';
+  readonly publishedPosition: number;
+}
+
 /** The health of the member's own parts. The adapter sends it every few milliseconds. */
 export interface LocalStatus {
   readonly type: 'localStatus';
@@ -33,6 +39,8 @@ export interface LocalStatus {
   readonly intervalMs: number;
   /** The free disk space is below the reserve. */
   readonly isStorageLow: boolean;
+  /** A client has sent this member a message since the last status. */
+  readonly hasHeardClient: boolean;
   /** End of what a leader has appended. Its archive may not have all of it yet. */
   readonly publishedPosition: number;
   /** A follower that catches up receives the live log as well as the replay. */
@@ -163,6 +171,7 @@ export type LocalInput =
   | TransferLeadership
   | Tick
   | LocalStatus
+  | LogAppended
   | LogProgress
   | LogClosed
   | LogPublicationOpened

@@ -22,6 +22,9 @@ export const APPEND_POSITION_BUSY = 4;
 /** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */
 export const APPEND_POSITION_UNFIT = 8;
 
+/** Flag of an AppendPosition: a client has sent the member a message since its last report. */
+export const APPEND_POSITION_HEARD_CLIENT = 16;
+
 /** "This is how far my log goes." Sent while there is no leader, and by a member that looks for one. */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';

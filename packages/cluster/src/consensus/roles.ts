@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
 import type { TransferLeadership } from './inputs.ts';
+import { DiskRace, MissedClients } from './leader-fitness.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
 /** The member knows no leader. */
@@ -39,6 +40,8 @@ export class Follower {
   catchupEndpoint = '';
   /** The leader's position when the live log was added to the replay. Undefined until then. */
   mergePosition: number | undefined;
+  /** A client has sent this member a message since its last report. */
+  hasHeardClient = false;
 
   constructor(message: NewLeadershipTerm, copyStopPosition = NULL_VALUE) {
     const { isStartup, leaderMemberId, leaderRecordingId, leadershipTermId, logSessionId } = message;
@@ -70,6 +73,12 @@ export class Progress {
   }
 }
 
+interface PendingTransfer extends TransferLeadership {
+  /** Why the leader has decided it by itself. Undefined if it was asked to. */
+  readonly weakness: string | undefined;
+  readonly deadlineMs: number;
+}
+
 /** The member has won an election. */
 export class Leader {
   readonly name = 'LEADER';
@@ -77,6 +86,8 @@ export class Leader {
   /** Whether this is its first term after a start. */
   readonly isStartup: boolean;
   readonly followers: readonly Progress[];
+  readonly diskRace = new DiskRace();
+  readonly missedClients = new MissedClients();
   /** Undefined until the log publication is open. */
   logSessionId: number | undefined;
   /** A `replayLog` is running. */
@@ -84,8 +95,8 @@ export class Leader {
   /** An `appendTermEvent` is running. */
   isAppendingTerm = false;
   /** The leader appends nothing, and waits for a transferee to catch up. */
-  pendingTransfer: (TransferLeadership & { readonly deadlineMs: number }) | undefined;
-  /** The time of the next attempt to transfer leadership because of low disk space. */
+  pendingTransfer: PendingTransfer | undefined;
+  /** The time of the next attempt to transfer leadership because another member would lead better. */
   transferAtMs: number | undefined;
 
   constructor(termBaseLogPosition: number, isStartup: boolean, followerIds: readonly number[]) {

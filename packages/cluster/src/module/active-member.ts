@@ -33,9 +33,10 @@ import { LogDestinations } from './log/log-destinations.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
-import { MemberInbox } from './members/member-inbox.ts';
+import { MemberInbox, type PeerClock } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import type { MemberProgresses } from './members/member-progress.ts';
+import { TimeKeeper } from './members/time-keeper.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
 import { NodeControl } from './node-control.ts';
 import { Maintenance } from './operating/maintenance.ts';
@@ -87,8 +88,10 @@ export class ActiveMember {
   readonly #reserve: StorageReserve;
   readonly #status: StatusDisplay;
   readonly #events: RuleEvents;
+  readonly #timeKeeper: TimeKeeper;
   readonly #inputs: Input[] = [];
   #isStepping = false;
+  #hasHeardClient = false;
   #nowNs: number;
   #nextTickNs = 0;
   readonly #commitTopic: Topic;
@@ -135,7 +138,10 @@ export class ActiveMember {
     this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition);
     this.#links = started.links;
     this.maintenance = new Maintenance(this.#logDependencies, this.view, started);
-    const onMessage = (message: MemberMessage): void => {
+    const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
+    this.#timeKeeper = new TimeKeeper(shared, this.view, hasReferencePeer);
+    const onMessage = (message: MemberMessage, clock?: PeerClock): void => {
+      this.#timeKeeper.onMessage(message, clock);
       this.#events.onMessage(message);
       progresses.onMessage(message, this.#nowNs);
       this.maintenance.onMessage(message, this.#inbox.hasReferencePeer);
@@ -145,7 +151,6 @@ export class ActiveMember {
     const { authenticator, authorisationService } = dependencies;
     const sessionDependencies = { ...shared, view: this.view, state, publisher, authenticator, authorisationService };
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
-    const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
     this.#queries = new Queries(sessionDependencies, { links: this.#links, serviceLink, hasReferencePeer });
     this.#clients = new ClientSide(sessionDependencies, this.#queries, trySnapshot);
     this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
@@ -230,6 +235,10 @@ export class ActiveMember {
     }
     if (nowNs >= this.#nextTickNs) {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
+      const appended = this.#watch.pollAppended();
+      if (appended !== undefined) {
+        this.submit(appended);
+      }
       workCount += this.submit(TICK);
     }
     this.#clients.sendPendingEvents();
@@ -246,6 +255,7 @@ export class ActiveMember {
       throw new AgentTerminationError('the archive of this member is gone');
     }
     this.#links.poll(nowNs);
+    this.#timeKeeper.poll();
     this.#divergence.poll(nowNs);
     this.#snapshotSchedule.poll(nowNs);
     this.maintenance.poll(nowNs);
@@ -277,7 +287,8 @@ export class ActiveMember {
       this.#clients.pollSessions(nowNs);
     }
     this.#logDependencies.extension?.slowWork(nowNs);
-    this.submit(this.#watch.status(nowNs, this.#reserve.isReached));
+    this.submit(this.#watch.status(nowNs, this.#reserve.isReached, this.#hasHeardClient));
+    this.#hasHeardClient = false;
     this.#status.showStates();
     this.#status.showProblem();
     this.#status.showSessionCount(this.#dependencies.state.sessions.size);
@@ -301,6 +312,7 @@ export class ActiveMember {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
+          this.#timeKeeper.onEffect(effect);
           this.#logDependencies.extension?.onEffect(effect);
           this.#actions.carryOut(effect);
           effectCount++;
@@ -331,7 +343,9 @@ export class ActiveMember {
   }
 
   #pollClients(nowNs: number): number {
-    return this.#clients.ingress.poll(nowNs) + this.#clients.connecting.poll(nowNs);
+    const fragmentCount = this.#clients.ingress.poll(nowNs);
+    this.#hasHeardClient ||= fragmentCount > 0;
+    return fragmentCount + this.#clients.connecting.poll(nowNs);
   }
 
   #pollTasks(): number {

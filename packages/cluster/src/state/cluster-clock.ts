@@ -1,26 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
+/** Cluster time, and the wall clocks from which it comes. No single wrong clock can move it. See ADR 185. */
 import { type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { quorumSize } from '../consensus/quorum.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
+/** Cluster time runs this much slower while it is ahead of the wall clocks. It is the rate at which NTP slews. */
+const SLEW_RATE = 0.0005;
+/** A member's clock may have been set since its last message, so an older reading does not count. */
+const READING_LIFE_MS = 5000;
+/** A member that can't ask a quorum believes a step forward of its own clock after this time. */
+const LASTING_MS = 60_000;
+/** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
+const WRONG_OFFSET_MS = 2000;
+/** A message that was delayed carries an old reading, so one reading proves nothing. */
+const WRONG_FOR_MS = 1000;
+
 /**
- * The time in the entries of the log. It counts from 1970 and never goes back. Timeouts use the monotonic clock.
+ * The time in the entries of the log. It counts from 1970, never goes back, and never stands still: it runs on from
+ * the latest time that it was given, by the monotonic clock. Timeouts do not use it.
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
 export class ClusterClock {
-  readonly #clock: Pick<Clock, 'epochMs'>;
+  readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #unitsPerMs: number;
-  #latest = 0;
+  /** The time was `#baseTime` plus `#elapsedUnits` at `#readAtNs`. A time in ns is too large to add small steps to. */
+  #baseTime = 0;
+  #elapsedUnits = 0;
+  #readAtNs: number;
+  #givenTime = 0;
+  #rate = 1;
 
-  constructor(clock: Pick<Clock, 'epochMs'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
+  constructor(clock: Pick<Clock, 'nanoTime'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
     this.#clock = clock;
     this.#unitsPerMs = UNITS_PER_MS[timeUnit];
+    this.#readAtNs = clock.nanoTime();
   }
 
   time(): number {
-    this.advanceTo(this.#clock.epochMs() * this.#unitsPerMs);
-    return this.#latest;
+    const nowNs = this.#clock.nanoTime();
+    this.#elapsedUnits += ((nowNs - this.#readAtNs) / NS_PER_MS) * this.#unitsPerMs * this.#rate;
+    this.#readAtNs = nowNs;
+    if (this.#givenTime > this.#baseTime + this.#elapsedUnits) {
+      this.#baseTime = this.#givenTime;
+      this.#elapsedUnits = 0;
+    }
+    return this.#baseTime + Math.floor(this.#elapsedUnits);
+  }
+
+  timeMs(): number {
+    return this.time() / this.#unitsPerMs;
   }
 
   /** The shortest time until the clock reaches this value, in ns. */
@@ -28,8 +58,114 @@ export class ClusterClock {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
 
-  /** Advances to the time of an earlier leader's entry, so that later entries are not older. */
+  /** Takes a time that a leader has given. It is called for each entry, so it leaves reading the clock to `time`. */
   advanceTo(timestamp: number): void {
-    this.#latest = Math.max(this.#latest, timestamp);
+    this.#givenTime = Math.max(this.#givenTime, timestamp);
+  }
+
+  /**
+   * Call it every few milliseconds.
+   *
+   * @param wallMs the wall time to follow. Undefined on a follower, which takes its time only from the leader.
+   */
+  follow(wallMs: number | undefined): void {
+    this.advanceTo(Math.floor(wallMs ?? 0) * this.#unitsPerMs);
+    const aheadMs = this.timeMs() - (wallMs ?? Number.POSITIVE_INFINITY);
+    this.#rate = aheadMs > WRONG_OFFSET_MS / 2 ? 1 - SLEW_RATE : 1;
+  }
+}
+
+/** What a member knows about one wall clock. */
+interface Reading {
+  /** The wall clock minus this member's monotonic clock. */
+  offsetMs: number;
+  atMs: number;
+  wrongSinceMs: number | undefined;
+  isReported: boolean;
+}
+
+/** A clock that is newly found wrong, or right again. */
+export interface ClockFinding {
+  readonly memberId: number;
+  /** Its time minus cluster time. */
+  readonly offsetMs: number;
+  readonly isWrong: boolean;
+}
+
+/** The wall clocks of all members, as one member sees them. Each `nowMs` is a time of its monotonic clock. */
+export class WallClocks {
+  readonly #memberId: number;
+  readonly #quorum: number;
+  readonly #readings = new Map<number, Reading>();
+  /** The offset of this member's clock, without the steps forward that have not lasted yet. */
+  #lastingOffsetMs = Number.POSITIVE_INFINITY;
+  #steppedAtMs: number | undefined;
+
+  constructor(memberId: number, memberCount: number) {
+    this.#memberId = memberId;
+    this.#quorum = quorumSize(memberCount);
+  }
+
+  /** The reading of a peer is late by the time that its message took. That can only hold cluster time back. */
+  onReading(memberId: number, wallMs: number, nowMs: number): void {
+    const offsetMs = wallMs - nowMs;
+    const reading = this.#readings.get(memberId);
+    if (reading === undefined) {
+      this.#readings.set(memberId, { offsetMs, atMs: nowMs, wrongSinceMs: undefined, isReported: false });
+    } else {
+      reading.offsetMs = offsetMs;
+      reading.atMs = nowMs;
+    }
+    if (memberId === this.#memberId) {
+      this.#onOwnOffset(offsetMs, nowMs);
+    }
+  }
+
+  /**
+   * The latest time that the clocks of a quorum have reached.
+   *
+   * @param hasSilentClocks whether there are members that never tell their time, as those of the reference.
+   * @returns undefined if too few members were heard.
+   */
+  agreedMs(nowMs: number, hasSilentClocks: boolean): number | undefined {
+    const offsets: number[] = [];
+    for (const { offsetMs, atMs } of this.#readings.values()) {
+      if (nowMs - atMs < READING_LIFE_MS) {
+        offsets.push(offsetMs);
+      }
+    }
+    if (this.#quorum > 1 && offsets.length >= this.#quorum) {
+      return nowMs + (offsets.sort((left, right) => right - left)[this.#quorum - 1] as number);
+    }
+    const isAlone = (this.#quorum === 1 || hasSilentClocks) && offsets.length > 0;
+    return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;
+  }
+
+  /** Compares the clocks with cluster time. @returns the first finding that it has not returned before. */
+  check(clusterMs: number, nowMs: number): ClockFinding | undefined {
+    for (const [memberId, reading] of this.#readings) {
+      const offsetMs = Math.round(nowMs + reading.offsetMs - clusterMs);
+      const limitMs = reading.isReported ? WRONG_OFFSET_MS / 2 : WRONG_OFFSET_MS;
+      reading.wrongSinceMs = Math.abs(offsetMs) < limitMs ? undefined : (reading.wrongSinceMs ?? reading.atMs);
+      const isWrong = reading.atMs - (reading.wrongSinceMs ?? reading.atMs) >= WRONG_FOR_MS;
+      if (isWrong !== reading.isReported) {
+        reading.isReported = isWrong;
+        return { memberId, offsetMs, isWrong };
+      }
+    }
+    return undefined;
+  }
+
+  get wrongCount(): number {
+    return [...this.#readings.values()].filter(({ isReported }) => isReported).length;
+  }
+
+  /** Small changes count at once, because the two clocks are never read at quite the same time. */
+  #onOwnOffset(offsetMs: number, nowMs: number): void {
+    const isStep = offsetMs - this.#lastingOffsetMs >= WRONG_OFFSET_MS / 2;
+    this.#steppedAtMs = isStep ? (this.#steppedAtMs ?? nowMs) : undefined;
+    if (this.#steppedAtMs === undefined || nowMs - this.#steppedAtMs >= LASTING_MS) {
+      this.#lastingOffsetMs = offsetMs;
+    }
   }
 }

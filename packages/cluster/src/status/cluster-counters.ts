@@ -250,6 +250,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Messages that a service has offered on the leader, but not on this member. Above 0, the service is not deterministic.',
   },
+  WRONG_CLOCKS: {
+    typeId: 10_204,
+    label: 'Cluster wrong clocks',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Members whose wall clock is 2 s or more from cluster time. Only the leader counts them, and its log names them.',
+  },
   PROBLEMS: {
     typeId: 10_230,
     label: 'Cluster problems',

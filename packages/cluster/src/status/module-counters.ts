@@ -31,6 +31,7 @@ export interface ModuleCounters {
   readonly catchupDistance: Counter;
   readonly catchupLength: Counter;
   readonly skippedServiceMessages: Counter;
+  readonly wrongClocks: Counter;
   readonly clientTimeouts: Counter;
   readonly maxCycleTime: Counter;
   readonly cycleTimeThresholdExceeded: Counter;
@@ -62,6 +63,7 @@ const NAMES = {
   catchupDistance: 'CATCHUP_DISTANCE',
   catchupLength: 'CATCHUP_LENGTH',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
+  wrongClocks: 'WRONG_CLOCKS',
   // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<keyof ModuleCounters, keyof typeof CLUSTER_COUNTERS>;

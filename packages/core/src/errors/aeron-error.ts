@@ -42,6 +42,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
   },
+  CLUSTER_CLOCK: {
+    category: 'WARN',
+    doc: 'The wall clock of a member is wrong. Cluster time does not follow it. Check the time service of that machine.',
+  },
   CLUSTER_ELECTION: {
     category: 'WARN',
     doc: 'A member has started an election. The message says why. Look for the cause if this happens often.',

@@ -120,6 +120,7 @@ export class SearchedMember {
         type: 'localStatus',
         intervalMs: 0,
         isStorageLow: false,
+        hasHeardClient: false,
         publishedPosition: 0,
         receivesLiveLog: true,
       });

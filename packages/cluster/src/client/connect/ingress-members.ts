@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The members that a connecting client tries. The first one that is connected gets the connect request. */
 import type { Aeron, Publication } from '@aeron/client';
+import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import { type IngressEndpoints, parseEndpoints } from '../config/ingress-endpoints.ts';
 import { MemberIngress } from './member-ingress.ts';
@@ -62,6 +63,13 @@ export class IngressMembers {
       this.startOver();
     }
     return undefined;
+  }
+
+  /** Offers a message to each member that takes one now. */
+  offerToAll(buffer: AtomicBuffer, length: number): void {
+    for (const ingress of this.#members.values()) {
+      ingress.poll()?.offer(buffer, 0, length);
+    }
   }
 
   /**

@@ -3,6 +3,7 @@
 import type { Member } from '../member.ts';
 import {
   APPEND_POSITION_BUSY,
+  APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
   APPEND_POSITION_UNFIT,
   type CommitPosition,
@@ -45,6 +46,9 @@ export const FOLLOWING: StateRules = {
       reportPosition(member, 0);
     }
   },
+  localStatus: ({ asFollower }, { hasHeardClient }) => {
+    asFollower.hasHeardClient ||= hasHeardClient;
+  },
   logProgress: (member, { polledPosition, recordedPosition }) => {
     member.log.commitTo(polledPosition);
     onRecorded(member, recordedPosition, 0);
@@ -79,14 +83,19 @@ export function reportPosition(
   if (!member.isSendDue(intervalMs)) {
     return;
   }
-  const { isReplaying, leader } = member.asFollower;
+  const { hasHeardClient, isReplaying, leader } = member.asFollower;
   const isBusy = isReplaying || !member.module.isReading;
+  member.asFollower.hasHeardClient = false;
   member.send(leader.leaderMemberId, {
     type: 'AppendPosition',
     leadershipTermId: termToReport(member, flags !== APPEND_POSITION_NOT_JOINED),
     logPosition: member.log.appendPosition,
     followerMemberId: member.memberId,
-    flags: flags | (isBusy ? APPEND_POSITION_BUSY : 0) | (member.isUnfit ? APPEND_POSITION_UNFIT : 0),
+    flags:
+      flags |
+      (isBusy ? APPEND_POSITION_BUSY : 0) |
+      (member.isUnfit ? APPEND_POSITION_UNFIT : 0) |
+      (hasHeardClient ? APPEND_POSITION_HEARD_CLIENT : 0),
   });
 }
 

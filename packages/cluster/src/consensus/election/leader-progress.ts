@@ -3,32 +3,63 @@
  * A leader that can't make progress is replaced, if the others can do without it. See ADR 100.
  *
  *     low disk space                                  ─▶ leadership transfer to a follower that has space
+ *     its disk is much slower than the others'        ─▶ leadership transfer
+ *     clients reach only the others                   ─▶ leadership transfer
  *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
  *     the others have ended their snapshots long ago  ─▶ the same
  */
 import type { LocalStatus } from '../inputs.ts';
 import type { Member } from '../member.ts';
 import { NULL_VALUE } from '../messages.ts';
-import { compareLogs } from '../quorum.ts';
+import { compareLogs, quorumPosition } from '../quorum.ts';
 import type { Progress } from '../roles.ts';
-import { transferToFitFollower } from './leadership-transfer.ts';
+import { transferTimeoutMs, transferToFitFollower } from './leadership-transfer.ts';
 import { failElection } from './start-election.ts';
 
-export function watchLeadership(member: Member, { publishedPosition }: LocalStatus): void {
-  const { asLeader: leader, log, nowMs, settings } = member;
+/** Clients may miss the leader for this many of the timeouts for a silent leader, which grow on slow machines. */
+const MISSED_CLIENTS_TIMEOUTS = 2;
+
+export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
+  const { asLeader: leader, log, module, nowMs, settings } = member;
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
-  if (!member.isStorageLow) {
+  // Only an active leader reads the messages of clients.
+  if (hasHeardClient || module.state !== 'ACTIVE') {
+    leader.missedClients.reset();
+  }
+  const weakness = weaknessOf(member);
+  if (weakness === undefined) {
     leader.transferAtMs = undefined;
   } else if (leader.transferAtMs === undefined) {
     // Disks often fill up together, so the followers get time to report low space.
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
-    leader.transferAtMs = nowMs + 2 * settings.electionTimeoutMs;
-    transferToFitFollower(member, publishedPosition);
+    leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
+    transferToFitFollower(member, publishedPosition, weakness);
   }
   stepDownIfStalled(member);
+}
+
+/** Why another member would lead better, if one would. */
+function weaknessOf({ asLeader, detector, isStorageLow, peers }: Member): string | undefined {
+  if (isStorageLow) {
+    return 'its disk is nearly full';
+  }
+  // The reference does not sync by default, so its speed says nothing about the disks.
+  if (asLeader.diskRace.isLost && !peers.hasReference) {
+    return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
+  }
+  const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;
+  return isHidden ? 'clients reach only the other members' : undefined;
+}
+
+/** Call it when the leader or a follower has recorded more. */
+export function timeDisks({ asLeader: { diskRace, followers }, log, nowMs }: Member): void {
+  if (diskRace.isRunning) {
+    const withoutLeader = [NULL_VALUE, ...followers.map(({ confirmedPosition }) => confirmedPosition)];
+    diskRace.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
+  }
 }
 
 /** A replay may take any time. But the log can have a snapshot, and that needs the disk. */

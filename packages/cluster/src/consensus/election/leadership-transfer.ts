@@ -63,17 +63,22 @@ export function announceTransfer(member: Member): void {
 }
 
 /** No-op unless the leader can transfer leadership now, and a follower would do better. */
-export function transferToFitFollower(member: Member, logPosition: number): void {
+export function transferToFitFollower(member: Member, logPosition: number, weakness: string): void {
   const request = { type: 'transferLeadership', transfereeId: NULL_VALUE, logPosition } as const;
   if (refusal(member, request) === undefined && candidates(member, request).some(({ isUnfit }) => !isUnfit)) {
-    transferLeadership(member, request);
+    transferLeadership(member, request, weakness);
   }
 }
 
-function transferLeadership(member: Member, request: TransferLeadership): void {
+/** The time for the end of the log to be committed. It may have to wait for two syncs of the leader's own disk. */
+export function transferTimeoutMs({ asLeader, settings }: Member): number {
+  return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
+}
+
+function transferLeadership(member: Member, request: TransferLeadership, weakness?: string): void {
   const reason = refusal(member, request);
   if (reason === undefined) {
-    member.asLeader.pendingTransfer ??= { ...request, deadlineMs: member.nowMs + member.settings.electionTimeoutMs };
+    member.asLeader.pendingTransfer ??= { ...request, weakness, deadlineMs: member.nowMs + transferTimeoutMs(member) };
   } else {
     member.effects.push({ type: 'leadershipTransferFailed', reason });
   }
@@ -116,7 +121,7 @@ function awaitTransferee(member: Member): void {
     return;
   }
   const { pendingTransfer } = role;
-  const { logPosition } = pendingTransfer;
+  const { logPosition, weakness } = pendingTransfer;
   const [transferee] = candidates(member, pendingTransfer)
     .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
     .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
@@ -129,7 +134,11 @@ function awaitTransferee(member: Member): void {
       transfereeMemberId: transferee.memberId,
     });
     announceTransfer(member);
-    startElection(member, `transfers leadership to member ${transferee.memberId}`);
+    if (weakness !== undefined) {
+      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not give it back
+    }
+    const cause = weakness === undefined ? '' : `, because ${weakness}`;
+    startElection(member, `transfers leadership to member ${transferee.memberId}${cause}`);
   } else if (member.nowMs >= pendingTransfer.deadlineMs) {
     role.pendingTransfer = undefined;
     member.effects.push({

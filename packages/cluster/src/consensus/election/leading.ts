@@ -9,6 +9,7 @@ import type { Member } from '../member.ts';
 import {
   APPEND_POSITION_BUSY,
   APPEND_POSITION_CATCHUP,
+  APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
   APPEND_POSITION_UNFIT,
   type AppendPosition,
@@ -22,7 +23,7 @@ import type { Peer } from '../peers.ts';
 import { quorumPosition } from '../quorum.ts';
 import type { Progress } from '../roles.ts';
 import type { StateRules } from '../state-rules.ts';
-import { onFollowerPosition, watchLeadership } from './leader-progress.ts';
+import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
 import { countsForQuorum, joinMixedBallot, termsToName } from './reference-peers.ts';
 import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 
@@ -62,6 +63,7 @@ export const LEADING: StateRules = {
     }
   },
   localStatus: watchLeadership,
+  logAppended: ({ asLeader, nowMs }, { publishedPosition }) => asLeader.diskRace.onAppended(nowMs, publishedPosition),
   logProgress: (member, { recordedPosition }) => {
     member.log.recordTo(recordedPosition);
     advanceCommit(member);
@@ -101,6 +103,7 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
 function advanceCommit(member: Member): void {
   const { log, module } = member;
   const position = confirmedByQuorum(member);
+  timeDisks(member);
   if (position > log.commitPosition) {
     log.confirmTo(position);
     log.commitTo(position);
@@ -189,6 +192,9 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   follower.confirmedPosition = logPosition;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
+  if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0) {
+    member.asLeader.missedClients.onHeardByFollower(member.nowMs);
+  }
   const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
   if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
     stopCatchup(member, follower);

@@ -3,13 +3,14 @@
 
 import { NS_PER_MS, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import type { LocalStatus, LogFailed, LogProgress } from '../../consensus/inputs.ts';
+import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 export class LogWatch {
   readonly #dependencies: LogDependencies;
   #recordedPosition = -1;
   #polledPosition: number;
+  #publishedPosition = 0;
   #statusAtNs: number | undefined;
 
   /** @param polledPosition the position up to which the module has applied the log. */
@@ -32,7 +33,17 @@ export class LogWatch {
     return { type: 'logProgress', recordedPosition, polledPosition };
   }
 
-  status(nowNs: number, isStorageLow: boolean): LocalStatus {
+  /** @returns the end of the leader's log if that has changed. */
+  pollAppended(): LogAppended | undefined {
+    const publishedPosition = this.#dependencies.streams.publication?.position;
+    if (publishedPosition === undefined || publishedPosition === this.#publishedPosition) {
+      return undefined;
+    }
+    this.#publishedPosition = publishedPosition;
+    return { type: 'logAppended', publishedPosition };
+  }
+
+  status(nowNs: number, isStorageLow: boolean, hasHeardClient: boolean): LocalStatus {
     const { image } = this.#dependencies.reader;
     const { publication } = this.#dependencies.streams;
     const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
@@ -41,6 +52,7 @@ export class LogWatch {
       type: 'localStatus',
       intervalMs,
       isStorageLow,
+      hasHeardClient,
       publishedPosition: publication?.position ?? 0,
       receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
     };

@@ -15,17 +15,18 @@ export type StampedSettings = Pick<
   'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'members' | 'membersCheck' | 'timeUnit'
 >;
 
-/** All fields are int32. The marker fills two, so that no field of a message looks like it. */
+/** The clock is an int64, and all other fields are int32. The marker fills two, so that no message looks like it. */
 const OFFSETS = {
   clusterId: 0,
   appVersion: 4,
   timeUnit: 8,
   ids: 12,
   endpoints: 16,
-  marker: 20,
-  markerEnd: 24,
+  wallMs: 20,
+  marker: 28,
+  markerEnd: 32,
 } as const;
-const STAMP_LENGTH = 28;
+const STAMP_LENGTH = 36;
 const MARKER = -0x2c51a3e7;
 /** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
@@ -49,13 +50,18 @@ export class ClusterStamp {
     this.buffer.putInt32(OFFSETS.markerEnd, MARKER);
   }
 
+  /** Each message tells the time of its sender, so a new leader knows that of a quorum before it appends an entry. */
+  setWallMs(wallMs: number): void {
+    this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
+  }
+
   /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no stamp. */
   difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
     const start = offset + length - STAMP_LENGTH;
     if (!hasStamp(buffer, offset, length)) {
       return undefined;
     }
-    for (let at = 0; at < OFFSETS.marker; at += Int32Array.BYTES_PER_ELEMENT) {
+    for (let at = 0; at < OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
       if (buffer.getInt32(start + at) !== this.buffer.getInt32(at)) {
         return this.#compare(buffer, start);
       }
@@ -91,6 +97,11 @@ export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): 
     buffer.getInt32(start + OFFSETS.marker) === MARKER &&
     buffer.getInt32(start + OFFSETS.markerEnd) === MARKER
   );
+}
+
+/** The wall clock of the sender of a stamped message. */
+export function stampedWallMs(buffer: AtomicBuffer, offset: number, length: number): number {
+  return buffer.getInt64Unaligned(offset + length - STAMP_LENGTH + OFFSETS.wallMs);
 }
 
 /** FNV-1a. It finds mistakes, and is no defence against an attacker. */

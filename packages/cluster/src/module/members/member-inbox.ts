@@ -8,7 +8,7 @@ import type { ErrorHandler } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { reportInvalid } from '../report-invalid.ts';
-import { hasStamp } from './cluster-stamp.ts';
+import { hasStamp, stampedWallMs } from './cluster-stamp.ts';
 import { PeerGate, type PeerSettings } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
@@ -30,6 +30,12 @@ const SENDERS = {
   TerminationAck: 'memberId',
 } as const satisfies Record<MemberMessage['type'], string | undefined>;
 
+/** The wall clock of a member when it sent a message. The reference does not tell it. */
+export interface PeerClock {
+  readonly memberId: number;
+  readonly wallMs: number;
+}
+
 export class MemberInbox {
   /** Whether a member of the reference implementation was heard. */
   hasReferencePeer = false;
@@ -40,21 +46,25 @@ export class MemberInbox {
     subscription: Subscription,
     config: PeerSettings,
     onError: ErrorHandler,
-    onMessage: (message: MemberMessage) => void,
+    onMessage: (message: MemberMessage, clock?: PeerClock) => void,
     otherHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
   ) {
-    let isStamped = false;
+    let wallMs: number | undefined;
     const gate = new PeerGate(config, onError);
     const handlers = Object.fromEntries(
       Object.entries(SENDERS).map(([type, sender]) => [
         type,
         (received: { toObject(): object }, header: Header) => {
           const message = Object.assign(received.toObject(), { type }) as MemberMessage;
-          if (gate.admitsMessage(message, sender && (message as unknown as Record<string, number>)[sender], header)) {
-            this.hasReferencePeer ||= !isStamped;
-            onMessage(
-              !isStamped && sender === 'leaderMemberId' ? Object.assign(message, { isFromReference: true }) : message,
-            );
+          const memberId = sender && (message as unknown as Record<string, number>)[sender];
+          if (!gate.admitsMessage(message, memberId, header)) {
+            return;
+          }
+          if (wallMs === undefined) {
+            this.hasReferencePeer = true;
+            onMessage(sender === 'leaderMemberId' ? Object.assign(message, { isFromReference: true }) : message);
+          } else {
+            onMessage(message, memberId === undefined ? undefined : { memberId, wallMs });
           }
         },
       ]),
@@ -66,7 +76,7 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
       if (gate.admitsSender(buffer, offset, length, header)) {
-        isStamped = hasStamp(buffer, offset, length);
+        wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
         reportInvalid(onError, () => router.route(buffer, offset, length, header));
       }
     });

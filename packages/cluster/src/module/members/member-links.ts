@@ -25,11 +25,13 @@ type LinkMessage = MemberMessage | DigestMessage | ReadMessage;
 export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
   readonly #clock: Clock;
+  readonly #stamp: ClusterStamp;
   #dueNs = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
-    const writer = new MessageWriter(new ClusterStamp(dependencies.config).buffer);
+    this.#stamp = new ClusterStamp(dependencies.config);
+    const writer = new MessageWriter(this.#stamp.buffer);
     const { members, member: own } = dependencies.config;
     for (const member of members.filter(({ id }) => id !== own.id)) {
       this.#links.set(member.id, new MemberLink(dependencies, member, writer));
@@ -55,6 +57,7 @@ export class MemberLinks {
       return;
     }
     const nowNs = this.#clock.nanoTime();
+    this.#stamp.setWallMs(this.#clock.epochMs());
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {

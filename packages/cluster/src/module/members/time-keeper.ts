@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
+import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Effect } from '../../consensus/effects.ts';
+import type { MemberMessage } from '../../consensus/messages.ts';
+import { type ClockFinding, WallClocks } from '../../state/cluster-clock.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { PeerClock } from './member-inbox.ts';
+
+export class TimeKeeper {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #hasReferencePeer: () => boolean;
+  readonly #clocks: WallClocks;
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, hasReferencePeer: () => boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#hasReferencePeer = hasReferencePeer;
+    this.#clocks = new WallClocks(dependencies.config.clusterMemberId, dependencies.config.members.length);
+  }
+
+  onMessage(message: MemberMessage, clock: PeerClock | undefined): void {
+    const { clusterClock, platform } = this.#dependencies;
+    if (clock !== undefined) {
+      this.#clocks.onReading(clock.memberId, clock.wallMs, platform.clock.nanoTime() / NS_PER_MS);
+    }
+    if (message.type === 'NewLeadershipTerm') {
+      clusterClock.advanceTo(message.timestamp); // a follower stores the term before it reads an entry of it
+    }
+  }
+
+  /** A new leader needs the time at once, for the term that it stores. */
+  onEffect(effect: Effect): void {
+    if (effect.type === 'storeTerm') {
+      this.poll();
+    }
+  }
+
+  /** Call it every few milliseconds. */
+  poll(): void {
+    const { clusterClock, config, counters, platform } = this.#dependencies;
+    const wallMs = platform.clock.epochMs();
+    const nowMs = platform.clock.nanoTime() / NS_PER_MS;
+    this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
+    const isLeader = this.#view.role === 'LEADER';
+    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer()) : undefined);
+    const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
+    if (finding !== undefined) {
+      this.#report(finding);
+    }
+    counters.wrongClocks.set(isLeader ? this.#clocks.wrongCount : 0);
+  }
+
+  #report({ memberId, offsetMs, isWrong }: ClockFinding): void {
+    const { notice, onError } = this.#dependencies;
+    if (isWrong) {
+      const text = `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service`;
+      onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
+    } else {
+      notice(`the wall clock of member ${memberId} agrees with cluster time again`);
+    }
+  }
+}

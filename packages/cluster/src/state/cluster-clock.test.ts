@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ClusterClock, UNITS_PER_MS, WallClocks } from './cluster-clock.ts';
+
+const WALL_MS = 1_700_000_000_000;
+
+it.each(['MILLIS', 'NANOS'] as const)(
+  'cluster time in %s slowly returns to wall clocks that have gone back',
+  (unit) => {
+    let nowMs = 0;
+    const clock = new ClusterClock({ nanoTime: () => nowMs * 1e6 }, unit);
+    clock.advanceTo((WALL_MS + 3000) * UNITS_PER_MS[unit]);
+    for (let last = clock.timeMs(); nowMs < 2 * 3_600_000; last = clock.timeMs()) {
+      nowMs += 10_000;
+      clock.follow(WALL_MS + nowMs);
+      expect(Math.abs(clock.timeMs() - last - 10_000)).toBeLessThan(7);
+    }
+    expect(clock.timeMs() - (WALL_MS + nowMs)).toBeLessThan(1001);
+  },
+);
+
+describe('the agreed time of three members', () => {
+  it('is unknown while only the own clock is known, and when the last reading of a peer is old', () => {
+    const clocks = new WallClocks(0, 3);
+    clocks.onReading(0, WALL_MS, 0);
+    expect(clocks.agreedMs(0, false)).toBeUndefined();
+    clocks.onReading(1, WALL_MS - 5, 0);
+    expect(clocks.agreedMs(0, false)).toBe(WALL_MS - 5);
+    clocks.onReading(0, WALL_MS + 6000, 6000);
+    expect(clocks.agreedMs(6000, false)).toBeUndefined();
+  });
+
+  it('is the own clock without its recent steps, if the others are members of the reference', () => {
+    const clocks = new WallClocks(0, 3);
+    clocks.onReading(0, WALL_MS, 0);
+    clocks.onReading(0, 2 * WALL_MS, 10);
+    expect(clocks.agreedMs(10, true)).toBe(WALL_MS + 10);
+  });
+});

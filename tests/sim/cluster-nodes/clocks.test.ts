@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What wrong wall clocks do to cluster time, and so to timers and idempotency keys. */
+import type { ClusterClient } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { hasReported, createCounter as service } from './counter-service.ts';
+
+const DAY_MS = 86_400_000;
+const CLOSE_MS = 200;
+
+/** Cluster time minus the true time. */
+async function errorMs(cluster: SimulatedCluster, client: ClusterClient): Promise<number> {
+  const { timestamp } = await client.request('now', () => true, { isRepeatable: true, timeoutMs: 30_000 });
+  return timestamp - cluster.world.platform('clients').clock.epochMs();
+}
+
+function play(nodes: number, script: (cluster: SimulatedCluster, error: () => Promise<number>) => Promise<void>) {
+  return simulate({ service, nodes, stepMs: 4 }, async (cluster) => {
+    const client = await cluster.connect();
+    await script(cluster, () => errorMs(cluster, client));
+  });
+}
+
+async function makeLeader(cluster: SimulatedCluster, node: SimulatedNode): Promise<void> {
+  while (cluster.leader !== node) {
+    await cluster.leader?.stop();
+    await cluster.awaitLeader();
+    await cluster.recover();
+  }
+}
+
+it.each([
+  ['LEADER', DAY_MS],
+  ['LEADER', -DAY_MS],
+  ['FOLLOWER', DAY_MS],
+])('the wrong clock of a %s is reported and not followed, also after restarts: offsetMs=%i', (role, offsetMs) =>
+  play(3, async (cluster, error) => {
+    const leader = await cluster.awaitLeader();
+    const victim = cluster.nodes.find((node) => node.role === role) as SimulatedNode;
+    victim.stepClock(offsetMs);
+    await cluster.snapshot();
+    await cluster.until(() => hasReported(leader, `the wall clock of member ${victim.id} differs`), 2000);
+    expect(leader.counter('WRONG_CLOCKS')?.get()).toBe(1);
+    expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    await cluster.advance(5000);
+    await cluster.recover();
+    await makeLeader(cluster, victim);
+    expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
+    victim.stepClock(-offsetMs);
+    await cluster.until(() => victim.counter('WRONG_CLOCKS')?.get() === 0, 2000);
+  }),
+);
+
+it('follows a quorum forward, runs on when all clocks go back, and ends no session and no term', () =>
+  play(3, async (cluster, error) => {
+    const leader = await cluster.awaitLeader();
+    const termId = leader.leadershipTermId;
+    const followers = cluster.nodes.filter((node) => node !== leader);
+    for (const offsetMs of [DAY_MS, -2 * DAY_MS]) {
+      for (const node of followers) {
+        node.stepClock(offsetMs);
+      }
+      await cluster.advance(12_000); // longer than any liveness timeout
+      expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
+    }
+    expect(leader.leadershipTermId).toBe(termId);
+    expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
+  }));
+
+it('a single member follows a step only when it has lasted for a minute', () =>
+  play(1, async (cluster, error) => {
+    const leader = await cluster.awaitLeader();
+    leader.stepClock(DAY_MS);
+    await cluster.advance(50_000);
+    expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
+    await cluster.advance(11_000);
+    expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
+  }));
