@@ -2,13 +2,10 @@
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
 export { createChecksum } from './checksum/checksum.ts';
 export { listDamage, protectRecordings, verifyRecording } from './client/integrity.ts';
-export { pollUntil, untilConnected } from './client/poll-until.ts';
-export { Polling, RETRY_SOON } from './client/polling.ts';
 export type { RecordingDamage } from './client/recording-damage.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { replayFields, replicationFields } from './client/replay/replay-params.ts';
-export { Waiters } from './client/waiters.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
 export { localTime } from './tools/local-time.ts';

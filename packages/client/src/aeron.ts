@@ -203,9 +203,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
    *
    * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
    */
-  async addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
-    checkStream(channel, streamId);
-    return await this.#conductor.commands.request('ADD_PUBLICATION', { streamId, channel }, options);
+  addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      return await this.#conductor.commands.request('ADD_PUBLICATION', { streamId, channel }, options);
+    });
   }
 
   /**
@@ -213,13 +215,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
    *
    * @throws as `addPublication`.
    */
-  async addExclusivePublication(
-    channel: string,
-    streamId: number,
-    options?: WaitOptions,
-  ): Promise<ExclusivePublication> {
-    checkStream(channel, streamId);
-    return await this.#conductor.commands.request('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel }, options);
+  addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      return await this.#conductor.commands.request('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel }, options);
+    });
   }
 
   /** As `addPublication`, without waiting for the driver. @returns the registration id, for `getPublication`. */
@@ -264,19 +264,17 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @param options image handlers for this subscription only, in place of those of the client's options; null means none.
    * @throws as `addPublication`.
    */
-  async addSubscription(
-    channel: string,
-    streamId: number,
-    options: ImageHandlers & WaitOptions = {},
-  ): Promise<Subscription> {
-    checkStream(channel, streamId);
-    const { commands, registrations } = this.#conductor;
-    return await commands.request(
-      'ADD_SUBSCRIPTION',
-      subscriptionFields(channel, streamId),
-      options,
-      (registrationId) => registrations.openSubscription(registrationId, channel, streamId, options),
-    );
+  addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      const { commands, registrations } = this.#conductor;
+      return await commands.request(
+        'ADD_SUBSCRIPTION',
+        subscriptionFields(channel, streamId),
+        options,
+        (registrationId) => registrations.openSubscription(registrationId, channel, streamId, options),
+      );
+    });
   }
 
   /** As `addSubscription`, without waiting for the driver. @returns the registration id, for `getSubscription`. */
@@ -303,8 +301,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @param typeId 1000 or more; lower ids belong to Aeron.
    * @throws as `addPublication`.
    */
-  async addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
-    return await this.#conductor.commands.request('ADD_COUNTER', counterFields(typeId, details), options);
+  addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
+    return this.#call(async () => {
+      return await this.#conductor.commands.request('ADD_COUNTER', counterFields(typeId, details), options);
+    });
   }
 
   /**
@@ -313,14 +313,16 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * @param registrationId chosen by the application. A value beyond 2^53 must be a bigint.
    * @throws as `addPublication`.
    */
-  async addStaticCounter(
+  addStaticCounter(
     typeId: number,
     details: CounterDetails,
     registrationId: number | bigint,
     options?: WaitOptions,
   ): Promise<Counter> {
-    const fields = staticCounterFields(typeId, details, registrationId);
-    return await this.#conductor.commands.request('ADD_STATIC_COUNTER', fields, options);
+    return this.#call(async () => {
+      const fields = staticCounterFields(typeId, details, registrationId);
+      return await this.#conductor.commands.request('ADD_STATIC_COUNTER', fields, options);
+    });
   }
 
   /** As `addCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
@@ -351,8 +353,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
    * @throws ConfigurationError; also as `addPublication`.
    */
-  async addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
-    return await Requester.open(this, this.#conductor, channels, options);
+  addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
+    return this.#call(async () => {
+      return await Requester.open(this, this.#conductor, channels, options);
+    });
   }
 
   /**
@@ -364,12 +368,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * });
    * @throws ConfigurationError; also as `addSubscription`.
    */
-  async addResponder(
-    channels: RequestChannels,
-    handler: RequestHandler,
-    options: ResponderOptions = {},
-  ): Promise<Responder> {
-    return await Responder.open(this, this.#conductor, channels, handler, options);
+  addResponder(channels: RequestChannels, handler: RequestHandler, options: ResponderOptions = {}): Promise<Responder> {
+    return this.#call(async () => {
+      return await Responder.open(this, this.#conductor, channels, handler, options);
+    });
   }
 
   /**
@@ -381,8 +383,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * feed.offerSnapshot(JSON.stringify(allPrices));
    * @throws as `addPublication`.
    */
-  async addFeedPublisher(streams: FeedStreams, options: WaitOptions = {}): Promise<FeedPublisher> {
-    return await FeedPublisher.open(this, streams, options);
+  addFeedPublisher(streams: FeedStreams, options: WaitOptions = {}): Promise<FeedPublisher> {
+    return this.#call(async () => {
+      return await FeedPublisher.open(this, streams, options);
+    });
   }
 
   /**
@@ -406,12 +410,14 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /** Finds a session id that no publication of the stream uses. Drivers before 1.48 can't tell; then the id is random. */
-  async nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
-    checkInt32(streamId, 'streamId');
-    const { config, driverVersions } = this.#conductor;
-    return suppliesSessionIds(driverVersions.controlProtocol)
-      ? await this.#usableCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
-      : config.platform.host.randomInt32();
+  nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
+    return this.#call(async () => {
+      checkInt32(streamId, 'streamId');
+      const { config, driverVersions } = this.#conductor;
+      return suppliesSessionIds(driverVersions.controlProtocol)
+        ? await this.#usableCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
+        : config.platform.host.randomInt32();
+    });
   }
 
   /** Whether the driver has not answered the command with this correlation id yet. False when the client is closed. */
@@ -512,6 +518,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
   get #usableCommands(): DriverCommands {
     this.#conductor.callbacks.guard.ensureUsable();
     return this.#conductor.commands;
+  }
+
+  /** A call that fails at once must not let a loop of retries hold up the event loop. */
+  #call<T>(call: () => Promise<T>): Promise<T> {
+    return this.poller.turns.pass(call());
   }
 
   #handlerId(): number {

@@ -6,8 +6,9 @@
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
+import { Pump, pollUntil, untilConnected } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Task } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './archive-operations.ts';
 import { type ArchiveClientOptions, resolveArchiveClientOptions } from './config/archive-client-options.ts';
@@ -18,8 +19,6 @@ import type { ArchiveRequest, RequestFollower } from './control/archive-request.
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
-import { runTask, untilConnected } from './poll-until.ts';
-import { Polling } from './polling.ts';
 import { type RecordOptions, recordFields, type SourceLocationName } from './recording/record-options.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
 import { openReplay } from './replay/open-replay.ts';
@@ -49,20 +48,20 @@ export interface AeronArchiveEvents {
  */
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   readonly #session: ArchiveSession;
-  readonly #polling: Polling;
+  readonly #pump: Pump;
   readonly #ownsAeron: boolean;
 
   private constructor(session: ArchiveSession) {
     super();
     this.#session = session;
-    this.#polling = new Polling(session, session.config);
+    this.#pump = new Pump(session, session.config);
     this.#ownsAeron = session.config.aeron === undefined;
     session.listener = {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || session.config.errorHandler(error),
       onDisconnected: () => {
-        this.#polling.stop();
+        this.#pump.stop();
         this.emit('disconnected');
       },
     };
@@ -136,8 +135,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     options: ArchiveWaitOptions & RequestFollower = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
     const request = requestOf(this.#session, name, fields, options);
-    this.#polling.wake();
-    return request;
+    this.#pump.wake();
+    return this.aeron.poller.turns.pass(request);
   }
 
   /**
@@ -237,7 +236,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
 
   /** Ends the session, and the Aeron client if the archive client has connected it. Idempotent. */
   async close(): Promise<void> {
-    this.#polling.stop();
+    this.#pump.stop();
     this.#session.close();
     if (this.#ownsAeron) {
       await this.aeron.close();
@@ -261,5 +260,23 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
       publication.close();
       throw error;
     }
+  }
+}
+
+/**
+ * Runs a task of a session to its end.
+ *
+ * @returns its result. If the promise rejects, the task has released what it held.
+ */
+async function runTask<T>(session: ArchiveSession, task: Task<T>, signal?: AbortSignal): Promise<T> {
+  const step = (): { readonly value: T } | undefined => {
+    session.poll();
+    const { done, value } = task.next();
+    return done ? { value } : undefined;
+  };
+  try {
+    return (await pollUntil(session.aeron, session.config, step, signal)).value;
+  } finally {
+    task.return(undefined as T);
   }
 }

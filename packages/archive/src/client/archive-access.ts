@@ -2,11 +2,11 @@
 /** The interface of an `ArchiveClient` for its parts: the operations of the archive, and the current connection. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron } from '@aeron/client';
+import type { WaitLimits } from '@aeron/client/internal';
 import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations.ts';
 import type { ArchiveClientConfig } from './config/archive-client-options.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
-import type { WaitLimits } from './waiters.ts';
 
 /** Selects recordings. A field that is left out matches all of them. */
 export interface RecordingFilter extends ArchiveWaitOptions {
@@ -25,6 +25,8 @@ export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof Eve
   readonly session: ArchiveSession | undefined;
   readonly isConnected: boolean;
   readonly isClosed: boolean;
+  /** Defined while it is no use to wait for a connection. */
+  readonly failure: Error | undefined;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
   /** Resolves with the first result of `probe`, which is called after each poll. */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;

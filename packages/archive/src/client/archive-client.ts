@@ -5,6 +5,7 @@
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
+import { Pump, type WaitLimits } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
@@ -22,7 +23,6 @@ import type { ArchiveRequest, RequestFollower } from './control/archive-request.
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
-import { Polling } from './polling.ts';
 import { awaitDurable } from './recording/await-recorded.ts';
 import { listRecordings } from './recording/list-recordings.ts';
 import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
@@ -39,7 +39,6 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
 import { requestOf } from './request-of.ts';
 import type { StorageSpace } from './storage-space.ts';
-import { Waiters, type WaitLimits } from './waiters.ts';
 
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
@@ -81,10 +80,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** The options in force. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
-  readonly #polling: Polling;
+  readonly #pump: Pump;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
-  readonly #waiters: Waiters;
   #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
@@ -94,7 +92,6 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     super();
     this.config = config;
     this.#aeron = aeron;
-    this.#waiters = new Waiters(config.platform.clock);
     this.#link = new ArchiveLink(() => this.#openAeron(), config, {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
@@ -102,7 +99,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         this.emit('connectError', error);
       },
     });
-    this.#polling = new Polling(this, config);
+    this.#pump = new Pump(this, config);
   }
 
   /**
@@ -176,7 +173,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
         const request = requestOf(session, name, fields, { ...options, timeoutMs });
-        this.#polling.wake();
+        this.#pump.wake();
         return await request;
       } catch (error) {
         if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !QUERIES.includes(name)) {
@@ -231,8 +228,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    this.#polling.wake();
-    return this.#publications.checked(recordingId, this.#recorded.wait(recordingId, position, options), options);
+    this.#pump.wake();
+    const recorded = this.#aeron.poller.turns.pass(this.#recorded.wait(recordingId, position, options));
+    return this.#publications.checked(recordingId, recorded, options);
   }
 
   /**
@@ -260,7 +258,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    *     for await (const message of archive.replay(recordingId, { end: 'stopped' })) …
    *
-   * @throws FollowError if the recording does not have what is to be read next.
+   * @throws FollowError if the recording does not have what is to be read next; AeronError ARCHIVE_DISCONNECTED if
+   * the archive stays away for `reconnectTimeoutNs`.
    */
   replay(recordingId: number, options: RecordingMessagesOptions = {}): AsyncGenerator<Message, undefined> {
     return recordingMessages(this, recordingId, options);
@@ -279,10 +278,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** Ends the connection, and the Aeron client if the application has not supplied it. Idempotent. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#polling.stop();
     this.#link.close();
     this.#recorded.close();
-    this.#waiters.check();
+    this.#pump.stop();
     if (this.config.aeron === undefined) {
       await this.#aeron.close();
     }
@@ -296,19 +294,31 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#waiters.check();
+    this.#pump.checkConditions(); // a loop over messages also polls
     return workCount;
   }
 
   /** @internal */
+  get failure(): Error | undefined {
+    const { aeron, settings, platform } = this.config;
+    if (aeron?.isClosed) {
+      const cause = aeron.closeReason;
+      const text = `no connection to the archive: its Aeron client is closed: ${cause?.message ?? 'the application has closed it'}`;
+      return new AeronError('ARCHIVE_DISCONNECTED', text, { cause });
+    }
+    const isOverdue =
+      !this.isConnected && platform.clock.nanoTime() - this.#link.lostAtNs >= settings.reconnectTimeoutNs;
+    return isOverdue ? this.#notConnected() : undefined;
+  }
+
+  /** @internal */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T> {
-    this.#polling.wake();
-    return this.#waiters.until(probe, limits, timeoutError);
+    return this.#pump.until(probe, limits, timeoutError);
   }
 
   /** @internal */
   get nextPollNs(): number {
-    return Math.min(this.#link.nextPollNs, this.#waiters.nextDeadlineNs);
+    return this.#link.nextPollNs;
   }
 
   /** @internal */
@@ -318,7 +328,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal */
   get isAwaited(): boolean {
-    return !this.#waiters.isEmpty || this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
+    return this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
   }
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
@@ -355,7 +365,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       if (this.#isClosed) {
         throw new AeronError('CLOSED', 'the archive client is closed');
       }
-      const error = failure();
+      // A call with a timeout waits that long for an archive that may come back.
+      const mayFail = deadlineNs === Number.POSITIVE_INFINITY || this.config.aeron?.isClosed;
+      const error = failure() ?? (mayFail ? this.failure : undefined);
       if (error !== undefined) {
         throw error;
       }

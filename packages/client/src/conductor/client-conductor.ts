@@ -66,11 +66,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly registrations: Registrations;
   /** Resolves when the client has closed and unmapped everything. */
   readonly closed: Promise<void>;
-  /** The error that has closed the client, if any. */
-  closeReason: Error | undefined;
   readonly #eventsWatch: Watch;
   readonly #cnc: CncFile;
-  readonly #port: ResourcePort;
+  readonly port: ResourcePort;
   readonly #adapter: DriverEventsAdapter;
   readonly #liveness: Liveness;
   readonly #wake: () => void;
@@ -106,16 +104,20 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.logs = new LogBuffersRegistry(config, this.proxy.clientId);
     this.#cnc = cnc;
     this.#wake = wake;
-    this.#port = new ResourcePort(this);
-    this.registrations = new Registrations(this, this.#port);
+    this.port = new ResourcePort(this);
+    this.registrations = new Registrations(this, this.port);
     const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
-    this.#adapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.#port));
+    this.#adapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.port));
     this.#liveness = new Liveness(config, this.proxy, this.counters, cnc);
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit(() => this.#sendClientClose());
+  }
+
+  get closeReason(): Error | undefined {
+    return this.callbacks.guard.closeReason;
   }
 
   /** Whether the driver has sent something, or expects a heartbeat. */
@@ -187,7 +189,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
       return;
     }
     this.callbacks.guard.state = 'terminating';
-    this.closeReason = reason;
+    this.callbacks.guard.closeReason = reason;
     this.#closeResources(reason);
     this.callbacks.reportError(reason);
     this.callbacks.onClose();
@@ -262,7 +264,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
         if (commands.find(resource.registrationId) === undefined) {
           callbacks.diagnostics.onSubscription('remove', resource);
         }
-        this.#port.closeSubscription(resource, lingerNs);
+        this.port.closeSubscription(resource, lingerNs);
       } else if (resource instanceof Publication) {
         resource.closeLocally();
         callbacks.diagnostics.onPublication('remove', resource);

@@ -7,8 +7,17 @@ import { AeronError, isAeronError } from '@aeron/core';
 
 export type ClientState = 'active' | 'terminating' | 'closed';
 
+/** The error of a call on something that is closed. @param cause the error that has closed the client, if any. */
+export function closedError(problem: string, cause: Error | undefined): AeronError {
+  return cause === undefined
+    ? new AeronError('CLOSED', problem)
+    : new AeronError('CLOSED', `${problem}, because the client has failed: ${cause.message}`, { cause });
+}
+
 export class ClientGuard {
   state: ClientState = 'active';
+  /** The error that has closed the client, if any. */
+  closeReason: Error | undefined;
   readonly #reportError: (error: unknown) => void;
   #isInCallback = false;
 
@@ -28,7 +37,7 @@ export class ClientGuard {
 
   ensureActive(): void {
     if (this.state !== 'active') {
-      throw new AeronError('CLOSED', `Aeron client is ${this.state}`);
+      throw closedError(`Aeron client is ${this.state}`, this.closeReason);
     }
   }
 

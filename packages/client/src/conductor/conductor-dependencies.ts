@@ -21,6 +21,7 @@ export interface ConductorDependencies {
   readonly commands: DriverCommands;
   readonly resources: ResourceMap;
   readonly logs: LogBuffersRegistry;
+  readonly closeReason: Error | undefined;
   /** Runs one duty cycle, unless one is running. @returns work count. */
   service(): number;
   /** Closes the client because of an error. */

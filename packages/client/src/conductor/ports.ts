@@ -26,6 +26,8 @@ export type DestinationChange = readonly [
 export interface ClientPort {
   /** Whether the client is closed or closing. Then only `isClosed` and `reportError` may be used. */
   readonly isClosed: boolean;
+  /** The error that has closed the client. Undefined while it is open, and if the application has closed it. */
+  readonly closeReason?: Error | undefined;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly poller: Poller;

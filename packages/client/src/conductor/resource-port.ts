@@ -35,6 +35,10 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
     return !this.#conductor.callbacks.guard.isActive;
   }
 
+  get closeReason(): Error | undefined {
+    return this.#conductor.closeReason;
+  }
+
   reportError(error: unknown): void {
     this.#conductor.callbacks.reportError(error);
   }

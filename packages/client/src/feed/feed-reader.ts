@@ -23,14 +23,14 @@ const FRAGMENT_LIMIT = 64;
  */
 export async function* readFeed(
   aeron: StreamOpener,
-  { poller }: ClientConductor,
+  conductor: ClientConductor,
   { channel, updateStreamId, snapshotStreamId }: FeedStreams,
   options: WaitOptions,
 ): AsyncGenerator<FeedMessage, undefined> {
   const { signal } = options;
   const ready: FeedMessage[] = [];
   const sessions = new FeedSessions((message) => ready.push(message));
-  const pace = new EventLoopPace(poller.anything);
+  const pace = new EventLoopPace(conductor.poller.anything);
   const updates = await aeron.addSubscription(channel, updateStreamId, {
     ...options,
     unavailableImageHandler: (image) => sessions.remove(image),
@@ -51,6 +51,9 @@ export async function* readFeed(
       const workCount = pollSnapshots() + pollUpdates();
       yield* ready.splice(0);
       await pace.untilNextPoll(workCount);
+    }
+    if (conductor.closeReason !== undefined) {
+      throw conductor.closeReason;
     }
   } finally {
     removeListener();

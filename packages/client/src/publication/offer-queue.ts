@@ -4,10 +4,12 @@
  * signals that the limit has moved. Once it is allowed, the next ones are published with it in batches. Messages
  * are not copied: the queue holds the pending calls only.
  */
+
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
+import { closedError } from '../conductor/client-guard.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
 import { EventLoopPace } from '../streams/event-loop-pace.ts';
@@ -41,7 +43,7 @@ export interface Offering {
   readonly streamId: number;
 }
 
-type OfferQueuePorts = Pick<ClientPort, 'clock' | 'scheduler'>;
+type OfferQueuePorts = Pick<ClientPort, 'clock' | 'scheduler' | 'closeReason'>;
 
 interface Entry {
   readonly message: AwaitableMessage;
@@ -97,13 +99,15 @@ export class OfferQueue {
     this.#pace.runNow();
   }
 
-  /** Rejects all pending offers. */
-  close(): void {
+  /** Rejects all pending offers. @param reason by default an error of code CLOSED. */
+  close(reason?: Error): void {
     this.#pace.cancel();
     this.#deadlines.clear();
     for (const entry of this.#entries.splice(0)) {
       entry.dispose();
-      entry.reject(new AeronError('CLOSED', 'the publication was closed while an offer was pending'));
+      entry.reject(
+        reason ?? closedError('the publication was closed while an offer was pending', this.#conductor.closeReason),
+      );
     }
   }
 
@@ -231,7 +235,7 @@ export class OfferQueue {
   #finalError(result: number): AeronError {
     return result === MAX_POSITION_EXCEEDED
       ? new AeronError('MAX_POSITION_EXCEEDED', `the stream has reached its last possible position: ${this.#stream}`)
-      : new AeronError('CLOSED', `the publication is closed: ${this.#stream}`);
+      : closedError(`the publication is closed: ${this.#stream}`, this.#conductor.closeReason);
   }
 
   #fail(entry: Entry, reason: unknown): void {

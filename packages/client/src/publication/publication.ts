@@ -5,6 +5,7 @@
  *
  * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches no memory.
  */
+
 import {
   checkedPartsLength,
   isConnected,
@@ -21,9 +22,11 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
 import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/internal';
-import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
+import { closedError } from '../conductor/client-guard.ts';
+import type { ClientPort, DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { waitFor } from '../streams/wait-for.ts';
 import type { Interest } from '../waiting/poller.ts';
+import type { Turns } from '../waiting/turns.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
@@ -86,6 +89,9 @@ export abstract class Publication {
   /** For the conductor. */
   readonly logBuffers: LogBuffers;
 
+  /** @internal */
+  readonly turns: Turns;
+
   protected readonly conductor: PublicationPort;
   protected readonly log: PublicationLog;
   protected readonly counterValues: AtomicBuffer;
@@ -131,6 +137,7 @@ export abstract class Publication {
     this.counterValues.boundsCheck(this.positionLimitOffset, 8);
     watchLimit(log, this.counterValues, this.positionLimitOffset);
     const { poller } = parameters.conductor;
+    this.turns = poller.turns;
     this.dataTopic = logTopic(poller.file, log.metadata, 'data');
     this.#window = poller.newInterest();
     this.windowWatch = poller.watch(logTopic(poller.file, log.metadata, 'window'), 'on-demand', this.#window);
@@ -378,7 +385,7 @@ export abstract class Publication {
    * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it fires.
    */
   offerAsync(message: MessageBytes | MessageParts, options: OfferOptions = {}): Promise<number> {
-    return this.#queue.offer(message, options);
+    return this.turns.pass(this.#queue.offer(message, options));
   }
 
   /** Whether a call of `offerAsync` waits, which an `offer` would overtake. @internal */
@@ -411,15 +418,15 @@ export abstract class Publication {
   }
 
   /** Adds a destination. The channel of the publication needs `control-mode=manual`. @returns the id of the destination. */
-  async addDestination(channel: string, options?: WaitOptions): Promise<number> {
-    this.#ensureOpen();
-    return this.conductor.changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options);
+  addDestination(channel: string, options?: WaitOptions): Promise<number> {
+    return this.turns.pass(this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options));
   }
 
   /** Removes a destination by its channel, or by the id that `addDestination` returned. */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
-    this.#ensureOpen();
-    await this.conductor.changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options);
+    await this.turns.pass(
+      this.#changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options),
+    );
   }
 
   /** As `addDestination`, without waiting for the driver. @returns the id of the destination, also for `aeron.isCommandActive`. */
@@ -524,9 +531,14 @@ export abstract class Publication {
     return source instanceof DataView ? text.bytesOf(source) : source;
   }
 
+  async #changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
+    this.#ensureOpen();
+    return await this.conductor.changeDestination(change, options);
+  }
+
   #ensureOpen(): void {
     if (this.closed) {
-      throw new AeronError('CLOSED', `publication is closed: registrationId=${this.registrationId}`);
+      throw closedError(`publication is closed: registrationId=${this.registrationId}`, this.conductor.closeReason);
     }
   }
 }

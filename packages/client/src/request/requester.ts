@@ -6,7 +6,7 @@ import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { type IdleStrategy, NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
-import { onAbort } from '../conductor/on-abort.ts';
+import { closedError } from '../conductor/client-guard.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -17,10 +17,9 @@ import type { Polling } from '../streams/polling.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { DeadlineTimer } from '../waiting/deadline-timer.ts';
+import { type PendingCall, PendingCalls } from '../waiting/pending-calls.ts';
 import { offerNow } from './offer-now.ts';
 import { checkRequestChannels, type RequestChannels, withParameters } from './request-channels.ts';
-import { RequestIndex } from './request-index.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
@@ -30,13 +29,10 @@ export interface RequesterOptions extends WaitOptions {
   readonly idleStrategy?: IdleStrategy;
 }
 
-interface PendingRequest {
+interface PendingRequest extends PendingCall {
+  readonly key: number;
   readonly timeoutMs: number;
-  /** Infinity until the request is sent. Until then the offer times out, and tells why. */
-  deadlineNs: number;
-  readonly removeAbortListener: (() => void) | undefined;
   resolve(response: Message): void;
-  reject(reason: unknown): void;
 }
 
 /** Sends requests to a responder and receives the responses. Any number of requests can be pending. */
@@ -45,9 +41,9 @@ export class Requester {
   readonly #subscription: Subscription;
   readonly #conductor: ClientConductor;
   readonly #polling: Polling;
-  readonly #pending = new RequestIndex<number, PendingRequest>();
-  readonly #deadlines: DeadlineTimer;
+  readonly #pending: PendingCalls<PendingRequest>;
   #lastId = 0;
+  #unsentCount = 0;
 
   private constructor(
     publication: ExclusivePublication,
@@ -58,7 +54,15 @@ export class Requester {
     this.#publication = publication;
     this.#subscription = subscription;
     this.#conductor = conductor;
-    this.#deadlines = new DeadlineTimer(conductor.config.platform, (nowNs) => this.#expire(nowNs));
+    const { clock, scheduler } = conductor.config.platform;
+    const stream = `channel=${publication.channel} streamId=${publication.streamId}`;
+    this.#pending = new PendingCalls({
+      clock,
+      scheduler,
+      timeoutError: ({ timeoutMs }) =>
+        new AeronError('TIMEOUT', `no response to a request: timeoutMs=${timeoutMs} ${stream}`),
+      onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
+    });
     const assembler = new FragmentAssembler((buffer, offset, length, header) =>
       this.#onResponse(buffer, offset, length, header),
     );
@@ -100,7 +104,7 @@ export class Requester {
 
   /** Number of requests without a response. */
   get pendingCount(): number {
-    return this.#pending.size;
+    return this.#pending.size + this.#unsentCount;
   }
 
   /**
@@ -111,22 +115,21 @@ export class Requester {
    * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the signal's reason.
    */
   request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
-    return new Promise((resolve, reject) => {
+    const response = new Promise<Message>((resolve, reject) => {
       checkTimeout(options);
       const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
       signal?.throwIfAborted();
-      const id = ++this.#lastId;
-      const isSent = offerNow(this.#publication, message, BigInt(id));
+      const key = ++this.#lastId;
+      const isSent = offerNow(this.#publication, message, BigInt(key));
       const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
-      const removeAbortListener = signal && onAbort(signal, () => this.#take(id)?.reject(signal.reason));
-      const pending = { timeoutMs, deadlineNs, removeAbortListener, resolve, reject };
-      this.#pending.add(id, pending);
+      const request = { key, timeoutMs, deadlineNs, signal, resolve, reject };
       if (isSent) {
-        this.#onSent(deadlineNs);
+        this.#await(request);
       } else {
-        void this.#sendLater(message, id, pending, signal);
+        this.#sendLater(message, request).catch(reject);
       }
     });
+    return this.#publication.turns.pass(response);
   }
 
   /** Closes the requester and rejects all pending requests. Idempotent. */
@@ -134,10 +137,9 @@ export class Requester {
     this.#polling.stop();
     this.#subscription.close();
     this.#publication.close();
-    this.#deadlines.clear();
-    for (const id of this.#pending.keys()) {
-      this.#take(id)?.reject(new AeronError('CLOSED', 'the requester was closed while a request was pending'));
-    }
+    this.#pending.failAll(() =>
+      closedError('the requester was closed while a request was pending', this.#conductor.closeReason),
+    );
   }
 
   /** As `close`, for `using`. */
@@ -145,56 +147,35 @@ export class Requester {
     this.close();
   }
 
-  async #sendLater(
-    message: AwaitableMessage,
-    id: number,
-    pending: PendingRequest,
-    signal?: AbortSignal,
-  ): Promise<void> {
-    const { timeoutMs, deadlineNs } = pending;
-    pending.deadlineNs = Number.POSITIVE_INFINITY;
-    try {
-      const reservedValueSupplier = (): bigint => BigInt(id);
-      await this.#publication.offerAsync(message, { timeoutMs, reservedValueSupplier, ...(signal && { signal }) });
-      pending.deadlineNs = deadlineNs;
-      this.#onSent(deadlineNs);
-    } catch (error) {
-      this.#take(id)?.reject(error);
-    }
-  }
-
-  #onSent(deadlineNs: number): void {
-    this.#deadlines.cover(deadlineNs);
-    this.#polling.setAwaited(this.#pending.size > 0);
-  }
-
-  /** Removes a request from the pending ones. The caller settles it. */
-  #take(id: number): PendingRequest | undefined {
-    const pending = this.#pending.get(id);
-    this.#pending.delete(id);
-    pending?.removeAbortListener?.();
-    if (this.#pending.size === 0) {
-      this.#polling.setAwaited(false);
-    }
-    return pending;
-  }
-
-  #expire(nowNs: number): void {
-    const { channel, streamId } = this.#publication;
-    for (const id of this.#pending.keys()) {
-      const { deadlineNs, timeoutMs } = this.#pending.get(id) as PendingRequest;
-      if (nowNs >= deadlineNs) {
-        const facts = `timeoutMs=${timeoutMs} channel=${channel} streamId=${streamId}`;
-        this.#take(id)?.reject(new AeronError('TIMEOUT', `no response to a request: ${facts}`));
-      } else {
-        this.#deadlines.cover(deadlineNs);
+  /** Until the request is sent, its offer obeys timeout and signal, and can tell why it has timed out. */
+  async #sendLater(message: AwaitableMessage, request: PendingRequest): Promise<void> {
+    const { key, timeoutMs, signal } = request;
+    const reservedValueSupplier = (): bigint => {
+      // The response can arrive before the promise of the offer settles.
+      if (this.#pending.get(key) === undefined) {
+        this.#unsentCount--;
+        isSent = true;
+        this.#await(request);
       }
+      return BigInt(key);
+    };
+    let isSent = false;
+    this.#unsentCount++;
+    try {
+      await this.#publication.offerAsync(message, { timeoutMs, reservedValueSupplier, ...(signal && { signal }) });
+    } finally {
+      this.#unsentCount -= isSent ? 0 : 1;
     }
+  }
+
+  #await(request: PendingRequest): void {
+    this.#pending.add(request);
+    this.#polling.setAwaited(true);
   }
 
   #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     const id = header.buffer.getInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
-    const pending = this.#take(Math.abs(id));
+    const pending = this.#pending.take(Math.abs(id));
     if (pending === undefined) {
       return; // the request has timed out or was cancelled
     }

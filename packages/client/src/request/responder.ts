@@ -9,7 +9,8 @@ import type { ExclusivePublication } from '../publication/exclusive-publication.
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 import type { StreamOpener } from '../stream-opener.ts';
 import type { Message } from '../streams/message.ts';
-import type { MessageIterator } from '../streams/message-iterator.ts';
+import { MessageIterator } from '../streams/message-iterator.ts';
+import { MessageReader } from '../streams/message-reader.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { offerNow } from './offer-now.ts';
@@ -17,6 +18,8 @@ import { checkRequestChannels, type RequestChannels, withParameters } from './re
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 1000;
 const DEFAULT_SEND_TIMEOUT_MS = 5000;
+/** With this many responses that wait for flow control, further requests of their requester stay in its log. */
+const MAX_WAITING_RESPONSES = 256;
 const RETRY_DELAY_MS = 100;
 const MAX_RETRIES = 100;
 
@@ -41,7 +44,7 @@ export interface ResponderOptions extends WaitOptions {
 
 /** Receives requests and sends the responses. */
 export class Responder {
-  /** Resolves when the responder was closed. */
+  /** Resolves when the application has closed the responder or its client. Rejects when the client fails. */
   readonly finished: Promise<void>;
   readonly #aeron: StreamOpener;
   readonly #conductor: ClientConductor;
@@ -54,6 +57,9 @@ export class Responder {
   readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
   /** Those of them that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
+  /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
+  readonly #waitingCounts = new Map<Image, number>();
+  readonly #stalled = new Set<Image>();
 
   private constructor(
     aeron: StreamOpener,
@@ -69,8 +75,15 @@ export class Responder {
     this.#subscription = subscription;
     this.#handler = handler;
     this.#options = options;
-    this.#requests = subscription.messages({ copy: true });
-    this.finished = this.#run();
+    const stalled = this.#stalled;
+    const reader = new MessageReader({
+      get images() {
+        return stalled.size === 0 ? subscription.images : subscription.images.filter((image) => !stalled.has(image));
+      },
+    });
+    this.#requests = new MessageIterator(subscription, conductor.port, reader, { copy: true });
+    this.finished = this.#run().finally(() => this.close());
+    this.finished.catch((error) => error === conductor.closeReason || conductor.callbacks.reportError(error));
   }
 
   /** @internal For `Aeron.addResponder`. */
@@ -128,16 +141,16 @@ export class Responder {
         });
       }
     }
-    this.close();
   }
 
-  /** @returns undefined if the response is sent already. Never rejects. */
+  /** @returns undefined if the handler has ended already. Never rejects. */
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
       result = this.#handler(request, this.#ending.signal);
     } catch (error) {
-      return this.#sendFailure(request, error);
+      this.#sendFailure(request, error);
+      return undefined;
     }
     if (typeof result === 'object' && result !== null && 'then' in result) {
       return Promise.resolve(result).then(
@@ -145,26 +158,28 @@ export class Responder {
         (error: unknown) => this.#sendFailure(request, error),
       );
     }
-    return this.#send(request, result ?? '', request.reservedValue);
+    this.#send(request, result ?? '', request.reservedValue);
+    return undefined;
   }
 
-  #sendFailure(request: Message, error: unknown): Promise<void> | undefined {
+  #sendFailure(request: Message, error: unknown): void {
     this.#conductor.callbacks.reportError(error);
-    return this.#send(request, toError(error).message, -request.reservedValue);
+    this.#send(request, toError(error).message, -request.reservedValue);
   }
 
-  #send(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> | undefined {
+  #send(request: Message, response: AwaitableMessage, reservedValue: bigint): void {
     const publication = this.#openPublications.get(request.image);
     try {
-      const isSent = publication !== undefined && offerNow(publication, response, reservedValue);
-      return isSent ? undefined : this.#sendLater(request, response, reservedValue);
+      if (publication === undefined || !offerNow(publication, response, reservedValue)) {
+        void this.#sendLater(request, response, reservedValue);
+      }
     } catch (error) {
       this.#conductor.callbacks.reportError(error);
-      return undefined;
     }
   }
 
   async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
+    this.#countWaiting(request.image, 1);
     try {
       const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
       this.#openPublications.set(request.image, publication);
@@ -176,6 +191,22 @@ export class Responder {
       if (!request.image.isClosed && !this.isClosed) {
         this.#conductor.callbacks.reportError(error);
       }
+    } finally {
+      this.#countWaiting(request.image, -1);
+    }
+  }
+
+  #countWaiting(image: Image, change: 1 | -1): void {
+    const count = (this.#waitingCounts.get(image) ?? 0) + change;
+    if (count === 0) {
+      this.#waitingCounts.delete(image);
+    } else {
+      this.#waitingCounts.set(image, count);
+    }
+    if (count >= MAX_WAITING_RESPONSES) {
+      this.#stalled.add(image);
+    } else if (this.#stalled.delete(image)) {
+      this.#subscription.interest.notify();
     }
   }
 

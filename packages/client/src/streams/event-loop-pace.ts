@@ -3,14 +3,12 @@
  * Decides when a loop in the application's event loop polls next. Polls may follow each other directly for about a
  * millisecond. Then other work of the event loop gets its turn. An idle loop sleeps until its interest is signalled.
  */
+
 import { BackoffIdleStrategy, type Clock, type IdleStrategy, NS_PER_MS, Spin } from '@aeron/core/internal';
 import { Alarm } from '../waiting/alarm.ts';
 import type { Interest, Poll } from '../waiting/poller.ts';
+import { nextStride, TURN_BUDGET_NS } from '../waiting/turns.ts';
 
-/** How long polls that find work may follow each other directly. */
-const TURN_BUDGET_NS = 1_000_000;
-/** The clock is read once per this many fragments, because reading it costs as much as a short poll. */
-const WORK_PER_CLOCK_READ = 16;
 /** Limit for strategies that never yield, such as busy spinning. */
 const MAX_IDLE_ROUNDS = 64;
 
@@ -52,6 +50,9 @@ export class EventLoopPace implements Poll {
   #version = -1;
   #idleRounds = 0;
   #workCount = 0;
+  /** The clock is read after this many fragments. */
+  #stride = 1;
+  #lastReadNs: number;
   #turnStartNs: number;
   #isTurnOver = false;
 
@@ -69,7 +70,7 @@ export class EventLoopPace implements Poll {
         : undefined;
     this.#spin = new Spin(clock, doorbells);
     this.#keepAlive = options.keepAlive ?? true;
-    this.#turnStartNs = clock.nanoTime();
+    this.#turnStartNs = this.#lastReadNs = clock.nanoTime();
   }
 
   /** Sets whether a scheduled callback keeps the process alive. */
@@ -96,9 +97,12 @@ export class EventLoopPace implements Poll {
     this.#spin.onWork();
     this.#idleRounds = 0;
     this.#workCount += workCount;
-    if (this.#workCount >= WORK_PER_CLOCK_READ) {
+    if (this.#workCount >= this.#stride) {
+      const nowNs = this.#clock.nanoTime();
       this.#workCount = 0;
-      this.#isTurnOver = this.#clock.nanoTime() - this.#turnStartNs >= TURN_BUDGET_NS;
+      this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
+      this.#lastReadNs = nowNs;
+      this.#isTurnOver = nowNs - this.#turnStartNs >= TURN_BUDGET_NS;
     }
   }
 
@@ -245,7 +249,7 @@ export class EventLoopPace implements Poll {
     this.#idleRounds = 0;
     this.#workCount = 0;
     this.#isTurnOver = false;
-    this.#turnStartNs = this.#clock.nanoTime();
+    this.#turnStartNs = this.#lastReadNs = this.#clock.nanoTime();
     callback();
   }
 }

@@ -32,6 +32,10 @@ export async function* messageBatches(
   reader.acquire(owner);
   const removeListener = onAbort(signal, () => pace.wake());
   try {
+    const nextTurn = conductor.poller.turns.due();
+    if (nextTurn !== undefined) {
+      await nextTurn;
+    }
     while (!subscription.isClosed && !conductor.isClosed) {
       signal?.throwIfAborted();
       const batch = reader.readBatch(maxMessages);
@@ -40,6 +44,9 @@ export async function* messageBatches(
         yield batch;
       }
       await pace.untilNextPoll(fragmentsRead);
+    }
+    if (conductor.closeReason !== undefined) {
+      throw conductor.closeReason;
     }
   } finally {
     removeListener();

@@ -313,8 +313,20 @@ describe('Subscription.messages', () => {
     putEndOfStreamPosition(one.log.logBuffers.metadata, one.log.writePosition);
     const next = iterator.next();
     await fixture.loop.turn(1);
+    putEndOfStreamPosition(two.log.logBuffers.metadata, two.log.writePosition);
     fixture.subscription.removeImage(two.image.correlationId);
     expect((await drive(fixture, next)).done).toBe(true);
+  });
+
+  it('fails with endOnDisconnect if a publisher goes without ending its stream', async () => {
+    const fixture = new SubscriptionFixture();
+    const { image } = fixture.addImage();
+    const next = fixture.subscription
+      .messages({ endOnDisconnect: true })
+      .next()
+      .catch((error) => error);
+    fixture.subscription.removeImage(image.correlationId);
+    expect(await drive(fixture, next)).toMatchObject({ code: 'IMAGE_LOST' });
   });
 
   it('reports its lag', async () => {

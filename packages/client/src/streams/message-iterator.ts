@@ -10,6 +10,7 @@ import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
+import type { Image } from '../subscription/image.ts';
 import { EventLoopPace } from './event-loop-pace.ts';
 import type { Message } from './message.ts';
 import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
@@ -27,7 +28,8 @@ export interface MessagesOptions {
   /** Ends the iteration, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /**
-   * Ends the iteration when all publishers have ended and everything was read. By default the iteration waits for new publishers and
+   * Ends the iteration when all publishers have ended and everything was read. It rejects with IMAGE_LOST if one of them
+   * has gone without ending its stream. By default the iteration waits for new publishers and
    * ends when the subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;
@@ -57,7 +59,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
-  #wasConnected = false;
+  /** The last list of images that was not empty. Only kept for `endOnDisconnect`. */
+  #lastImages: readonly Image[] = [];
   #failure: { readonly reason: unknown } | undefined;
 
   constructor(
@@ -90,8 +93,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
    * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of a failed read.
    */
   next(): Promise<IteratorResult<Message, undefined>> {
-    if (!this.#hasStarted) {
-      this.#start();
+    if (!this.#hasStarted || this.#isDone) {
+      return this.#nextAtEdge();
     }
     const message = this.#readAtOnce();
     if (message !== undefined) {
@@ -121,6 +124,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /** As `return`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end();
+  }
+
+  /** A loop of new or ended iterations would never use up the turn of one of them. */
+  #nextAtEdge(): Promise<IteratorResult<Message, undefined>> {
+    if (!this.#hasStarted) {
+      this.#start();
+    }
+    return this.#conductor.poller.turns.pass(this.#request());
   }
 
   #start(): void {
@@ -167,6 +178,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     try {
       while (this.#requests.length > 0) {
         if (this.#isDone || this.#isOver()) {
+          const reason = this.#isDone ? undefined : this.#conductor.closeReason;
+          this.#failure ??= reason && { reason };
           this.#end();
         } else if (!this.#step()) {
           return;
@@ -203,10 +216,19 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     return this.#subscription.isClosed || this.#conductor.isClosed;
   }
 
+  /** @throws AeronError IMAGE_LOST if a publisher has gone without ending its stream. */
   #hasDisconnected(): boolean {
+    if (!this.#endsOnDisconnect) {
+      return false;
+    }
     const { images } = this.#subscription;
-    this.#wasConnected ||= images.length > 0;
-    return this.#endsOnDisconnect && this.#wasConnected && images.every((image) => image.isEndOfStream);
+    const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
+    if (lost !== undefined) {
+      const facts = `sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
+      throw new AeronError('IMAGE_LOST', `a publisher was lost before the end of its stream: ${facts}`);
+    }
+    this.#lastImages = images.length > 0 ? images : this.#lastImages;
+    return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);
   }
 
   #end(): void {

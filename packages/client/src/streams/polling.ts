@@ -34,7 +34,7 @@ export interface Pollable {
 /** Active polling, started by `Subscription.startPolling`. */
 export class Polling {
   /**
-   * Resolves when polling was stopped or the subscription was closed. Rejects when a poll throws, that is, when the subscriber error
+   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll throws, that is, when the subscriber error
    * handler throws. The client's error handler gets that error, too.
    */
   readonly finished: Promise<void>;
@@ -60,7 +60,7 @@ export class Polling {
       this.#reject = reject;
     });
     // The application may ignore this promise, so the error is also reported.
-    this.finished.catch((error: unknown) => conductor.reportError(error));
+    this.finished.catch((error: unknown) => error === conductor.closeReason || conductor.reportError(error));
     if (options.signal?.aborted) {
       this.stop();
     } else {
@@ -99,6 +99,9 @@ export class Polling {
     try {
       while (this.#isRunning) {
         if (this.#pollable.isClosed || this.#conductor.isClosed) {
+          if (this.#conductor.closeReason !== undefined) {
+            throw this.#conductor.closeReason;
+          }
           this.stop();
           return;
         }

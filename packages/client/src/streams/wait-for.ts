@@ -7,6 +7,7 @@
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
+import { closedError } from '../conductor/client-guard.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
@@ -36,11 +37,20 @@ export interface Awaited {
  * @param probe returns undefined while the condition does not hold. If it throws, the promise rejects with that error.
  * @returns the value. Rejects with the signal's reason, TIMEOUT, or CLOSED when the client closes.
  */
-export async function waitFor<T>(
+export function waitFor<T>(
+  conductor: ClientPort,
+  awaited: Awaited,
+  probe: () => T | undefined,
+  options: EventWaitOptions = {},
+): Promise<T> {
+  return conductor.poller.turns.pass(probeUntilFound(conductor, awaited, probe, options));
+}
+
+async function probeUntilFound<T>(
   conductor: ClientPort,
   { interest, what, advice }: Awaited,
   probe: () => T | undefined,
-  options: EventWaitOptions = {},
+  options: EventWaitOptions,
 ): Promise<T> {
   checkTimeout(options);
   const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
@@ -57,7 +67,7 @@ export async function waitFor<T>(
         return found;
       }
       if (conductor.isClosed) {
-        throw new AeronError('CLOSED', `the client was closed while waiting for ${what}`);
+        throw closedError(`the client was closed while waiting for ${what}`, conductor.closeReason);
       }
       if (clock.nanoTime() >= deadlineNs) {
         throw new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);

@@ -3,9 +3,11 @@
  * A publication as a Node or web writable stream. A write completes when the log has taken the chunk, so `pipe` and `pipeline` run at
  * the speed of the subscribers. A chunk that is longer than the longest message is sent as several messages.
  */
+
 import { Writable } from 'node:stream';
 import { WritableStream } from 'node:stream/web';
 import { AeronError } from '@aeron/core';
+import type { Turns } from '../waiting/turns.ts';
 
 /** The part of a publication that a stream uses. */
 export interface WritablePublication {
@@ -17,6 +19,8 @@ export interface WritablePublication {
   offer(message: Uint8Array, offset: number, length: number): number;
   /** Publishes a message and waits until flow control allows it. */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
+  /** @internal */
+  readonly turns?: Turns;
   /** Called at the end of the stream if `autoClose` is set. */
   close(): unknown;
 }
@@ -116,6 +120,10 @@ class ChunkWriter {
       if (this.#publication.offer(chunk, offset, length) < 0) {
         await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
       }
+    }
+    const nextTurn = this.#publication.turns?.due();
+    if (nextTurn !== undefined) {
+      await nextTurn;
     }
   }
 

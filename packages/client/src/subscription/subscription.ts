@@ -7,9 +7,11 @@
  *
  * @hot
  */
+
 import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
+import { closedError } from '../conductor/client-guard.ts';
+import type { DestinationChange, ImagePort, WaitOptions } from '../conductor/ports.ts';
 import type { Message } from '../streams/message.ts';
 import { type BatchesOptions, messageBatches } from '../streams/message-batches.ts';
 import { MessageIterator, type MessagesOptions } from '../streams/message-iterator.ts';
@@ -189,7 +191,8 @@ export class Subscription {
   }
 
   /**
-   * Iterates the messages of all images with `for await`. The iteration ends when the subscription or the client closes. Messages that
+   * Iterates the messages of all images with `for await`. The iteration ends when the application closes the subscription or the client.
+   * If the client fails, as when its driver has gone, the iteration rejects with that error. Messages that
    * were not yielded stay unread, and the next iteration or poll continues with them. Only one iteration can be active.
    *
    * @param options see {@link MessagesOptions}.
@@ -334,8 +337,9 @@ export class Subscription {
    * @cold
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
-    this.#checkOpen();
-    return await this.#conductor.changeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel], options);
+    return await this.interest.poller.turns.pass(
+      this.#changeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel], options),
+    );
   }
 
   /**
@@ -344,8 +348,9 @@ export class Subscription {
    * @cold
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {
-    this.#checkOpen();
-    await this.#conductor.changeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel], options);
+    await this.interest.poller.turns.pass(
+      this.#changeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel], options),
+    );
   }
 
   /** As `addDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. @cold */
@@ -434,9 +439,15 @@ export class Subscription {
   }
 
   /** @cold */
+  async #changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number> {
+    this.#checkOpen();
+    return await this.#conductor.changeDestination(change, options);
+  }
+
+  /** @cold */
   #checkOpen(): void {
     if (this.#isClosed) {
-      throw new AeronError('CLOSED', `subscription is closed: registrationId=${this.registrationId}`);
+      throw closedError(`subscription is closed: registrationId=${this.registrationId}`, this.#conductor.closeReason);
     }
   }
 }

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One timer for the deadlines of many calls. A call that ends in time costs one comparison. */
-import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { type Clock, NS_PER_MS, type Scheduler } from '@aeron/core/internal';
 
 /** Node's timers overflow beyond this. */
 const MAX_DELAY_MS = 0x7fffffff;
 
+interface TimerPorts {
+  readonly clock: Pick<Clock, 'nanoTime'>;
+  readonly scheduler: Scheduler;
+}
+
 /** It does not keep the process alive. */
 export class DeadlineTimer {
-  readonly #ports: Pick<Platform, 'clock' | 'scheduler'>;
+  readonly #ports: TimerPorts;
   readonly #onDue: () => void;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #handle: unknown;
 
   /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
-  constructor(ports: Pick<Platform, 'clock' | 'scheduler'>, expire: (nowNs: number) => void) {
+  constructor(ports: TimerPorts, expire: (nowNs: number) => void) {
     this.#ports = ports;
     this.#onDue = () => {
       this.clear();

@@ -16,6 +16,7 @@ import {
   WatchSet,
 } from '@aeron/core/internal';
 import { Alarm } from './alarm.ts';
+import { Turns } from './turns.ts';
 
 const TICK_MS = 1;
 
@@ -34,6 +35,7 @@ export class Poller {
   readonly anything: Interest;
   /** Of the thread, if an agent runs the client. */
   readonly agentWatches: WatchSet | undefined;
+  readonly turns: Turns;
   readonly #sleeper = new Sleeper();
   readonly #due: Poll[] = [];
   readonly #ticked = new Set<Poll>();
@@ -49,6 +51,7 @@ export class Poller {
   constructor(ports: PollerPorts, file?: WakeFile, agentWatches?: WatchSet) {
     const { scheduler } = ports;
     this.ports = ports;
+    this.turns = new Turns(ports);
     this.file = file;
     this.agentWatches = agentWatches;
     this.anything = this.newInterest();

@@ -4,9 +4,10 @@
  * before it.
  */
 
-import { pollUntil, protectRecordings } from '@aeron/archive/internal';
+import { protectRecordings } from '@aeron/archive/internal';
 import { AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
+import { pollUntil } from '@aeron/client/internal';
 import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
 import {
   createIdleStrategy,

@@ -10,7 +10,7 @@
  *       └──────────────────────────────┴───────────────→ CLOSED ←─────────────┘
  * ```
  */
-import { untilConnected } from '@aeron/archive/internal';
+
 import {
   Aeron,
   type BufferClaim,
@@ -24,6 +24,7 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
+import { untilConnected } from '@aeron/client/internal';
 import {
   AdminRequestFlyweight,
   AdminRequestType,

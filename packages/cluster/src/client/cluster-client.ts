@@ -5,7 +5,6 @@
  * opens another one. Events say which of these has happened.
  */
 import { EventEmitter } from 'node:events';
-import { Polling, RETRY_SOON, Waiters } from '@aeron/archive/internal';
 import {
   Aeron,
   CLOSED,
@@ -16,7 +15,7 @@ import {
   type OfferOptions,
   type Subscription,
 } from '@aeron/client';
-import { OfferQueue } from '@aeron/client/internal';
+import { OfferQueue, Pump, RETRY_SOON } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import { aeronOptions } from './aeron-cluster.ts';
 import { ClusterLink } from './cluster-link.ts';
@@ -28,7 +27,7 @@ import {
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
 import { ClusterMessage } from './egress/egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
-import { PendingRequests } from './requests/pending-requests.ts';
+import { PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
 import type { RequestKey } from './requests/request-list.ts';
 import type { SessionLossCause } from './session-loss.ts';
 
@@ -89,11 +88,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
   readonly #link: ClusterLink;
-  readonly #polling: Polling;
+  readonly #pump: Pump;
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
-  readonly #waiters: Waiters;
-  readonly #requests: PendingRequests;
+  /** @internal */
+  readonly requests: PendingRequests;
   /** The pending admin requests, by correlation id. */
   readonly #adminRequests = new Map<number | bigint, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
@@ -103,13 +102,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   #isPollDue = false;
   #hadSession = false;
   #offerCount = 0;
+  #driverLostAtNs = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
   private constructor(config: ClusterClientConfig, aeron: Aeron, keyOf: ClusterConnectOptions['keyOf']) {
     super();
     this.config = config;
     this.#aeron = aeron;
-    this.#waiters = new Waiters(config.platform.clock);
     this.#link = new ClusterLink(() => this.#openAeron(), config, {
       onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
       onNewLeader: () => this.#onNewLeader(),
@@ -118,11 +117,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
         this.#lossReason = reason;
-        this.#requests.onSessionLost(reason, isClosedByService);
+        this.requests.onSessionLost(reason, isClosedByService);
         this.emit('sessionLost', reason);
       },
     });
-    this.#requests = new PendingRequests({
+    this.requests = new PendingRequests({
       clock: config.platform.clock,
       keyOf,
       onError: config.errorHandler,
@@ -142,9 +141,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       config.platform,
       aeron.poller.newInterest(), // nobody notifies it: each poll of this client offers again
     );
-    this.#polling = new Polling(this, config);
+    this.#pump = new Pump(this, config);
     // `newListener` fires before the listener is added. Once added, a `message` listener keeps the process alive.
-    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#polling.wake()));
+    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#pump.wake()));
   }
 
   /**
@@ -223,7 +222,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
     const result = this.#link.offer(message, isQuery);
     if (result > 0) {
-      this.#polling.wake();
+      this.#pump.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;
   }
@@ -239,9 +238,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    */
   async offerAsync(message: MessageBytes | MessageParts, options: Omit<OfferOptions, 'reservedValueSupplier'> = {}) {
     this.#offerCount++;
-    this.#polling.wake();
+    this.#pump.wake();
     try {
-      await this.#offers.offer(message, options);
+      await this.#aeron.poller.turns.pass(this.#offers.offer(message, options));
     } finally {
       this.#offerCount--;
     }
@@ -289,20 +288,29 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     options: ClusterRequestOptions,
     isQuery: boolean,
   ): Promise<ClusterMessage> {
+    const {
+      signal,
+      onSent,
+      isRepeatable = isQuery,
+      timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
+    } = options;
+    const limits = { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength: 0 };
+    return this.#aeron.poller.turns.pass(this.addRequest(message, match, limits));
+  }
+
+  /** @internal Also for the typed client. */
+  addRequest<Answer>(
+    message: unknown,
+    match: RequestKey | ((message: ClusterMessage) => boolean),
+    limits: RequestLimits,
+  ): Promise<Answer> {
     if (this.#isClosed) {
       return Promise.reject(closedError());
     }
-    const { signal, isRepeatable = isQuery, timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS } = options;
-    const answer = this.#requests.add(message, match, {
-      signal,
-      timeoutMs,
-      isRepeatable,
-      isQuery,
-      onSent: options.onSent,
-    });
-    if (!this.#isPollDue && this.#requests.size > 0) {
+    const answer = this.requests.add<Answer>(message, match, limits);
+    if (!this.#isPollDue && this.requests.size > 0) {
       this.#isPollDue = true;
-      this.#polling.wake();
+      this.#pump.wake();
     }
     return answer;
   }
@@ -317,7 +325,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * are dropped.
    *
    * @param options with a signal, the loop rejects with its reason when it fires. Otherwise it ends when the client is
-   * closed.
+   * closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
     const queue = new MessageQueue(
@@ -325,7 +333,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         this.#queues.delete(ended);
         signal?.removeEventListener('abort', onAbort);
       },
-      () => this.#polling.wake(),
+      (result) => {
+        this.#pump.wake();
+        return this.#aeron.poller.turns.pass(result);
+      },
     );
     const onAbort = (): void => queue.end({ reason: signal?.reason });
     this.#queues.add(queue);
@@ -351,6 +362,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * signal's reason.
    */
   async requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
+    await this.#until('an open client', () => true, options);
     const correlationId = this.#aeron.nextCorrelationId();
     let response: ClusterAdminResponse | undefined;
     this.#adminRequests.set(correlationId, (received) => {
@@ -379,11 +391,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (this.#isClosed) {
       return;
     }
+    this.requests.send();
     this.#isClosed = true;
-    this.#polling.stop();
+    this.#pump.stop();
     this.#offers.close();
-    this.#requests.failAll(closedError());
-    this.#waiters.check();
+    this.requests.failAll(closedError());
     for (const queue of this.#queues) {
       queue.end();
     }
@@ -401,18 +413,44 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     this.#isPollDue = false;
-    const workCount = this.#link.poll() + this.#requests.poll();
+    const workCount = this.#link.poll() + this.requests.poll();
     this.#offers.retry();
-    this.#waiters.check();
+    const failure = this.#driverFailure();
+    if (failure !== undefined) {
+      this.#offers.close(failure);
+      this.requests.failAll(failure);
+      for (const queue of this.#queues) {
+        queue.end({ reason: failure });
+      }
+    }
     return workCount;
+  }
+
+  /** Defined if the Aeron client of the application is closed, or if the media driver stays away for its timeout. */
+  #driverFailure(): Error | undefined {
+    const { isClosed, closeReason: cause, settings } = this.#aeron;
+    if (!isClosed) {
+      this.#driverLostAtNs = Number.POSITIVE_INFINITY;
+      return undefined;
+    }
+    const nowNs = this.config.platform.clock.nanoTime();
+    this.#driverLostAtNs = Math.min(this.#driverLostAtNs, nowNs);
+    if (this.config.aeron === undefined && nowNs - this.#driverLostAtNs < settings.driverTimeoutMs * NS_PER_MS) {
+      return undefined;
+    }
+    const reason = cause?.message ?? 'the application has closed it';
+    return new AeronError(
+      'CLUSTER_SESSION_LOST',
+      `no session is possible, because the Aeron client is closed: ${reason}`,
+      { cause },
+    );
   }
 
   /** @internal */
   get isAwaited(): boolean {
     return (
       this.#offerCount > 0 ||
-      this.#requests.size > 0 ||
-      !this.#waiters.isEmpty ||
+      this.requests.size > 0 ||
       this.listenerCount('message') > 0 ||
       [...this.#queues].some((queue) => queue.isAwaited)
     );
@@ -420,10 +458,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** @internal */
   get nextPollNs(): number {
-    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent) {
+    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.requests.hasUnsent) {
       return RETRY_SOON;
     }
-    return Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs, this.#waiters.nextDeadlineNs);
+    return Math.min(this.#link.nextPollNs, this.requests.nextDeadlineNs);
   }
 
   /** @internal */
@@ -454,7 +492,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   #onNewLeader(): void {
-    this.#requests.repeat();
+    this.requests.repeat();
     if (this.session !== undefined) {
       this.emit('leaderChanged', this.session);
     }
@@ -464,7 +502,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Whether the queue of a `messages` loop is full. The loop may be waiting for an answer that follows its messages.
    */
   #isHeldBack(): boolean {
-    const awaitsAnswer = this.#requests.size > 0 || this.#adminRequests.size > 0;
+    const awaitsAnswer = this.requests.size > 0 || this.#adminRequests.size > 0;
     for (const queue of this.#queues) {
       if (awaitsAnswer ? queue.isAtLimit : queue.isFull) {
         return true;
@@ -487,14 +525,14 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (this.#isHeldBack()) {
       return ControlledAction.ABORT; // delivered again when the loop has made room
     }
-    if (this.#queues.size > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0) {
+    if (this.#queues.size > 0 || this.requests.size > 0 || this.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       buffer.getBytes(offset, data, 0, length);
       const message = new ClusterMessage(data, timestamp);
       for (const queue of this.#queues) {
         queue.push(message);
       }
-      this.#requests.onMessage(message);
+      this.requests.onMessage(message);
       this.emit('message', message);
     }
     return ControlledAction.CONTINUE;
@@ -502,18 +540,20 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   #until<T>(what: string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
     const limitMs = timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
-    const found = this.#waiters.until(
+    return this.#pump.until(
       () => {
         if (this.#isClosed) {
           throw closedError();
+        }
+        const failure = this.#driverFailure();
+        if (failure !== undefined) {
+          throw failure;
         }
         return probe();
       },
       { signal, timeoutMs: limitMs },
       () => new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${limitMs}`),
     );
-    this.#polling.wake();
-    return found;
   }
 }
 

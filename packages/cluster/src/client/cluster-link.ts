@@ -3,8 +3,9 @@
  * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It works only while
  * `poll` is called.
  */
-import { RETRY_SOON } from '@aeron/archive/internal';
+
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
+import { RETRY_SOON } from '@aeron/client/internal';
 import { toError } from '@aeron/core/internal';
 import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';

@@ -5,7 +5,10 @@ it('is awaited by the time it asks for more, so that the process stays alive', a
   const wasAwaited: boolean[] = [];
   const queue: MessageQueue = new MessageQueue(
     () => undefined,
-    () => wasAwaited.push(queue.isAwaited),
+    (result) => {
+      wasAwaited.push(queue.isAwaited);
+      return result;
+    },
   );
   const next = queue.next();
   expect(wasAwaited).toEqual([true]);

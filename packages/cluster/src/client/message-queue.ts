@@ -15,9 +15,12 @@ interface Request {
   readonly reject: (reason: unknown) => void;
 }
 
+type Next = Promise<IteratorResult<ClusterMessage, undefined>>;
+type OnTaken = (result: Next) => Next;
+
 export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undefined> {
   readonly #onEnd: (queue: MessageQueue) => void;
-  readonly #onTaken: () => void;
+  readonly #onTaken: OnTaken;
   readonly #messages: ClusterMessage[] = [];
   readonly #requests: Request[] = [];
   /** The total length of the messages, in bytes. */
@@ -27,9 +30,9 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
 
   /**
    * @param onEnd called when the loop ends.
-   * @param onTaken called when there may be room again.
+   * @param onTaken called when there may be room again. It returns the promise for the loop.
    */
-  constructor(onEnd: (queue: MessageQueue) => void, onTaken: () => void) {
+  constructor(onEnd: (queue: MessageQueue) => void, onTaken: OnTaken) {
     this.#onEnd = onEnd;
     this.#onTaken = onTaken;
   }
@@ -81,9 +84,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   next(): Promise<IteratorResult<ClusterMessage, undefined>> {
-    const result = this.#next();
-    this.#onTaken(); // only now `isAwaited` is true, which keeps the process alive
-    return result;
+    return this.#onTaken(this.#next()); // only after `#next` is `isAwaited` true, which keeps the process alive
   }
 
   async return(): Promise<IteratorResult<ClusterMessage, undefined>> {

@@ -4,8 +4,8 @@
  * client.
  */
 
-import { pollUntil } from '@aeron/archive/internal';
 import type { Aeron, Counter } from '@aeron/client';
+import { pollUntil } from '@aeron/client/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';

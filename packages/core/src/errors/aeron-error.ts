@@ -21,6 +21,14 @@ export const ERROR_CODES = {
     category: 'FATAL',
     doc: 'The client did not run for longer than the liveness timeout: the event loop was blocked, or the process was suspended.',
   },
+  NOT_DELIVERED: {
+    category: 'WARN',
+    doc: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
+  },
+  IMAGE_LOST: {
+    category: 'ERROR',
+    doc: 'A publisher has gone without ending its stream. Its last messages may be missing.',
+  },
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` has the reason.' },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',

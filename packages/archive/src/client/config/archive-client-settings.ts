@@ -48,6 +48,11 @@ export const archiveClientSettings = settingsTable(
       property: 'aeron.archive.control.mtu.length',
       doc: 'MTU of requests and responses, unless their channel says otherwise. Unset: that of the media driver.',
     }),
+    reconnectTimeoutNs: duration({
+      property: 'aeron.archive.client.reconnect.timeout',
+      default: '30s',
+      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail.',
+    }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
       default: '10s',

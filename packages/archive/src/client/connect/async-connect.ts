@@ -8,13 +8,13 @@
  * ```
  */
 import { type Aeron, NULL_VALUE, type Subscription } from '@aeron/client';
+import { RETRY_SOON } from '@aeron/client/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import { ArchiveSession } from '../control/archive-session.ts';
 import { neededVersion } from '../control/older-archives.ts';
-import { RETRY_SOON } from '../polling.ts';
 import { CONNECT_STEPS, type ConnectStep } from './connect-steps.ts';
 import { ControlStreams } from './control-streams.ts';
 import { Handshake } from './handshake.ts';

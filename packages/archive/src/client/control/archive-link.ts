@@ -22,6 +22,8 @@ export interface ArchiveLinkListener {
 }
 
 export class ArchiveLink {
+  /** When the last session was lost. Infinity while there is one, and before the first. */
+  lostAtNs = Number.POSITIVE_INFINITY;
   readonly #aeron: () => Aeron;
   readonly #config: ArchiveClientConfig;
   readonly #listener: ArchiveLinkListener;
@@ -55,8 +57,11 @@ export class ArchiveLink {
     if (this.session !== undefined) {
       return this.session.poll();
     }
-    this.#session?.close();
-    this.#session = undefined;
+    if (this.#session !== undefined) {
+      this.lostAtNs = this.#config.platform.clock.nanoTime();
+      this.#session.close();
+      this.#session = undefined;
+    }
     return this.#connect();
   }
 
@@ -77,6 +82,7 @@ export class ArchiveLink {
       this.#session = this.#connecting.poll();
       if (this.#session !== undefined) {
         this.#connecting = undefined;
+        this.lostAtNs = Number.POSITIVE_INFINITY;
         this.#listener.onConnected?.(this.#session);
       }
     } catch (error) {

@@ -6,7 +6,7 @@ import { PendingRequests } from './pending-requests.ts';
 function fixture() {
   const state = { nowNs: 0, offerResult: 1, sentIds: [] as number[] };
   const pending = new PendingRequests({ nanoTime: () => state.nowNs }, Number.POSITIVE_INFINITY);
-  const add = (id: number, { isListing = false, timeoutNs = 100 } = {}): ArchiveRequest<unknown> => {
+  const add = (id: number, { isListing = false, timeoutNs = 100e6 } = {}): ArchiveRequest<unknown> => {
     const request = new ArchiveRequest<unknown>('ArchiveIdRequest', id);
     const offer = (): number => {
       if (state.offerResult > 0) {
@@ -40,10 +40,10 @@ describe('pending requests', () => {
 
   it('expire each at its own deadline, which a listing can extend', () => {
     const { state, pending, add } = fixture();
-    const requests = [add(0, { isListing: true }), add(1, { timeoutNs: 50 }), add(2, { isListing: true })];
+    const requests = [add(0, { isListing: true }), add(1, { timeoutNs: 50e6 }), add(2, { isListing: true })];
     pending.send();
-    const doneAt = (nowNs: number): boolean[] => {
-      state.nowNs = nowNs;
+    const doneAt = (nowMs: number): boolean[] => {
+      state.nowNs = nowMs * 1e6;
       pending.expire();
       return requests.map(({ isDone }) => isDone);
     };

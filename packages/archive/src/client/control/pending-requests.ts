@@ -5,8 +5,8 @@
  * that wait for their response.
  */
 import { errorString, isRetryable, offerAdvice } from '@aeron/client';
+import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
 import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
-import { RETRY_SOON } from '../polling.ts';
 import type { ArchiveRequest } from './archive-request.ts';
 
 export interface PendingRequest {
@@ -18,8 +18,7 @@ export interface PendingRequest {
   remainingCount: number | undefined;
 }
 
-interface Entry extends PendingRequest {
-  deadlineNs: number;
+interface Entry extends PendingRequest, PendingCall {
   attemptCount: number;
   isSent: boolean;
 }
@@ -27,20 +26,23 @@ interface Entry extends PendingRequest {
 export class PendingRequests {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #maxAttempts: number;
-  /** The requests, oldest first. */
-  readonly #entries = new Map<number | bigint, Entry>();
+  /** Keyed by correlation id. */
+  readonly #entries: PendingCalls<Entry>;
   readonly #unsent = new Set<Entry>();
   /** Listings that wait for the end of `#listing`. They are older than all in `#unsent`. */
   readonly #heldListings = new Set<Entry>();
   /** The listing that the archive is working on. */
   #listing: Entry | undefined;
-  /** No request expires before this time. */
-  #nextDeadlineNs = Number.POSITIVE_INFINITY;
 
   /** @param maxAttempts the number of offers after which a request fails. */
   constructor(clock: Pick<Clock, 'nanoTime'>, maxAttempts: number) {
     this.#clock = clock;
     this.#maxAttempts = maxAttempts;
+    const onRemoved = (entry: Entry): void => {
+      this.#dequeue(entry);
+      this.#listing = entry === this.#listing ? undefined : this.#listing;
+    };
+    this.#entries = new PendingCalls({ clock, timeoutError, onRemoved });
   }
 
   get count(): number {
@@ -52,16 +54,27 @@ export class PendingRequests {
     if (this.#unsent.size > 0 || (this.#heldListings.size > 0 && this.#listing === undefined)) {
       return RETRY_SOON;
     }
-    return this.#entries.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
+    return this.#entries.nextDeadlineNs;
   }
 
   add(pending: PendingRequest): void {
     const deadlineNs = this.#clock.nanoTime() + pending.timeoutNs;
     const { request, offer, timeoutNs, remainingCount } = pending;
-    const entry = { request, offer, timeoutNs, remainingCount, deadlineNs, attemptCount: 0, isSent: false };
-    this.#entries.set(request.correlationId, entry);
+    const key = request.correlationId;
+    const reject = (error: AeronError): void => request.fail(error);
+    const entry = {
+      key,
+      reject,
+      request,
+      offer,
+      timeoutNs,
+      remainingCount,
+      deadlineNs,
+      attemptCount: 0,
+      isSent: false,
+    };
+    this.#entries.add(entry);
     this.#unsent.add(entry);
-    this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
   }
 
   /** The request that a message of the archive answers, if any. */
@@ -79,12 +92,7 @@ export class PendingRequests {
 
   /** Forgets a request, so that its response is ignored. */
   remove(correlationId: number | bigint): void {
-    const entry = this.#entries.get(correlationId);
-    if (entry !== undefined) {
-      this.#entries.delete(correlationId);
-      this.#dequeue(entry);
-      this.#listing = entry === this.#listing ? undefined : this.#listing;
-    }
+    this.#entries.take(correlationId);
   }
 
   /** Sends the queued requests. @returns the number of requests sent. */
@@ -98,25 +106,11 @@ export class PendingRequests {
 
   /** Fails the requests that have timed out. */
   expire(): void {
-    if (this.#entries.size === 0 || this.#clock.nanoTime() < this.#nextDeadlineNs) {
-      return;
-    }
-    const nowNs = this.#clock.nanoTime();
-    for (const entry of [...this.#entries.values()]) {
-      if (nowNs >= entry.deadlineNs) {
-        this.#fail(entry, timeoutError(entry));
-      }
-    }
-    this.#nextDeadlineNs = Number.POSITIVE_INFINITY;
-    for (const { deadlineNs } of this.#entries.values()) {
-      this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
-    }
+    this.#entries.expire();
   }
 
   failAll(reason: (request: ArchiveRequest<unknown>) => AeronError): void {
-    for (const entry of [...this.#entries.values()]) {
-      this.#fail(entry, reason(entry.request));
-    }
+    this.#entries.failAll(({ request }) => reason(request));
   }
 
   #nextToSend(): Entry | undefined {
@@ -153,16 +147,11 @@ export class PendingRequests {
       return false;
     }
     const { operation } = entry.request;
-    this.#fail(
+    this.#entries.fail(
       entry,
       new AeronError('ARCHIVE_DISCONNECTED', `${operation} not sent: ${errorString(result)}: ${offerAdvice(result)}`),
     );
     return true;
-  }
-
-  #fail({ request }: Entry, error: AeronError): void {
-    this.remove(request.correlationId);
-    request.fail(error);
   }
 }
 

@@ -4,9 +4,8 @@
  * down only the replay. Other work of the event loop gets its turn about once a millisecond.
  */
 import type { Message } from '@aeron/client';
-import { DeadlineTimer, EventLoopPace, onAbort } from '@aeron/client/internal';
+import { DeadlineTimer, EventLoopPace, hasInvokedAgents, onAbort } from '@aeron/client/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
-import { hasInvokedAgents } from '../polling.ts';
 
 /** A source has timers and promises that cause no wake-up. They are rare while messages arrive. */
 const FIRST_PAUSE_NS = 1_000_000;
@@ -50,7 +49,11 @@ export async function* pullMessages(
       }
       if (isIdle || pace.isTurnOver) {
         client.poll();
-        if (!source.work()) {
+        const { isClosed, failure } = client;
+        if (failure !== undefined && !isClosed) {
+          throw failure;
+        }
+        if (isClosed || !source.work()) {
           return undefined;
         }
         pace.interest = client.aeron.poller.anything;

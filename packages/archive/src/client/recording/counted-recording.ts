@@ -3,7 +3,7 @@
  * The waiters for one active recording of an archive that uses the same media driver. They share one read of its
  * counter, and the recorder wakes them.
  */
-import { DeadlineTimer, onAbort } from '@aeron/client/internal';
+import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { counterTopic, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 import type { ArchiveWaitOptions } from '../archive-operations.ts';
@@ -11,13 +11,12 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordingPos } from '../recording-pos.ts';
 import { notRecordedInTime, queryRecorded } from './await-recorded.ts';
 
-interface Waiter {
+interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  readonly deadlineNs: number;
-  readonly removeAbortListener: (() => void) | undefined;
+  /** Whether it is still in the sorted list. */
+  isListed: boolean;
   resolve(position: number | Promise<number>): void;
-  reject(reason: unknown): void;
 }
 
 export class CountedRecording {
@@ -26,9 +25,9 @@ export class CountedRecording {
   readonly #recordingId: number;
   readonly #counterId: number;
   readonly #watch: Watch;
-  readonly #deadlines: DeadlineTimer;
+  readonly #pending: PendingCalls<Waiter>;
   /** Sorted by position. */
-  #waiters: Waiter[] = [];
+  readonly #waiters: Waiter[] = [];
 
   constructor(client: ArchiveAccess, session: ArchiveSession, recordingId: number, counterId: number) {
     const { poller, countersReader } = session.aeron;
@@ -37,7 +36,15 @@ export class CountedRecording {
     this.#recordingId = recordingId;
     this.#counterId = counterId;
     this.#watch = poller.anything.watch(counterTopic(poller.file, countersReader, counterId), 'on-demand');
-    this.#deadlines = new DeadlineTimer(client.config.platform, (nowNs) => this.#expire(nowNs));
+    const { clock, scheduler } = client.config.platform;
+    const timeoutError = ({ position, options }: Waiter) => notRecordedInTime(recordingId, position, options);
+    const onRemoved = (waiter: Waiter): void => {
+      const index = waiter.isListed ? this.#waiters.indexOf(waiter) : -1;
+      if (index >= 0) {
+        this.#waiters.splice(index, 1);
+      }
+    };
+    this.#pending = new PendingCalls({ clock, scheduler, timeoutError, onRemoved });
   }
 
   get isAwaited(): boolean {
@@ -51,15 +58,14 @@ export class CountedRecording {
       signal?.throwIfAborted();
       const { clock } = this.#client.config.platform;
       const deadlineNs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nanoTime() + timeoutMs * NS_PER_MS;
-      const removeAbortListener = signal && onAbort(signal, () => this.#fail(waiter, signal.reason));
-      const waiter: Waiter = { position, options, deadlineNs, removeAbortListener, resolve, reject };
+      const waiter: Waiter = { key: resolve, position, options, deadlineNs, signal, isListed: true, resolve, reject };
       const waiters = this.#waiters;
       let index = waiters.length;
       for (; index > 0 && (waiters[index - 1] as Waiter).position > position; index--) {
         waiters[index] = waiters[index - 1] as Waiter;
       }
       waiters[index] = waiter;
-      this.#deadlines.cover(deadlineNs);
+      this.#pending.add(waiter);
     });
   }
 
@@ -76,8 +82,8 @@ export class CountedRecording {
     }
     let count = 0;
     for (let waiter = this.#waiters[0]; waiter && waiter.position <= recorded; waiter = this.#waiters[++count]) {
-      waiter.removeAbortListener?.();
-      waiter.resolve(recorded);
+      waiter.isListed = false;
+      this.#pending.take(waiter.key)?.resolve(recorded);
     }
     this.#waiters.splice(0, count);
     if (this.isAwaited) {
@@ -90,29 +96,11 @@ export class CountedRecording {
   close(): void {
     const nowNs = this.#client.config.platform.clock.nanoTime();
     this.#watch.close();
-    this.#deadlines.clear();
-    for (const { position, options, deadlineNs, removeAbortListener, resolve } of this.#waiters.splice(0)) {
+    for (const { key, position, options, deadlineNs, resolve } of this.#waiters.splice(0)) {
       const timeoutMs = Math.max(Math.ceil((deadlineNs - nowNs) / NS_PER_MS), 0);
       const rest = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
-      removeAbortListener?.();
+      this.#pending.take(key);
       resolve(queryRecorded(this.#client, this.#recordingId, position, rest, this.#session));
     }
-  }
-
-  #expire(nowNs: number): void {
-    this.poll();
-    for (const waiter of this.#waiters) {
-      if (nowNs >= waiter.deadlineNs) {
-        this.#fail(waiter, notRecordedInTime(this.#recordingId, waiter.position, waiter.options));
-      } else {
-        this.#deadlines.cover(waiter.deadlineNs);
-      }
-    }
-  }
-
-  #fail(waiter: Waiter, reason: unknown): void {
-    this.#waiters = this.#waiters.filter((other) => other !== waiter);
-    waiter.removeAbortListener?.();
-    waiter.reject(reason);
   }
 }

@@ -9,7 +9,6 @@
  * ```
  */
 
-import { RETRY_SOON } from '@aeron/archive/internal';
 import {
   type Aeron,
   ControlledAction,
@@ -19,7 +18,7 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
-import { addSubscription } from '@aeron/client/internal';
+import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';

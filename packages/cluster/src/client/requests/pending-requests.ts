@@ -3,16 +3,22 @@
  * Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them.
  */
 import type { MessageBytes, MessageParts } from '@aeron/client';
-import { RequestIndex } from '@aeron/client/internal';
+import { PendingCalls } from '@aeron/client/internal';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ClusterMessage } from '../egress/egress-stream.ts';
-import { AbortGroups } from './abort-groups.ts';
 import { type PendingRequest, type RequestKey, RequestList } from './request-list.ts';
 
 /** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
-/** The pause between two scans for expired requests, per pending request. It bounds the CPU time of the scans. */
-const SWEEP_PAUSE_NS = 1000;
+
+/** A protocol in which one message can carry several requests or answers. */
+export interface Envelope {
+  /** The greatest sum of the lengths of items that share a message. */
+  readonly maxListLength: number;
+  pack(items: unknown[]): MessageBytes;
+  /** Calls `onAnswer` for each answer in a message. */
+  unpack(data: Buffer, onAnswer: (key: RequestKey, answer: unknown) => void): void;
+}
 
 interface RequestPort {
   readonly clock: Clock;
@@ -23,47 +29,76 @@ interface RequestPort {
   obstacle(): string;
 }
 
-type RequestLimits = Pick<PendingRequest, 'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery' | 'onSent'>;
+export type RequestLimits = Pick<
+  PendingRequest,
+  'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery' | 'onSent' | 'itemLength'
+>;
 
 export class PendingRequests {
-  /** No request expires before this time. */
-  nextDeadlineNs = Number.POSITIVE_INFINITY;
+  /** With an envelope, requests by key resolve with what it unpacks. */
+  envelope: Envelope | undefined;
   readonly #port: RequestPort;
+  readonly #calls: PendingCalls<PendingRequest>;
   readonly #unsent = new RequestList();
-  readonly #sentWithKey = new RequestList();
   readonly #sentWithPredicate = new RequestList();
-  readonly #byKey = new RequestIndex<RequestKey, PendingRequest>();
-  readonly #signals = new AbortGroups<PendingRequest>((request, reason) => this.#fail(request, reason));
-  #sequence = 0;
+  readonly #onAnswer = (key: RequestKey, answer: unknown): void => this.#calls.take(key)?.resolve(answer);
+  #keyedCount = 0;
+  /** Whether a microtask will send. Items that are added until then share a message. */
+  #isCollecting = false;
 
   constructor(port: RequestPort) {
     this.#port = port;
+    this.#calls = new PendingCalls({
+      clock: port.clock,
+      timeoutError: ({ timeoutMs }) =>
+        new AeronError(
+          'TIMEOUT',
+          `timed out waiting for the answer of the cluster: timeoutMs=${timeoutMs}${port.obstacle()}`,
+        ),
+      onRemoved: (request) => {
+        request.list?.remove(request);
+        this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
+      },
+    });
   }
 
   get size(): number {
-    return this.#unsent.size + this.#sentWithKey.size + this.#sentWithPredicate.size;
+    return this.#calls.size;
   }
 
-  add(
-    message: PendingRequest['message'],
+  get nextDeadlineNs(): number {
+    return this.#calls.nextDeadlineNs;
+  }
+
+  /** Whether an item with this key waits for its answer. */
+  hasItem(key: RequestKey): boolean {
+    return (this.#calls.get(key)?.itemLength ?? 0) > 0;
+  }
+
+  add<Answer>(
+    message: unknown,
     match: PendingRequest['match'],
-    { signal, timeoutMs, isRepeatable, isQuery, onSent }: RequestLimits,
-  ): Promise<ClusterMessage> {
+    { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength }: RequestLimits,
+  ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (!(timeoutMs >= 0)) {
         throw new AeronError('INVALID_ARGUMENT', `expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
       }
-      const deadlineNs = this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      if (typeof match !== 'function') {
+        this.#checkKey(match);
+        this.#keyedCount++;
+      }
       const request: PendingRequest = {
-        sequence: this.#sequence++,
+        key: typeof match === 'function' ? resolve : match,
         message,
+        itemLength,
         match,
         isRepeatable,
         isQuery,
         onSent,
         timeoutMs,
-        deadlineNs,
+        deadlineNs: this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS,
         signal,
         resolve,
         reject,
@@ -72,17 +107,13 @@ export class PendingRequests {
         previous: undefined,
         next: undefined,
       };
-      if (typeof match !== 'function') {
-        this.#checkKey(match);
-        this.#byKey.add(match, request);
-      }
-      if (signal !== undefined) {
-        this.#signals.add(signal, request);
-      }
-      this.nextDeadlineNs = Math.min(this.nextDeadlineNs, deadlineNs);
+      this.#calls.add(request);
       this.#unsent.push(request);
-      if (this.#unsent.size === 1) {
-        this.#send();
+      if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
+        this.send();
+      } else if (this.#unsent.size === 1) {
+        this.#isCollecting = true;
+        queueMicrotask(this.send);
       }
     });
   }
@@ -94,24 +125,20 @@ export class PendingRequests {
 
   /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
   poll(): number {
-    const nowNs = this.#port.clock.nanoTime();
-    if (nowNs >= this.nextDeadlineNs) {
-      this.#expire(nowNs);
-    }
-    return this.#send();
+    this.#calls.expire();
+    return this.send();
   }
 
   onMessage(message: ClusterMessage): void {
     const request = this.#findByKey(message) ?? this.#findByPredicate(message);
     if (request !== undefined) {
-      this.#remove(request);
-      request.resolve(message);
+      this.#calls.take(request.key)?.resolve(message);
     }
   }
 
   /** Queues the repeatable requests again, in front of later ones. */
   repeat(): void {
-    for (const request of this.#inOrder()) {
+    for (const request of this.#calls.all()) {
       if (request.isRepeatable || request.list === this.#unsent) {
         this.#unsent.push(request);
       }
@@ -120,57 +147,89 @@ export class PendingRequests {
 
   onSessionLost(cause: Error, isClosedByService: boolean): void {
     const lost = (text: string) => new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
-    const sent = this.#inOrder().filter(({ list }) => list !== this.#unsent);
+    const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
     const [oldest] = sent;
     if (isClosedByService && oldest !== undefined && ++oldest.closeCount === CLOSE_LIMIT) {
       const advice = "the leader's error log tells if the answer is too long for the egress channel";
-      this.#fail(oldest, lost(`the service has closed ${CLOSE_LIMIT} sessions instead of answering (${advice})`));
+      this.#calls.fail(oldest, lost(`the service has closed ${CLOSE_LIMIT} sessions instead of answering (${advice})`));
     }
     for (const request of sent.filter(({ isRepeatable }) => !isRepeatable)) {
-      this.#fail(request, lost('the session was lost before the answer of the cluster came'));
+      this.#calls.fail(request, lost('the session was lost before the answer of the cluster came'));
     }
     this.repeat();
   }
 
   failAll(reason: Error): void {
-    for (const request of this.#all()) {
-      this.#fail(request, reason);
-    }
+    this.#calls.failAll(() => reason);
   }
 
   #checkKey(key: RequestKey): void {
     if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
       throw new AeronError('INVALID_ARGUMENT', `expected a key, or a function that finds the answer: match=${key}`);
     }
-    if (this.#port.keyOf === undefined) {
+    if (this.#port.keyOf === undefined && this.envelope === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `a request by key needs the option keyOf of connect: key=${key}`);
     }
-    if (this.#byKey.has(key)) {
+    if (this.#calls.get(key) !== undefined) {
       throw new AeronError('INVALID_ARGUMENT', `another request with this key is pending: key=${key}`);
     }
   }
 
-  #send(): number {
+  /** Sends what waits, as far as the cluster takes it. @returns how many requests were sent. */
+  readonly send = (): number => {
     let count = 0;
-    for (let request = this.#unsent.first; request !== undefined; request = this.#unsent.first) {
+    this.#isCollecting = false;
+    for (let first = this.#unsent.first; first !== undefined; first = this.#unsent.first) {
+      const requests = this.#sharingMessage(first);
       try {
-        if (this.#port.offer(request.message, request.isQuery) < 0) {
+        const message =
+          first.itemLength > 0 ? this.envelope?.pack(requests.map((each) => each.message)) : first.message;
+        if (this.#port.offer(message as MessageBytes | MessageParts, first.isQuery) < 0) {
           break;
         }
-        (typeof request.match === 'function' ? this.#sentWithPredicate : this.#sentWithKey).push(request);
-        count++;
-        request.onSent?.();
+        count += requests.length;
+        requests.forEach(this.#onSent);
       } catch (error) {
-        this.#fail(request, error);
+        for (const request of requests) {
+          this.#calls.fail(request, error);
+        }
       }
     }
     return count;
+  };
+
+  readonly #onSent = (request: PendingRequest): void => {
+    if (typeof request.match === 'function') {
+      this.#sentWithPredicate.push(request);
+    } else {
+      request.list?.remove(request);
+    }
+    request.onSent?.();
+  };
+
+  /** The first request, and if that is an item, the items behind it that fit into the same message. */
+  #sharingMessage(first: PendingRequest): PendingRequest[] {
+    const requests = [first];
+    let room = first.itemLength > 0 ? (this.envelope?.maxListLength ?? 0) - first.itemLength : 0;
+    for (
+      let next = first.next;
+      next !== undefined && next.itemLength > 0 && next.itemLength <= room;
+      next = next.next
+    ) {
+      requests.push(next);
+      room -= next.itemLength;
+    }
+    return requests;
   }
 
   #findByKey(message: ClusterMessage): PendingRequest | undefined {
+    if (this.#keyedCount === 0) {
+      return undefined;
+    }
     try {
-      const key = this.#byKey.size === 0 ? undefined : this.#port.keyOf?.(message);
-      return key === undefined ? undefined : this.#byKey.get(key);
+      this.envelope?.unpack(message.data, this.#onAnswer);
+      const key = this.#port.keyOf?.(message);
+      return key === undefined ? undefined : this.#calls.get(key);
     } catch (error) {
       this.#port.onError(toError(error));
       return undefined;
@@ -186,48 +245,11 @@ export class PendingRequests {
           return request;
         }
       } catch (error) {
-        this.#fail(request, error);
+        this.#calls.fail(request, error);
       }
       // A predicate can abort other requests.
       request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
     }
     return undefined;
-  }
-
-  #expire(nowNs: number): void {
-    let earliestNs = Number.POSITIVE_INFINITY;
-    for (const request of this.#all()) {
-      if (request.deadlineNs <= nowNs) {
-        const facts = `timeoutMs=${request.timeoutMs}${this.#port.obstacle()}`;
-        this.#fail(request, new AeronError('TIMEOUT', `timed out waiting for the answer of the cluster: ${facts}`));
-      } else {
-        earliestNs = Math.min(earliestNs, request.deadlineNs);
-      }
-    }
-    this.nextDeadlineNs = Math.max(earliestNs, nowNs + this.size * SWEEP_PAUSE_NS);
-  }
-
-  #all(): PendingRequest[] {
-    return [...this.#sentWithKey, ...this.#sentWithPredicate, ...this.#unsent];
-  }
-
-  #inOrder(): PendingRequest[] {
-    return this.#all().sort((a, b) => a.sequence - b.sequence);
-  }
-
-  #fail(request: PendingRequest, reason: unknown): void {
-    this.#remove(request);
-    request.reject(reason);
-  }
-
-  #remove(request: PendingRequest): void {
-    const { list, match, signal } = request;
-    list?.remove(request);
-    if (typeof match !== 'function') {
-      this.#byKey.delete(match);
-    }
-    if (signal !== undefined) {
-      this.#signals.remove(signal, request);
-    }
   }
 }

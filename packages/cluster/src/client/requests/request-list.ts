@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests in the order of their calls. Unlike in a Set, finding the first one costs the same after many removals. */
-import type { MessageBytes, MessageParts } from '@aeron/client';
+import type { PendingCall } from '@aeron/client/internal';
 import type { ClusterMessage } from '../egress/egress-stream.ts';
 
 /** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
 export type RequestKey = number | bigint | string;
 
-export interface PendingRequest {
-  readonly sequence: number;
-  readonly message: MessageBytes | MessageParts;
+export interface PendingRequest extends PendingCall {
+  /** Bytes, or an item of a list that the envelope packs. */
+  readonly message: unknown;
+  /** For an item, the upper bound of its packed length. 0 for bytes. */
+  readonly itemLength: number;
   readonly match: RequestKey | ((message: ClusterMessage) => boolean);
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly onSent?: (() => void) | undefined;
   readonly timeoutMs: number;
-  readonly deadlineNs: number;
-  readonly signal: AbortSignal | undefined;
-  readonly resolve: (answer: ClusterMessage) => void;
-  readonly reject: (reason: unknown) => void;
+  resolve(answer: unknown): void;
   /** The number of times that the service closed the session while this was the oldest unanswered request. */
   closeCount: number;
   list: RequestList | undefined;
@@ -60,11 +59,5 @@ export class RequestList {
     request.previous = undefined;
     request.next = undefined;
     this.size--;
-  }
-
-  *[Symbol.iterator](): Generator<PendingRequest, void> {
-    for (let request = this.first; request !== undefined; request = request.next) {
-      yield request;
-    }
   }
 }

@@ -2,6 +2,7 @@
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
 import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
+import type { Envelope } from '../../client/requests/pending-requests.ts';
 import { type Schema, validate } from '../definition/schema.ts';
 import { CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
@@ -14,6 +15,7 @@ import {
   isAnswer,
   isList,
   isName,
+  MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   NAME_RULE,
   PROTOCOL_VERSION,
@@ -22,15 +24,28 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
-import { CommandBatches } from './command-batches.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
 const copier = new FrozenCopier();
-/** Keyed by the bytes of a single answer, so that it is decoded only once. */
-const decodedAnswers = new WeakMap<Buffer, unknown>();
+
+/** Commands that are called together share a message, because the way through the log costs more than most handlers. */
+const ENVELOPE: Envelope = {
+  maxListLength: MAX_LIST_LENGTH,
+  pack: (commands) => Buffer.from(encode(commands)),
+  unpack(data, onAnswer) {
+    const message = decode(data);
+    for (const answer of isList(message) ? message : [message]) {
+      if (isAnswer(answer)) {
+        onAnswer(answer[0], answer);
+      } else {
+        onAnswer(0, data); // a service that is not typed is detected by its answer to the first request
+      }
+    }
+  },
+};
 
 /** The timeout and the abort signal of a call. */
 export interface CallOptions {
@@ -54,32 +69,17 @@ interface Caller {
 
 export class Calls {
   readonly #client: ClusterClient;
-  readonly #batches: CommandBatches;
   readonly #nowMs: () => number;
   #nextId = 0;
+  /** No command with a lower id waits for its answer. */
+  #oldestPendingId = 0;
   #caller: Caller | undefined;
   #isRegistering = false;
 
   constructor(client: ClusterClient, nowMs: () => number) {
     this.#nowMs = nowMs;
     this.#client = client;
-    this.#batches = new CommandBatches(client);
-  }
-
-  /** Sees each message of the service. @returns the key of the request that it completes. */
-  keyOf(data: Buffer): number | undefined {
-    const message = decode(data);
-    if (isList(message) && message.every(isAnswer)) {
-      return this.#batches.onAnswers(message);
-    }
-    decodedAnswers.set(data, message);
-    // A service that is not typed is detected by its answer to the first request.
-    return isAnswer(message) ? message[0] : 0;
-  }
-
-  close(): Promise<void> {
-    this.#batches.flush();
-    return this.#client.close();
+    client.requests.envelope = ENVELOPE;
   }
 
   /** Gets an id that outlives sessions. */
@@ -115,11 +115,25 @@ export class Calls {
       const isFirst = attempt === 1 && this.#caller !== undefined;
       const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
       const id = this.#nextId++;
-      const oldestId = this.#batches.oldestPendingId(id);
-      const command = endingWith([COMMAND, id, caller.id, caller.secret, oldestId, idempotencyKey, name], frozen);
-      const ending = this.#batches.add(command, length, signal, isFirst ? timeoutMs : remainingMs());
-      const { answer, error, sendCount } = await ending;
-      if (answer === undefined) {
+      while (this.#oldestPendingId < id && !this.#client.requests.hasItem(this.#oldestPendingId)) {
+        this.#oldestPendingId++;
+      }
+      const command = endingWith(
+        [COMMAND, id, caller.id, caller.secret, this.#oldestPendingId, idempotencyKey, name],
+        frozen,
+      );
+      let sendCount = 0;
+      let answer: Answer;
+      try {
+        answer = await this.#client.addRequest<Answer>(command, id, {
+          signal,
+          timeoutMs: isFirst ? timeoutMs : remainingMs(),
+          isRepeatable: true,
+          isQuery: false,
+          onSent: () => sendCount++,
+          itemLength: length,
+        });
+      } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
       }
       if (answer[1] !== 'CALLER_FORGOTTEN') {
@@ -144,13 +158,13 @@ export class Calls {
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(request));
-    this.#batches.flush();
-    const answered =
-      request[0] === QUERY || request[0] === STATUS
-        ? this.#client.query(bytes, id, { signal, timeoutMs })
-        : this.#client.request(bytes, id, { signal, timeoutMs, isRepeatable: true });
-    const { data } = await answered.catch((error) => Promise.reject(unanswered(what, error, signal, false)));
-    return resultOf(what, answerOf(data), 'not-applied');
+    const isQuery = request[0] === QUERY || request[0] === STATUS;
+    const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
+    const answered = this.#client.addRequest<Answer | Buffer>(bytes, id, limits);
+    const answer = await this.#client.aeron.poller.turns
+      .pass(answered)
+      .catch((error) => Promise.reject(unanswered(what, error, signal, false)));
+    return resultOf(what, answerOf(answer), 'not-applied');
   }
 }
 
@@ -168,14 +182,13 @@ function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   }
 }
 
-function answerOf(data: Buffer): Answer {
-  const answer = decodedAnswers.get(data);
-  if (!isAnswer(answer)) {
+function answerOf(data: Answer | Buffer): Answer {
+  if (Buffer.isBuffer(data)) {
     const facts = `length=${data.length} firstBytes=${data.toString('hex', 0, 16)}`;
     const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
     throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
   }
-  return answer;
+  return data;
 }
 
 function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {

@@ -51,7 +51,7 @@ export type ServiceClient<S extends Shape> = ClientBase<S> &
 
 export interface ClientPlan {
   /** Makes one attempt. */
-  readonly open: (options: Pick<ClusterConnectOptions, 'keyOf' | 'signal'>) => Promise<ClusterClient>;
+  readonly open: (options: Pick<ClusterConnectOptions, 'signal'>) => Promise<ClusterClient>;
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -64,33 +64,33 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   const { signal, nowMs } = plan;
   const deadlineMs = nowMs() + plan.timeoutMs;
   let opened: ClusterClient | undefined;
-  let calls: Calls | undefined;
   const close = async (): Promise<void> => {
-    await calls?.close();
+    await opened?.close();
     await plan.onClose?.();
   };
   try {
     while (opened === undefined) {
       // The members may still be starting.
       opened = await plan
-        .open({ signal, keyOf: ({ data }) => calls?.keyOf(data) })
+        .open({ signal })
         .catch((error) => (isAeronError(error, 'TIMEOUT') && nowMs() < deadlineMs ? undefined : Promise.reject(error)));
     }
-    calls = new Calls(opened, nowMs);
-    const ready = calls;
+    const cluster = opened;
+    const calls = new Calls(cluster, nowMs);
     const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);
     await calls.register(() => ({ signal, timeoutMs }));
     const reader = new EventReader(calls, plan.eventBatchLength);
     const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
       Array.from(rules[kind], ([name, { schema }]) => [
         name,
-        (input: unknown, options?: CommandOptions) => call.call(ready, name, schema, input, options),
+        (input: unknown, options?: CommandOptions) =>
+          cluster.aeron.poller.turns.pass(call.call(calls, name, schema, input, options)),
       ]);
     return {
       ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
-      cluster: opened,
+      cluster,
       events: (options?: EventOptions) => reader.events(options),
-      status: (options?: CallOptions) => ready.ask((id) => [STATUS, id], 'status', options),
+      status: (options?: CallOptions) => calls.ask((id) => [STATUS, id], 'status', options),
       close,
       [Symbol.asyncDispose]: close,
     };

@@ -3,9 +3,14 @@
  * Polls a client of an archive or a cluster from the event loop. While something is awaited, every signal of its Aeron
  * client makes it poll. Otherwise only its own subscription does. One timer follows its next deadline.
  */
-import type { Aeron, Subscription } from '@aeron/client';
-import { DeadlineTimer, EventLoopPace } from '@aeron/client/internal';
+
 import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import type { Aeron } from '../aeron.ts';
+import { onAbort } from '../conductor/on-abort.ts';
+import { EventLoopPace } from '../streams/event-loop-pace.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { DeadlineTimer } from './deadline-timer.ts';
+import { type PendingCall, PendingCalls } from './pending-calls.ts';
 
 /** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
 const EAGER_ROUNDS = 100;
@@ -18,7 +23,7 @@ const LONGEST_PAUSE_NS = 1_000_000_000;
 export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
 /** The dependencies that a client needs to run in the event loop. */
-export interface PollingConfig {
+export interface PumpConfig {
   readonly platform: Platform;
   /** Invoked while something is awaited. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
@@ -36,9 +41,22 @@ export interface Polled {
   readonly subscription: Subscription | undefined;
 }
 
-export class Polling {
+/** The limits that end a wait early. */
+export interface WaitLimits {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs: number;
+}
+
+interface Condition extends PendingCall {
+  /** Settles the wait if the condition holds. */
+  check(): void;
+  timeoutError(): Error;
+}
+
+export class Pump {
+  readonly #conditions: PendingCalls<Condition>;
   readonly #polled: Polled;
-  readonly #config: PollingConfig;
+  readonly #config: PumpConfig;
   readonly #run = (): void => this.#poll();
   readonly #pace: EventLoopPace;
   readonly #timer: DeadlineTimer;
@@ -47,9 +65,10 @@ export class Polling {
   #version: number | undefined;
   #isStopped = false;
 
-  constructor(polled: Polled, config: PollingConfig) {
+  constructor(polled: Polled, config: PumpConfig) {
     this.#polled = polled;
     this.#config = config;
+    this.#conditions = new PendingCalls({ clock: config.platform.clock, timeoutError: (wait) => wait.timeoutError() });
     this.#pace = new EventLoopPace(polled.aeron.poller.anything, { eagerTurns: EAGER_ROUNDS });
     this.#timer = new DeadlineTimer(config.platform, () => {
       this.#pace.cancel();
@@ -65,11 +84,54 @@ export class Polling {
     this.#pace.expectWork();
   }
 
+  /**
+   * Calls `probe` now and after each poll.
+   *
+   * @returns its first result that is not undefined. Rejects with what it throws, the reason of the signal, or `timeoutError`.
+   */
+  until<T>(probe: () => T | undefined, { signal, timeoutMs }: WaitLimits, timeoutError: () => Error): Promise<T> {
+    const conditions = this.#conditions;
+    const deadlineNs = this.#config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+    const result = new Promise<T>((resolve, reject) => {
+      signal?.throwIfAborted();
+      const check = (): void => {
+        try {
+          const found = probe();
+          if (found !== undefined && conditions.take(check)) {
+            resolve(found);
+          }
+        } catch (error) {
+          conditions.take(check)?.reject(error);
+        }
+      };
+      conditions.add({ key: check, deadlineNs, signal, reject, check, timeoutError });
+      check();
+    });
+    this.wake();
+    return this.#polled.aeron.poller.turns.pass(result);
+  }
+
+  /** Ends the waits whose condition holds, or whose time is over. Each poll does so. */
+  checkConditions(): void {
+    if (this.#conditions.size > 0) {
+      for (const condition of this.#conditions.all()) {
+        condition.check();
+      }
+      this.#conditions.expire();
+    }
+  }
+
+  /** The conditions are checked a last time, and must throw then. */
   stop(): void {
     this.#isStopped = true;
+    this.checkConditions();
     this.#timer.clear();
     this.#pace.cancel();
     this.#ownInterest?.remove(this.#waiter);
+  }
+
+  get #isAwaited(): boolean {
+    return this.#conditions.size > 0 || this.#polled.isAwaited;
   }
 
   #schedule(): void {
@@ -93,10 +155,11 @@ export class Polling {
   #pollOnce(): boolean {
     const polled = this.#polled;
     const pace = this.#pace;
-    if (polled.isAwaited) {
+    if (this.#isAwaited) {
       invokeAgents(polled.aeron, this.#config);
     }
     const workCount = polled.poll();
+    this.checkConditions();
     if (workCount > 0) {
       pace.worked(workCount);
     }
@@ -108,8 +171,9 @@ export class Polling {
       pace.yieldTurn(this.#run);
       return false;
     }
-    this.#timer.cover(pollTimeNs(this.#config.platform.clock.nanoTime(), polled.nextPollNs));
-    return polled.isAwaited ? pace.idled(this.#run, hasInvokedAgents(polled.aeron, this.#config)) : this.#rest();
+    const nextPollNs = Math.min(polled.nextPollNs, this.#conditions.nextDeadlineNs);
+    this.#timer.cover(pollTimeNs(this.#config.platform.clock.nanoTime(), nextPollNs));
+    return this.#isAwaited ? pace.idled(this.#run, hasInvokedAgents(polled.aeron, this.#config)) : this.#rest();
   }
 
   /** Waits for the subscription, without keeping the process alive. @returns whether to poll again at once. */
@@ -138,19 +202,80 @@ export class Polling {
 }
 
 /** The time of the next poll if no wake-up comes. */
-export function pollTimeNs(nowNs: number, nextPollNs: number): number {
+function pollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_NS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
 }
 
 /** Whether agents must be invoked. No wake-up announces their work. */
-export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: PollingConfig): boolean {
+export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: PumpConfig): boolean {
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
 
 /**
  * Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive.
  */
-export function invokeAgents(aeron: Aeron, { agentInvoker }: PollingConfig): void {
+function invokeAgents(aeron: Aeron, { agentInvoker }: PumpConfig): void {
   agentInvoker?.invoke();
   aeron.conductorAgentInvoker?.invoke();
+}
+
+/**
+ * Calls `step` until it returns something: after each event of the driver, and once per millisecond.
+ *
+ * @returns what it returned. Rejects with what it threw, or with the reason of the signal.
+ */
+export async function pollUntil<T>(
+  aeron: Aeron,
+  config: PumpConfig,
+  step: () => T | undefined,
+  signal?: AbortSignal,
+): Promise<T> {
+  const pace = new EventLoopPace(aeron.poller.anything, { eagerTurns: 0 });
+  for (;;) {
+    signal?.throwIfAborted();
+    invokeAgents(aeron, config);
+    const result = step();
+    if (result !== undefined) {
+      return result;
+    }
+    await pace.untilNextPoll(0, true);
+  }
+}
+
+/** Opens a session in steps. */
+interface Connecting<Session> {
+  readonly step: string;
+  /** See `Polled`. */
+  readonly nextPollNs: number;
+  poll(): Session | undefined;
+}
+
+/**
+ * Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal.
+ */
+export async function untilConnected<Session>(
+  aeron: Aeron,
+  config: PumpConfig,
+  connecting: Connecting<Session>,
+  signal?: AbortSignal,
+): Promise<Session> {
+  const pace = new EventLoopPace(aeron.poller.anything, { eagerTurns: 0 });
+  const timer = new DeadlineTimer(config.platform, () => pace.wake());
+  const removeListener = onAbort(signal, () => pace.wake());
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      invokeAgents(aeron, config);
+      const { step } = connecting;
+      const session = connecting.poll();
+      if (session !== undefined) {
+        return session;
+      }
+      timer.cover(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
+      await pace.untilNextPoll(step === connecting.step ? 0 : 1, hasInvokedAgents(aeron, config));
+    }
+  } finally {
+    timer.clear();
+    removeListener();
+  }
 }

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The table of calls that wait for an answer, for requesters and for the clients of archive and cluster. Each call ends
+ * exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
+ */
+import type { Clock, Scheduler } from '@aeron/core/internal';
+import { onAbort } from '../conductor/on-abort.ts';
+import { DeadlineTimer } from './deadline-timer.ts';
+
+/** The pause between two scans for expired calls, per pending call. It bounds the CPU time of the scans. */
+const SCAN_PAUSE_NS = 1000;
+
+export interface PendingCall {
+  /** Compared as in a `Map`. */
+  readonly key: unknown;
+  /** The owner may move it to a later time. */
+  deadlineNs: number;
+  readonly signal?: AbortSignal | undefined;
+  reject(reason: unknown): void;
+}
+
+export interface PendingCallsOwner<Call> {
+  readonly clock: Pick<Clock, 'nanoTime'>;
+  /** With a scheduler, a timer ends overdue calls. Without one, the owner calls `expire`. */
+  readonly scheduler?: Scheduler;
+  timeoutError(call: Call): Error;
+  /** Called when a call leaves the table, for whatever reason. */
+  onRemoved?(call: Call): void;
+}
+
+export class PendingCalls<Call extends PendingCall> {
+  readonly #owner: PendingCallsOwner<Call>;
+  /**
+   * The Map holds only numbers of slots. V8 replaces the table of a Map after many removals, and each old table keeps its values
+   * and the next table alive until a full collection. So calls in a Map would all move to the old generation.
+   */
+  readonly #slotByKey = new Map<unknown, number>();
+  readonly #slots: (Call | undefined)[] = [];
+  readonly #freeSlots: number[] = [];
+  /** One listener per signal, because Node searches all listeners whenever one is added. */
+  readonly #signals = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
+  readonly #timer: DeadlineTimer | undefined;
+  #nextDeadlineNs = Number.POSITIVE_INFINITY;
+
+  constructor(owner: PendingCallsOwner<Call>) {
+    const { clock, scheduler } = owner;
+    this.#owner = owner;
+    this.#timer = scheduler && new DeadlineTimer({ clock, scheduler }, (nowNs) => this.#scan(nowNs));
+  }
+
+  get size(): number {
+    return this.#slotByKey.size;
+  }
+
+  /** No call expires before this time. */
+  get nextDeadlineNs(): number {
+    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
+  }
+
+  /** In the order in which they were added. */
+  all(): Call[] {
+    return Array.from(this.#slotByKey.values(), (slot) => this.#slots[slot] as Call);
+  }
+
+  get(key: unknown): Call | undefined {
+    const slot = this.#slotByKey.get(key);
+    return slot === undefined ? undefined : this.#slots[slot];
+  }
+
+  /** @param call its key must not be in use, and its signal must not have fired. */
+  add(call: Call): void {
+    const slot = this.#freeSlots.pop() ?? this.#slots.length;
+    this.#slots[slot] = call;
+    this.#slotByKey.set(call.key, slot);
+    if (call.signal !== undefined) {
+      this.#callsOf(call.signal).add(call);
+    }
+    if (call.deadlineNs < this.#nextDeadlineNs) {
+      this.#nextDeadlineNs = call.deadlineNs;
+      this.#timer?.cover(call.deadlineNs);
+    }
+  }
+
+  /** Removes a call. The caller settles it. @returns undefined if it has ended already. */
+  take(key: unknown): Call | undefined {
+    const slot = this.#slotByKey.get(key);
+    if (slot === undefined) {
+      return undefined;
+    }
+    const call = this.#slots[slot] as Call;
+    this.#slotByKey.delete(key);
+    this.#slots[slot] = undefined;
+    this.#freeSlots.push(slot);
+    if (call.signal !== undefined) {
+      const group = this.#signals.get(call.signal);
+      if (group?.calls.delete(call) && group.calls.size === 0) {
+        group.removeListener();
+        this.#signals.delete(call.signal);
+      }
+    }
+    this.#owner.onRemoved?.(call);
+    return call;
+  }
+
+  /** Rejects a call, unless it has ended already. */
+  fail(call: Call, reason: unknown): void {
+    if (this.get(call.key) === call) {
+      this.take(call.key)?.reject(reason);
+    }
+  }
+
+  failAll(reasonOf: (call: Call) => unknown): void {
+    this.#timer?.clear();
+    this.#nextDeadlineNs = Number.POSITIVE_INFINITY;
+    for (const call of this.all()) {
+      this.fail(call, reasonOf(call));
+    }
+  }
+
+  /** Fails the calls that are overdue. */
+  expire(): void {
+    if (this.size > 0 && this.#owner.clock.nanoTime() >= this.#nextDeadlineNs) {
+      this.#scan(this.#owner.clock.nanoTime());
+    }
+  }
+
+  #scan(nowNs: number): void {
+    let earliestNs = Number.POSITIVE_INFINITY;
+    this.#nextDeadlineNs = earliestNs; // a rejection may add calls
+    for (const call of this.all()) {
+      if (nowNs >= call.deadlineNs) {
+        this.fail(call, this.#owner.timeoutError(call));
+      } else {
+        earliestNs = Math.min(earliestNs, call.deadlineNs);
+      }
+    }
+    this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, Math.max(earliestNs, nowNs + this.size * SCAN_PAUSE_NS));
+    this.#timer?.cover(this.#nextDeadlineNs);
+  }
+
+  #callsOf(signal: AbortSignal): Set<Call> {
+    let group = this.#signals.get(signal);
+    if (group === undefined) {
+      const calls = new Set<Call>();
+      const removeListener = onAbort(signal, () => {
+        for (const call of calls) {
+          this.fail(call, signal.reason);
+        }
+      });
+      group = { calls, removeListener };
+      this.#signals.set(signal, group);
+    }
+    return group.calls;
+  }
+}
