@@ -13,6 +13,7 @@ import { checkCounter, checkInt32, checkStream, idOf, int64Of } from './conducto
 import type { AeronEvents } from './conductor/callbacks.ts';
 import { ClientConductor, checkKeepAlive } from './conductor/client-conductor.ts';
 import { type ClientDrive, startDrive } from './conductor/client-drive.ts';
+import type { Deliveries } from './conductor/deliveries.ts';
 import type { DriverCommands } from './conductor/driver-commands.ts';
 import type { CommandFields } from './conductor/driver-proxy.ts';
 import type { WaitOptions } from './conductor/ports.ts';
@@ -155,6 +156,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /** @internal For sister packages. */
   get poller(): Poller {
     return this.#conductor.poller;
+  }
+
+  /** @internal For sister packages. */
+  get deliveries(): Deliveries {
+    return this.#conductor.deliveries;
   }
 
   /** @internal Whether an agent that invokes this client should do so now. */
@@ -493,11 +499,31 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
+   * It waits up to `closeTimeoutNs` until what was offered has reached the connected receivers. The error handler gets NOT_DELIVERED
+   * for each publication that is left. The client closes at once, unless it must first publish pending calls of `offerAsync`.
+   *
    * @returns a promise that resolves when everything is closed and unmapped.
    */
   close(): Promise<void> {
-    this.#drive.close();
+    const published = this.deliveries.awaitOffers();
+    if (published === undefined) {
+      this.#drive.close();
+    } else {
+      void published.then(() => this.#drive.close());
+    }
     return this.#conductor.closed;
+  }
+
+  /**
+   * Waits until all that this client has offered so far has reached the connected receivers: see `Publication.flush`.
+   *
+   * @throws as `Publication.flush`.
+   */
+  flush(options: WaitOptions = {}): Promise<void> {
+    return this.#call(async () => {
+      this.#conductor.callbacks.guard.ensureActive();
+      await Promise.all(this.#conductor.resources.publications().map((publication) => publication.flush(options)));
+    });
   }
 
   /** As `close`, for `await using`. */

@@ -43,6 +43,7 @@ export * from './logbuffer/payload-copy.ts';
 export * from './logbuffer/position.ts';
 export * from './logbuffer/producer-position.ts';
 export * from './logbuffer/publication-log.ts';
+export * from './logbuffer/receipts.ts';
 export * from './logbuffer/short-message.ts';
 export * from './logbuffer/tail.ts';
 export * from './logbuffer/term-block-scanner.ts';

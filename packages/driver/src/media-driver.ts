@@ -12,10 +12,12 @@
  * @source aeron-driver/MediaDriver
  */
 import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
-import { type AgentInvoker, ConfigurationError, describeSettings } from '@aeron/core/internal';
+import { type AgentInvoker, ConfigurationError, describeSettings, toError } from '@aeron/core/internal';
+import type { DriverSetup } from './assembled-driver.ts';
 import { prepareDirectory } from './cnc/prepare-directory.ts';
 import { type DriverConfig, driverSettings } from './config/driver-config.ts';
 import { probeSocketBuffers } from './config/socket-buffer-limits.ts';
+import { deliverAtClose } from './deliver-at-close.ts';
 import { DriverDiagnostics } from './diagnostics/driver-diagnostics.ts';
 import { loadSuppliers } from './driver-suppliers.ts';
 import { hooksOf, type MediaDriverOptions, planLaunch } from './media-driver-options.ts';
@@ -32,10 +34,13 @@ export class MediaDriver implements AsyncDisposable {
    */
   readonly closed: Promise<void>;
   readonly #running: RunningDriver;
+  readonly #setup: DriverSetup;
+  #delivering: Promise<void> | undefined;
   #isClosed = false;
 
-  private constructor(config: DriverConfig, running: RunningDriver) {
-    this.config = config;
+  private constructor(setup: DriverSetup, running: RunningDriver) {
+    this.config = setup.config;
+    this.#setup = setup;
     this.closed = running.server.closed;
     this.#running = running;
     const onEnd = (): void => {
@@ -73,7 +78,7 @@ export class MediaDriver implements AsyncDisposable {
     await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(config, await startDriver(setup, plan.dependencies.callingThread));
+    driver = new MediaDriver(setup, await startDriver(setup, plan.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
     if (plan.config.printConfiguration) {
@@ -152,9 +157,32 @@ export class MediaDriver implements AsyncDisposable {
     return this.toString();
   }
 
-  /** Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so. Idempotent. */
+  /**
+   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so. Idempotent.
+   *
+   * First it waits up to `closeTimeoutNs` until receivers have, and its own subscribers have read, what was published. The error
+   * handler gets NOT_DELIVERED for each stream that is left.
+   */
   close(): Promise<void> {
-    return this.#running.server.close();
+    const { server, invoker } = this.#running;
+    return invoker === undefined ? this.deliver().then(() => server.close()) : server.close();
+  }
+
+  /** @internal The wait of `close`. It happens once, and never rejects. */
+  deliver(): Promise<void> {
+    const { platform, config, hooks } = this.#setup;
+    if (this.#isClosed || this.#running.invoker !== undefined || config.closeTimeoutNs === 0) {
+      return Promise.resolve();
+    }
+    this.#delivering ??= deliverAtClose(platform, config, () => this.#isClosed)
+      .catch((error) => [toError(error)])
+      .then((errors) => {
+        for (const error of errors) {
+          hooks.notice('stderr', `WARNING: ${error.message}`);
+          hooks.onError(error);
+        }
+      });
+    return this.#delivering;
   }
 
   /**

@@ -6,7 +6,7 @@
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
 import { Pump, type WaitLimits } from '@aeron/client/internal';
-import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './archive-operations.ts';
@@ -36,6 +36,7 @@ import {
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { type StartedRecording, startRecording } from './recording/start-recording.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
+import { RecordingPos } from './recording-pos.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
 import { requestOf } from './request-of.ts';
 import type { StorageSpace } from './storage-space.ts';
@@ -86,6 +87,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
+  #closing: Promise<unknown> | undefined;
   #isClosed = false;
 
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
@@ -275,8 +277,18 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return new Consumer(this, options);
   }
 
-  /** Ends the connection, and the Aeron client if the application has not supplied it. Idempotent. */
+  /**
+   * Ends the connection, and the Aeron client if the application has not supplied it. Idempotent.
+   *
+   * First it waits, up to `closeTimeoutNs` of the Aeron client, until the archive has written what the recorded publications of this
+   * client have published. The error handler gets NOT_DELIVERED for each one that is left.
+   */
   async close(): Promise<void> {
+    const ends = this.isConnected && this.#aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
+    if (ends.length > 0) {
+      this.#closing ??= Promise.all(ends.map((end) => this.#awaitEnd(end)));
+      await this.#closing;
+    }
     this.#isClosed = true;
     this.#link.close();
     this.#recorded.close();
@@ -329,6 +341,28 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal */
   get isAwaited(): boolean {
     return this.#recorded.isAwaited || this.#link.session?.isAwaited === true;
+  }
+
+  async #awaitEnd({ recordingId, publication, position }: ReturnType<OwnPublications['ends']>[number]): Promise<void> {
+    const { deliveries } = this.#aeron;
+    // A recording without a counter in this driver has stopped, so nothing more can be written.
+    const counterId = this.#aeron.isClosed
+      ? NULL_COUNTER_ID
+      : RecordingPos.findCounterIdByRecording(this.#aeron.countersReader, recordingId, this.#archiveId);
+    await deliveries.awaitOffers(publication);
+    const end = Math.max(position, publication.position);
+    const aeron = this.#aeron;
+    const isWritten = (): boolean =>
+      aeron.isClosed ||
+      !RecordingPos.isActive(aeron.countersReader, counterId, recordingId) ||
+      aeron.countersReader.getCounterValue(counterId) >= end;
+    if (counterId !== NULL_COUNTER_ID) {
+      await deliveries.until(isWritten);
+      if (!isWritten()) {
+        const text = `the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
+        this.config.errorHandler(new AeronError('NOT_DELIVERED', `${text}. Call awaitRecorded before closing`));
+      }
+    }
   }
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {

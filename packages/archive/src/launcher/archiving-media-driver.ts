@@ -75,6 +75,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   /** Stops all recordings and replays, and ends the archive and then the driver. Idempotent. */
   async close(): Promise<void> {
     try {
+      await this.driver.deliver(); // the archive is a subscriber of what it records
       await this.archive.close();
     } finally {
       await this.driver.close();

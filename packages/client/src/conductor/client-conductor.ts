@@ -16,7 +16,7 @@
  * @source aeron-client/ClientConductor
  */
 import type { EventEmitter } from 'node:events';
-import type { CncFile, DriverVersions } from '@aeron/codecs/internal';
+import { type CncFile, type DriverVersions, hasDriverProcessEnded } from '@aeron/codecs/internal';
 import { AeronError, type Agent, AgentTerminationError, CountersReader, isAeronError } from '@aeron/core';
 import {
   BroadcastReceiver,
@@ -37,6 +37,7 @@ import { Subscription } from '../subscription/subscription.ts';
 import { Poller } from '../waiting/poller.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { Deliveries } from './deliveries.ts';
 import { DriverCommands } from './driver-commands.ts';
 import { DriverEventsAdapter } from './driver-events-adapter.ts';
 import { DriverEventsHandler } from './driver-events-handler.ts';
@@ -64,6 +65,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly resources = new ResourceMap();
   readonly logs: LogBuffersRegistry;
   readonly registrations: Registrations;
+  readonly deliveries: Deliveries;
   /** Resolves when the client has closed and unmapped everything. */
   readonly closed: Promise<void>;
   readonly #eventsWatch: Watch;
@@ -73,6 +75,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly #liveness: Liveness;
   readonly #wake: () => void;
   readonly #removeExitCallback: () => void;
+  readonly #removeEndCallback: (() => void) | undefined;
   #resolveClosed: () => void = () => undefined;
   #isInDutyCycle = false;
   #closesAfterDutyCycle = false;
@@ -104,6 +107,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.logs = new LogBuffersRegistry(config, this.proxy.clientId);
     this.#cnc = cnc;
     this.#wake = wake;
+    const isDriverGone = () =>
+      this.closeReason !== undefined || this.proxy.driverHeartbeatMs < 0 || hasDriverProcessEnded(cnc, platform.host);
+    this.deliveries = new Deliveries(this, isDriverGone);
     this.port = new ResourcePort(this);
     this.registrations = new Registrations(this, this.port);
     const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
@@ -114,6 +120,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     });
     this.#addConfiguredHandlers();
     this.#removeExitCallback = config.platform.host.onExit(() => this.#sendClientClose());
+    this.#removeEndCallback = config.platform.host.onBeforeExit?.(this.deliveries.onProgramEnd);
   }
 
   get closeReason(): Error | undefined {
@@ -206,15 +213,24 @@ export class ClientConductor implements Agent, ConductorDependencies {
     }
     const lingerMs = this.config.settings.closeLingerDurationNs / NS_PER_MS;
     const delayMs = lingerMs + (wasTerminating ? TERMINATION_LINGER_MS : 0);
-    if (delayMs > 0) {
-      this.config.platform.scheduler.after(delayMs, () => this.#finishClose(), true);
+    const finish = (): void => {
+      if (delayMs > 0) {
+        this.config.platform.scheduler.after(delayMs, () => this.#finishClose(), true);
+      } else {
+        this.#finishClose();
+      }
+    };
+    const { ended } = this.deliveries;
+    if (ended === undefined) {
+      finish();
     } else {
-      this.#finishClose();
+      void ended.then(finish);
     }
   }
 
   #finishClose(): void {
     this.#removeExitCallback();
+    this.#removeEndCallback?.();
     this.logs.unmapLingering();
     this.#sendClientClose();
     this.callbacks.guard.state = 'closed';
@@ -266,6 +282,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
         }
         this.port.closeSubscription(resource, lingerNs);
       } else if (resource instanceof Publication) {
+        this.deliveries.onClose(resource);
         resource.closeLocally();
         callbacks.diagnostics.onPublication('remove', resource);
         logs.release(resource.originalRegistrationId, resource.logBuffers, deadlineNs);

@@ -4,6 +4,7 @@
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import type { ClientConfig } from '../config/client-options.ts';
+import type { DeliveryPort, Publication } from '../publication/publication.ts';
 import type { Poller } from '../waiting/poller.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { DriverCommands } from './driver-commands.ts';
@@ -22,6 +23,10 @@ export interface ConductorDependencies {
   readonly resources: ResourceMap;
   readonly logs: LogBuffersRegistry;
   readonly closeReason: Error | undefined;
+  readonly deliveries: DeliveryPort & {
+    include(publication: Publication): void;
+    onClose(publication: Publication): void;
+  };
   /** Runs one duty cycle, unless one is running. @returns work count. */
   service(): number;
   /** Closes the client because of an error. */

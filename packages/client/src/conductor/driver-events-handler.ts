@@ -167,6 +167,9 @@ export class DriverEventsHandler implements EventHandlers {
         }),
       );
       resources.set(correlationId, publication);
+      if (command.waiter !== undefined) {
+        this.#conductor.deliveries.include(publication);
+      }
       callbacks.diagnostics.onPublication('add', publication);
       command.waiter?.resolve(publication);
     } catch (error) {

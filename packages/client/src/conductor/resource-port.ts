@@ -5,7 +5,7 @@ import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } 
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { Counter, CounterPort } from '../counter/counter.ts';
-import type { Publication, PublicationPort } from '../publication/publication.ts';
+import type { DeliveryPort, Publication, PublicationPort } from '../publication/publication.ts';
 import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
 import type { Poller } from '../waiting/poller.ts';
 import { checkChannel, idOf } from './arguments.ts';
@@ -37,6 +37,10 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
 
   get closeReason(): Error | undefined {
     return this.#conductor.closeReason;
+  }
+
+  get deliveries(): DeliveryPort {
+    return this.#conductor.deliveries;
   }
 
   reportError(error: unknown): void {
@@ -78,6 +82,7 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
   removePublication(publication: Publication): void {
     const { resources, logs, commands, callbacks } = this.#conductor;
     const { registrationId, originalRegistrationId, logBuffers, isRevokeRequested } = publication;
+    this.#conductor.deliveries.onClose(publication);
     publication.closeLocally();
     if (resources.delete(registrationId, publication)) {
       callbacks.diagnostics.onPublication('remove', publication);

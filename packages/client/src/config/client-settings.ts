@@ -44,6 +44,10 @@ export const clientSettings = settingsTable(
       default: '3s',
       doc: 'How long a log stays mapped after its image has gone or the client has closed because of an error.',
     }),
+    closeTimeoutNs: duration({
+      property: 'aeron.client.close.timeout',
+      doc: 'How long closing waits until the connected receivers have what was offered. By default 3 s, and 0 with `useConductorAgentInvoker`.',
+    }),
     closeLingerDurationNs: duration({
       property: 'aeron.client.close.linger.duration',
       default: '0ns',

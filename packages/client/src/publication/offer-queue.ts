@@ -46,6 +46,7 @@ export interface Offering {
 type OfferQueuePorts = Pick<ClientPort, 'clock' | 'scheduler' | 'closeReason'>;
 
 interface Entry {
+  readonly sequence: number;
   readonly message: AwaitableMessage;
   readonly supplier: ReservedValueSupplier | undefined;
   /** The message, if it can be published in a batch. */
@@ -65,6 +66,7 @@ export class OfferQueue {
   readonly #pump = (): void => this.#run();
   readonly #pace: EventLoopPace;
   readonly #deadlines: DeadlineTimer;
+  #nextSequence = 0;
 
   /** @param window is notified when an offer may succeed. Without it, the queue polls. */
   constructor(publication: Offering, conductor: OfferQueuePorts, window = new Poller(conductor).anything) {
@@ -76,6 +78,12 @@ export class OfferQueue {
 
   get isEmpty(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** @returns a function that tells whether the offers that are pending now have all settled. */
+  mark(): () => boolean {
+    const end = this.#nextSequence;
+    return () => (this.#entries[0]?.sequence ?? end) >= end;
   }
 
   async offer(message: AwaitableMessage, options: OfferOptions): Promise<number> {
@@ -116,6 +124,7 @@ export class OfferQueue {
     const { signal, timeoutMs, reservedValueSupplier: supplier } = options;
     return new Promise((resolve, reject) => {
       const entry: Entry = {
+        sequence: this.#nextSequence++,
         message,
         supplier,
         vector: supplier === undefined && !isInParts(message) ? vectorOf(message) : undefined,

@@ -35,8 +35,16 @@ import type { MessageBytes, MessageParts, MessageRange } from './message-types.t
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
 
+/** See conductor/deliveries.ts. */
+export interface DeliveryPort {
+  readonly ended: Promise<unknown> | undefined;
+  flush(publication: Publication, options: WaitOptions): Promise<void>;
+  awaitOffers(publication: Publication): Promise<void> | undefined;
+}
+
 /** What a publication needs of its client. */
 export interface PublicationPort extends ClientPort {
+  readonly deliveries: DeliveryPort;
   /**
    * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op when it is closed
    * already.
@@ -89,6 +97,8 @@ export abstract class Publication {
   /** For the conductor. */
   readonly logBuffers: LogBuffers;
 
+  /** @internal The position at which it was closed. */
+  closedPosition = 0;
   /** @internal */
   readonly turns: Turns;
 
@@ -410,7 +420,34 @@ export abstract class Publication {
     await waitFor(this.conductor, { interest: this.#window, what, advice }, probe, options);
   }
 
-  /** Closes the publication. Other publications of this client to the same stream stay open. Idempotent. */
+  /**
+   * Waits until all that was offered so far, also by pending calls of `offerAsync`, has reached the connected receivers. It need not
+   * have been read. Over IPC it is there as soon as it is published. A Java or C driver only tells that it has sent it.
+   *
+   * @param options without `timeoutMs`, it gives up when the stream has not moved for `driverTimeoutMs`.
+   * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver falls silent; CLOSED; the signal's reason.
+   */
+  flush(options: WaitOptions = {}): Promise<void> {
+    return this.turns.pass(this.conductor.deliveries.flush(this, options));
+  }
+
+  /** @internal See `OfferQueue.mark`. */
+  markPendingOffers(): () => boolean {
+    return this.#queue.mark();
+  }
+
+  /** @internal */
+  wakeSender(): void {
+    this.dataTopic.signal();
+  }
+
+  /**
+   * Closes the publication at once, and rejects pending calls of `offerAsync`. Other publications of this client to the same stream
+   * stay open. Idempotent.
+   *
+   * What is published is still delivered. The process stays alive for that, and closing the client waits for it. After
+   * `closeTimeoutNs` the error handler gets NOT_DELIVERED.
+   */
   close(): void {
     if (!this.closed) {
       this.conductor.releasePublication(this);
@@ -443,6 +480,7 @@ export abstract class Publication {
 
   /** For the conductor: marks the publication as closed and rejects pending offers. */
   closeLocally(): void {
+    this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;
     shutWindow(this.log); // the fast path does not check `closed`
     this.#queue.close();
@@ -453,6 +491,14 @@ export abstract class Publication {
   /** As `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
+  }
+
+  /** For `await using`. As `close`, but pending offers may finish first, and it waits for the delivery. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const { deliveries } = this.conductor;
+    await deliveries.awaitOffers(this);
+    this.close();
+    await deliveries.ended;
   }
 
   /** Text for logs: ids, position and state. */

@@ -60,6 +60,9 @@ export class Responder {
   /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
   readonly #waitingCounts = new Map<Image, number>();
   readonly #stalled = new Set<Image>();
+  /** The number of handlers that have not ended. */
+  #activeCount = 0;
+  #isDraining = false;
 
   private constructor(
     aeron: StreamOpener,
@@ -75,10 +78,10 @@ export class Responder {
     this.#subscription = subscription;
     this.#handler = handler;
     this.#options = options;
-    const stalled = this.#stalled;
+    const readableImages = (): readonly Image[] => this.#readableImages();
     const reader = new MessageReader({
       get images() {
-        return stalled.size === 0 ? subscription.images : subscription.images.filter((image) => !stalled.has(image));
+        return readableImages();
       },
     });
     this.#requests = new MessageIterator(subscription, conductor.port, reader, { copy: true });
@@ -119,23 +122,56 @@ export class Responder {
     }
   }
 
+  /**
+   * Stops taking requests, answers those that are being handled, and closes. It waits for handlers and for the delivery of the responses,
+   * each time up to `closeTimeoutNs`. The error handler gets NOT_DELIVERED for what is left.
+   */
+  async drain(): Promise<void> {
+    const { deliveries, callbacks } = this.#conductor;
+    const isAnswered = (): boolean => this.isClosed || (this.#activeCount === 0 && this.#waitingCounts.size === 0);
+    this.#isDraining = true;
+    await deliveries.until(isAnswered);
+    if (!isAnswered()) {
+      const facts = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waitingCounts.size}`;
+      callbacks.reportError(
+        new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${facts}`),
+      );
+    }
+    const publications = [...this.#publications.values()];
+    this.close();
+    await Promise.allSettled(publications); // they close in a microtask
+    await deliveries.ended;
+  }
+
+  /** As `drain`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.drain();
+  }
+
   /** As `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
 
+  #readableImages(): readonly Image[] {
+    const { images } = this.#subscription;
+    if (this.#isDraining) {
+      return [];
+    }
+    return this.#stalled.size === 0 ? images : images.filter((image) => !this.#stalled.has(image));
+  }
+
   async #run(): Promise<void> {
     const { maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
-    let activeCount = 0;
     let onRoom: (() => void) | undefined;
     const onDone = (): void => {
-      activeCount--;
+      this.#activeCount--;
       onRoom?.();
       onRoom = undefined;
     };
     for await (const request of this.#requests) {
       const responding = this.#respond(request)?.then(onDone);
-      if (responding !== undefined && ++activeCount >= maxConcurrentRequests) {
+      if (responding !== undefined && ++this.#activeCount >= maxConcurrentRequests) {
         await new Promise<void>((resolve) => {
           onRoom = resolve;
         });

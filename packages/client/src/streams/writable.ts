@@ -19,6 +19,8 @@ export interface WritablePublication {
   offer(message: Uint8Array, offset: number, length: number): number;
   /** Publishes a message and waits until flow control allows it. */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
+  /** Waits until the receivers have what was published. The stream only finishes after that. */
+  flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */
   readonly turns?: Turns;
   /** Called at the end of the stream if `autoClose` is set. */
@@ -50,8 +52,7 @@ export function writable(publication: WritablePublication, options: WritableOpti
       writer.write(chunk).then(() => callback(), callback);
     },
     final(callback): void {
-      writer.close();
-      callback();
+      writer.end().then(() => callback(), callback);
     },
     destroy(error, callback): void {
       signal?.removeEventListener('abort', onAbort);
@@ -89,7 +90,7 @@ export function writableStream(
         aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });
       },
       write: (chunk) => writer.write(chunk),
-      close: () => writer.close(),
+      close: () => writer.end(),
       abort: (reason) => writer.abort(reason),
     },
     highWaterMark === undefined ? { highWaterMark: 1 } : { highWaterMark, size: (chunk) => chunk.byteLength },
@@ -124,6 +125,14 @@ class ChunkWriter {
     const nextTurn = this.#publication.turns?.due();
     if (nextTurn !== undefined) {
       await nextTurn;
+    }
+  }
+
+  async end(): Promise<void> {
+    try {
+      await this.#publication.flush?.(this.#waitOptions);
+    } finally {
+      this.close();
     }
   }
 

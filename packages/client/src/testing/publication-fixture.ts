@@ -135,6 +135,7 @@ export class PublicationFixture {
         this.released.push(publication);
         publication.closeLocally();
       },
+      deliveries: { flush: unused, awaitOffers: unused, ended: undefined },
       changeDestination: unused,
       asyncChangeDestination: unused,
     };

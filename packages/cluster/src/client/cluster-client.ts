@@ -103,6 +103,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   #hadSession = false;
   #offerCount = 0;
   #driverLostAtNs = Number.POSITIVE_INFINITY;
+  /** Whether a message was sent that no answer confirms. */
+  #hasOffered = false;
+  #closing: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(config: ClusterClientConfig, aeron: Aeron, keyOf: ClusterConnectOptions['keyOf']) {
@@ -222,6 +225,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
     const result = this.#link.offer(message, isQuery);
     if (result > 0) {
+      this.#hasOffered = true;
       this.#pump.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;
@@ -386,12 +390,43 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
   }
 
-  /** Ends the session, and the Aeron client if the application has not supplied it. Idempotent. */
-  async close(): Promise<void> {
-    if (this.#isClosed) {
-      return;
+  /**
+   * Waits until all that was offered so far has reached the leader's machine. Only an answer confirms that the cluster has handled it.
+   *
+   * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
+   */
+  async flush(options: ClusterWaitOptions = {}): Promise<void> {
+    const { signal, timeoutMs } = options;
+    const areSent = this.#offers.mark();
+    const ingress = await this.#until(
+      'the leader to take the messages',
+      () => (areSent() ? this.#link.session?.ingressPublication : undefined),
+      options,
+    );
+    await ingress.flush({ ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
+  }
+
+  /**
+   * Ends the session, and the Aeron client if the application has not supplied it. Pending requests fail. Idempotent.
+   *
+   * It waits, up to `closeTimeoutNs` of the Aeron client, until the messages without an answer have reached the leader's machine.
+   * Otherwise the error handler gets NOT_DELIVERED.
+   */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    const { deliveries } = this.#aeron;
+    if (!this.#offers.isEmpty && this.isConnected && deliveries.closeTimeoutNs > 0) {
+      await deliveries.until(this.#offers.mark());
     }
     this.requests.send();
+    const ingress = this.isConnected && !this.#aeron.isClosed ? this.#link.session?.ingressPublication : undefined;
+    if (ingress !== undefined && (this.#hasOffered || this.requests.hasUnansweredCommands)) {
+      deliveries.include(ingress);
+    }
     this.#isClosed = true;
     this.#pump.stop();
     this.#offers.close();
@@ -400,6 +435,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       queue.end();
     }
     await this.#link.close();
+    await deliveries.ended;
     if (this.config.aeron === undefined) {
       await this.#aeron.close();
     }

@@ -403,6 +403,13 @@ export interface Host {
    * @returns a function that removes the callback.
    */
   onExit(callback: () => void): () => void;
+  /**
+   * Calls back when the event loop of this thread has nothing left to do. The callback may start more work; then it is called again
+   * after that. Absent where a program has no such end.
+   *
+   * @returns a function that removes the callback.
+   */
+  onBeforeExit?(callback: () => void): () => void;
   /** Returns a cryptographically random int32 (a seeded one in simulation). */
   randomInt32(): number;
   /** Returns memory that was shared under this name by this thread, or by one of those that started it. */

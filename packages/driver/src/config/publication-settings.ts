@@ -57,6 +57,11 @@ export const publicationSettings = settingsTable(
       default: '5s',
       doc: 'How long a closed publication can retransmit data after all of it was sent.',
     }),
+    closeTimeoutNs: duration({
+      property: 'aeron.driver.close.timeout',
+      default: '3s',
+      doc: 'How long `close` waits until receivers have, and local subscribers have read, what our clients have published. It does not wait in INVOKER mode.',
+    }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
       default: '15s',

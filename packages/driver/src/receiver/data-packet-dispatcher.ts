@@ -216,6 +216,7 @@ export class DataPacketDispatcher {
     }
     if ((buffer.getUint8(offset + RTT_MEASUREMENT_FLAGS_OFFSET) & RTT_MEASUREMENT_REPLY_FLAG) !== 0) {
       this.#dependencies.replyToRttMeasurement(datagram);
+      image.sendReceipt();
     } else {
       image.onRttMeasurement(datagram);
     }

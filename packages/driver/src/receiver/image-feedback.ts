@@ -40,6 +40,7 @@ export class ImageFeedback {
   #lastSmChange: number;
   #lastLossChange: number;
   #lastRttRequest: number;
+  #lastWindowLength = 0;
   #smDeadlineNs = 0;
   #isSmEnabled: boolean;
   #isSendingEos: boolean;
@@ -104,6 +105,35 @@ export class ImageFeedback {
     return isStatusMessageDue ? this.#sendDue(now, true) : 0;
   }
 
+  /**
+   * Sends a status message for what was received, consumed or not. Its window ends where that of the last one did, so flow
+   * control stays as it is. Only our senders ask for it: see sender/receipt-round.ts.
+   *
+   * @cold
+   */
+  sendReceipt(): void {
+    if (this.#isSmEnabled && !this.isRejected) {
+      const { spec, endpoint, receiver, connections, rebuildPosition } = this.#dependencies;
+      const position = rebuildPosition.get();
+      const statusMessage = Object.assign(endpoint.frames.statusMessage, {
+        sessionId: spec.sessionId,
+        streamId: spec.streamId,
+        consumptionTermId: (spec.initialTermId + Math.floor(position / spec.termLength)) | 0,
+        consumptionTermOffset: position & (spec.termLength - 1),
+        receiverWindowLength: Math.max(this.lastSmPosition + this.#lastWindowLength - position, 0),
+        flags: this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0,
+      });
+      endpoint.send(statusMessage, connections);
+      receiver.counters.statusMessagesSent.incrementRelease();
+    }
+  }
+
+  /** Called when the driver closes, so that the sender does not wait for this receiver. @cold */
+  sendLastStatusMessage(): void {
+    this.#isSendingEos = true;
+    this.sendReceipt();
+  }
+
   /** Passes the reply to a round-trip measurement to congestion control, unless its times are implausible. */
   onRttMeasurement({ buffer, offset }: ReceivedDatagram): void {
     const { receiver, state } = this.#dependencies;
@@ -151,6 +181,7 @@ export class ImageFeedback {
     this.lastSmPosition = position;
     this.#sentPosition.value = position;
     state.putSentSmPosition(this.#sentPosition);
+    this.#lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
     this.#lastSmChange = change;
     this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;

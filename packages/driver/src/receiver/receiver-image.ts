@@ -161,6 +161,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.onRttMeasurement(datagram);
   }
 
+  sendReceipt(): void {
+    this.feedback.sendReceipt();
+  }
+
   /** Called for a new destination. If it has an explicit control address, control frames are sent there from now on. */
   addDestination(transport: ReceiveTransport): void {
     const address = transport.isMulticast ? transport.channel.remoteControl : transport.explicitControl;

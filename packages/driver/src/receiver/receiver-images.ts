@@ -128,6 +128,7 @@ export class ReceiverImages {
   /** Releases all logs when the agent ends. */
   close(): void {
     for (const image of this.#images.splice(0)) {
+      image.feedback.sendLastStatusMessage();
       image.release();
     }
   }

@@ -56,6 +56,8 @@ export interface DispatchedImage<Datagram> {
   /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;
+  /** Tells the sender what was received. */
+  sendReceipt(): void;
   /** Called when no more packets will follow. */
   deactivate(): void;
 }

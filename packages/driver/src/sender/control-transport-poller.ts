@@ -199,8 +199,11 @@ export class ControlTransportPoller {
   }
 
   #onRttMeasurement(endpoint: SendChannelEndpoint, rtt: RttMeasurementFlyweight): void {
+    const publication = endpoint.publicationOf(rtt.sessionId, rtt.streamId);
     if (rtt.replyFlag) {
-      endpoint.publicationOf(rtt.sessionId, rtt.streamId)?.onRttRequest(rtt);
+      publication?.onRttRequest(rtt);
+    } else {
+      publication?.onRttReply(rtt);
     }
   }
 

@@ -72,6 +72,14 @@ export class ReceiverLiveness {
     }
   }
 
+  /** @cold */
+  ids(): { readonly idLow: number; readonly idHigh: number }[] {
+    return Array.from(this.#lowWords.subarray(0, this.#count), (idLow, i) => ({
+      idLow,
+      idHigh: this.#highWords[i] as number,
+    }));
+  }
+
   contains(idLow: number, idHigh: number): boolean {
     return this.#indexOf(idLow, idHigh) >= 0;
   }

@@ -80,6 +80,7 @@ export class SenderCommands {
   /** Releases all resources. */
   close(): void {
     for (const publication of this.publications.splice(0)) {
+      publication.sendLastHeartbeats();
       publication.release();
     }
     this.#opening.length = 0;

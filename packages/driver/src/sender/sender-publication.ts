@@ -7,6 +7,7 @@
  *                  data, up to the sender limit
  *                  without data: heartbeat, flow control of idle streams, timeouts of receivers
  *                  delayed retransmissions
+ *                  probes, while a publisher waits for receipts
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -17,9 +18,12 @@ import {
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   DATA_HEADER_BLOCK_LENGTH,
+  endOfStreamPosition,
   isPublicationRevoked,
   type LogBuffers,
   producerPosition,
+  Receipts,
+  RTT_MEASUREMENT_RECEIVER_ID_OFFSET,
   type RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import {
@@ -36,6 +40,7 @@ import type { DriverEvents } from '../events/driver-events.ts';
 import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
 import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
 import { DataSender } from './data-sender.ts';
+import { ReceiptRound } from './receipt-round.ts';
 import { ReceiverLiveness } from './receiver-liveness.ts';
 import { Resender } from './resender.ts';
 import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
@@ -53,6 +58,9 @@ const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 
 /** Interval at which the conductor is told what no receiver needs any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
+
+/** A closing driver can't repeat the end of a stream later, so it sends several copies. */
+const LAST_HEARTBEAT_COUNT = 5;
 
 /** Interval at which an idle stream checks the timeouts of its receivers. */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
@@ -100,6 +108,10 @@ export class SenderPublication {
   readonly #resender: Resender;
   readonly #resend: Resend;
   readonly #watch: Watch | undefined;
+  readonly #receipts: Receipts;
+  #round: ReceiptRound | undefined;
+  /** The requests for receipts that a round has served, or is serving. */
+  #servedRequestCount = 0;
   #lastDataNs = 0;
   #lastSetupNs: number;
   /** An idle stream checks only for new data until this time, unless a control frame arrives. */
@@ -170,12 +182,14 @@ export class SenderPublication {
     this.#lastDataNs = nowNs - HEARTBEAT_INTERVAL_NS - 1;
     this.#lastSetupNs = nowNs - SETUP_INTERVAL_NS - 1;
     this.#showRequiredReceivers();
+    this.#receipts = new Receipts(log.metadata);
+    this.#receipts.open(this.#position.get());
     this.#watch = options.watchData?.();
   }
 
   /** Whether it has a short timer. The others can be late by one long park. */
   get needsPolling(): boolean {
-    return this.#retransmits.isActive;
+    return this.#retransmits.isActive || this.#areReceiptsWanted;
   }
 
   /** Does one pass. @returns bytes of data and heartbeats sent. */
@@ -202,6 +216,9 @@ export class SenderPublication {
     this.#retransmits.processTimeouts(this.#resend, now);
     if (now.ns > this.#resendStartDeadlineNs) {
       this.#showResendStart(now);
+    }
+    if (this.#areReceiptsWanted) {
+      this.#collectReceipts(now);
     }
     this.#restUntilNs = this.#isResting
       ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, this.#lastDataNs + HEARTBEAT_INTERVAL_NS)
@@ -253,6 +270,7 @@ export class SenderPublication {
   onStatusMessage(report: ReceiverReport): void {
     const { now } = this.#clock;
     const { receiverIdLow: idLow, receiverIdHigh: idHigh } = report;
+    this.#round?.onStatusMessage(report);
     if (report.isEndOfStream) {
       this.#liveness.remove(idLow, idHigh);
       if (!this.spec.isMulticastSemantics) {
@@ -281,6 +299,7 @@ export class SenderPublication {
 
   onNak(range: NakRange): void {
     this.#naksReceived.incrementRelease();
+    this.#round?.onNak();
     this.#restUntilNs = Number.NEGATIVE_INFINITY;
     this.#retransmits.onNak(range, this.termLength, this.#flowControl, this.#resend, this.#clock.now);
   }
@@ -289,6 +308,23 @@ export class SenderPublication {
   onRttRequest(request: RttMeasurementFlyweight): void {
     if (!this.#frames.sendRttReply(request)) {
       this.#counters.onShortSend();
+    }
+  }
+
+  onRttReply({ buffer, offset }: RttMeasurementFlyweight): void {
+    const at = offset + RTT_MEASUREMENT_RECEIVER_ID_OFFSET;
+    this.#round?.onRttReply(buffer.getInt32(at), buffer.getInt32(at + 4));
+  }
+
+  /** Called when the driver closes. Receivers of a stream that has ended need not wait for a timeout. @cold */
+  sendLastHeartbeats(): void {
+    const position = this.#position.getPlain();
+    const hasEnded = this.#receipts.isDeliveredAtClose && position >= endOfStreamPosition(this.#log.metadata);
+    if (hasEnded && this.#hasReceivers && this.spec.signalEos && this.output.endpoint.isOpen) {
+      const flags = isPublicationRevoked(this.#log.metadata) ? HeartbeatFlags.REVOKED : HeartbeatFlags.END_OF_STREAM;
+      for (let i = 0; i < LAST_HEARTBEAT_COUNT; i++) {
+        this.#frames.sendHeartbeat(this.#termIdAt(position), this.#termOffsetAt(position), flags);
+      }
     }
   }
 
@@ -310,6 +346,7 @@ export class SenderPublication {
 
   /** Releases the log. @cold */
   release(): void {
+    this.#receipts.isDeliveredAtClose = false; // nobody would answer
     this.#watch?.close();
     this.#log.close();
   }
@@ -319,9 +356,34 @@ export class SenderPublication {
     return (
       this.#hasInitialConnection &&
       !this.#isSetupElicited &&
+      this.#round === undefined &&
       !this.#retransmits.isActive &&
       !this.spec.spiesSimulateConnection
     );
+  }
+
+  get #areReceiptsWanted(): boolean {
+    return this.#round !== undefined || this.#receipts.requestCount !== this.#servedRequestCount;
+  }
+
+  /** @cold */
+  #collectReceipts(now: CycleTime): void {
+    if (this.#round === undefined) {
+      this.#servedRequestCount = this.#receipts.requestCount;
+      const published = producerPosition(this.#log.metadata, this.termLength, this.#initialTermId);
+      this.#round = new ReceiptRound(published, this.#liveness);
+    }
+    const round = this.#round;
+    const position = this.#position.getPlain();
+    if (round.poll(now.ns, position)) {
+      this.#frames.sendHeartbeat(this.#termIdAt(position), this.#termOffsetAt(position), this.#heartbeatFlags());
+      this.#counters.heartbeatsSent.incrementRelease();
+      this.#frames.sendRttRequest();
+    }
+    if (round.isOver) {
+      this.#receipts.answer(round.position, !round.isAbandoned);
+      this.#round = undefined;
+    }
   }
 
   #wakeConductor(): void {

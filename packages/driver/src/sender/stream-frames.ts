@@ -15,6 +15,7 @@ import {
   FRAME_PROTOCOL_VERSION,
   FrameType,
   RTT_MEASUREMENT_BLOCK_LENGTH,
+  RTT_MEASUREMENT_REPLY_FLAG,
   RttMeasurementFlyweight,
   SETUP_BLOCK_LENGTH,
   SETUP_GROUP_FLAG,
@@ -43,7 +44,7 @@ export class StreamFrames {
   readonly #buffer = AtomicBuffer.allocate(FRAMES_LENGTH);
   readonly #setup = new SetupFlyweight().wrap(this.#buffer, SETUP_START);
   readonly #heartbeat = new DataHeaderFlyweight().wrap(this.#buffer, HEARTBEAT_START);
-  readonly #rttReply = new RttMeasurementFlyweight().wrap(this.#buffer, RTT_START);
+  readonly #rtt = new RttMeasurementFlyweight().wrap(this.#buffer, RTT_START);
   readonly #output: StreamOutput;
 
   /** @param ttl of multicast datagrams; 0 if not set. */
@@ -65,10 +66,9 @@ export class StreamFrames {
       mtuLength: spec.mtuLength,
     });
     Object.assign(this.#heartbeat, { frameLength: 0, version, type: FrameType.DATA, sessionId, streamId });
-    Object.assign(this.#rttReply, {
+    Object.assign(this.#rtt, {
       frameLength: RTT_MEASUREMENT_BLOCK_LENGTH,
       version,
-      flags: 0,
       type: FrameType.RTTM,
       sessionId,
       streamId,
@@ -90,14 +90,21 @@ export class StreamFrames {
     return this.#output.send(this.#buffer, HEARTBEAT_START, DATA_HEADER_BLOCK_LENGTH);
   }
 
+  /** Asks all receivers for a reply. @cold */
+  sendRttRequest(): void {
+    Object.assign(this.#rtt, { flags: RTT_MEASUREMENT_REPLY_FLAG, echoTimestampNs: 0n, receiverId: 0n });
+    this.#output.send(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH);
+  }
+
   /**
    * Returns a round-trip measurement. The processing delay is reported as 0.
    *
    * @returns whether it was sent whole.
    */
   sendRttReply(request: RttMeasurementFlyweight): boolean {
-    this.#rttReply.echoTimestampNs = request.echoTimestampNs;
-    this.#rttReply.receiverId = request.receiverId;
+    this.#rtt.flags = 0;
+    this.#rtt.echoTimestampNs = request.echoTimestampNs;
+    this.#rtt.receiverId = request.receiverId;
     return this.#output.send(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH) === RTT_MEASUREMENT_BLOCK_LENGTH;
   }
 }

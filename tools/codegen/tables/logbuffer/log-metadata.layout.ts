@@ -49,7 +49,17 @@ export const logMetadata = offsets(
     type: u8.at(497).about('0 concurrent publication, 1 exclusive publication, 2 image.'),
     pad3: reserved(2).at(498),
     untetheredLingerTimeoutNs: i64.at(500).about('Not aligned to 8: no ordered access.'),
-    unused: reserved(3396).at(508),
+    unused: reserved(3268).at(508),
+    confirmedPosition: i64
+      .at(3776)
+      .about('Not in the reference: all connected receivers have the stream up to here (ADR 176).'),
+    abandonedPosition: i64
+      .at(3784)
+      .about('Not in the reference: a receiver fell silent before it confirmed this position.'),
+    receiptRequestCount: i32.at(3792).about('Not in the reference: incremented to make the sender ask for receipts.'),
+    hasReceipts: i32.at(3796).about('Not in the reference: 1 if the sender answers such requests.'),
+    isDeliveredAtClose: i32.at(3800).about('Not in the reference: 1 if a closing driver waits for this stream.'),
+    unusedEnd: reserved(100).at(3804),
     wakeTopics: bytes(192).at(3904).about('Not in the reference: who sleeps until this log changes (ADR 110).'),
   },
   { doc: 'Metadata of a log buffer.', source: 'aeron-client/LogBufferDescriptor' },

@@ -46,6 +46,17 @@ export class OwnPublications {
     return added;
   }
 
+  /** The recordings of this connection, each with the end of its publication. */
+  ends(): { readonly recordingId: number; readonly publication: Publication; readonly position: number }[] {
+    return [...this.#last]
+      .filter(([, { publication, session }]) => session === this.#client.session && !publication.isRevokeRequested)
+      .map(([recordingId, { publication }]) => ({
+        recordingId,
+        publication,
+        position: publication.isClosed ? publication.closedPosition : publication.position,
+      }));
+  }
+
   /** @returns the answer. @throws AeronError ARCHIVE if another publication has continued the recording. */
   async checked(recordingId: number, answer: Promise<number>, options: PositionWaitOptions): Promise<number> {
     const { publication = this.#last.get(recordingId)?.publication } = options;

@@ -70,6 +70,11 @@ export class PendingRequests {
     return this.#calls.nextDeadlineNs;
   }
 
+  /** Whether a request that may change the service waits for its answer. */
+  get hasUnansweredCommands(): boolean {
+    return this.#calls.all().some(({ isRepeatable, itemLength }) => !isRepeatable || itemLength > 0);
+  }
+
   /** Whether an item with this key waits for its answer. */
   hasItem(key: RequestKey): boolean {
     return (this.#calls.get(key)?.itemLength ?? 0) > 0;

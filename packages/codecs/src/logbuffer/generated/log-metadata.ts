@@ -82,7 +82,22 @@
  *   500 |                                     untetheredLingerTimeoutNs                                     |
  *   504 |                                                                                                   |
  *       +------------------------+------------------------+------------------------+------------------------+
- *   508 |                                       reserved (3396 bytes)                                       |
+ *   508 |                                       reserved (3268 bytes)                                       |
+ *       |                                                ...                                                |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3776 |                                         confirmedPosition                                         |
+ *  3780 |                                                                                                   |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3784 |                                         abandonedPosition                                         |
+ *  3788 |                                                                                                   |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3792 |                                        receiptRequestCount                                        |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3796 |                                            hasReceipts                                            |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3800 |                                        isDeliveredAtClose                                         |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3804 |                                       reserved (100 bytes)                                        |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3904 |                                      wakeTopics (192 bytes)                                       |
@@ -147,5 +162,15 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
+/** Not in the reference: all connected receivers have the stream up to here (ADR 176). */
+export const LOG_METADATA_CONFIRMED_POSITION_OFFSET = 3776;
+/** Not in the reference: a receiver fell silent before it confirmed this position. */
+export const LOG_METADATA_ABANDONED_POSITION_OFFSET = 3784;
+/** Not in the reference: incremented to make the sender ask for receipts. */
+export const LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET = 3792;
+/** Not in the reference: 1 if the sender answers such requests. */
+export const LOG_METADATA_HAS_RECEIPTS_OFFSET = 3796;
+/** Not in the reference: 1 if a closing driver waits for this stream. */
+export const LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET = 3800;
 /** Not in the reference: who sleeps until this log changes (ADR 110). */
 export const LOG_METADATA_WAKE_TOPICS_OFFSET = 3904;

@@ -9,6 +9,15 @@ import { pageSize } from './mapping/native-memory.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
+/** They share one listener, because Node warns of more than ten. */
+const beforeExitCallbacks = new Set<() => void>();
+
+function runBeforeExitCallbacks(): void {
+  for (const callback of beforeExitCallbacks) {
+    callback();
+  }
+}
+
 /** Later changes of `process.env` have no effect on `environment`. */
 export class NodeHost implements Host {
   readonly pid = process.pid;
@@ -46,6 +55,18 @@ export class NodeHost implements Host {
     return () => {
       if (exitCallbacks.delete(once) && exitCallbacks.size === 0) {
         process.off('exit', runExitCallbacks);
+      }
+    };
+  }
+
+  onBeforeExit(callback: () => void): () => void {
+    if (beforeExitCallbacks.size === 0) {
+      process.on('beforeExit', runBeforeExitCallbacks);
+    }
+    beforeExitCallbacks.add(callback);
+    return () => {
+      if (beforeExitCallbacks.delete(callback) && beforeExitCallbacks.size === 0) {
+        process.off('beforeExit', runBeforeExitCallbacks);
       }
     };
   }

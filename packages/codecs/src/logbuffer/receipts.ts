@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * How a publisher learns that its receivers have a stream: it asks the sender, and the sender answers with a position. The fields
+ * lie in a part of the log's metadata that the reference does not use. See ADR 176.
+ */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  LOG_METADATA_ABANDONED_POSITION_OFFSET,
+  LOG_METADATA_CONFIRMED_POSITION_OFFSET,
+  LOG_METADATA_HAS_RECEIPTS_OFFSET,
+  LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET,
+  LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET,
+} from './generated/log-metadata.ts';
+
+/** `abandoned`: a receiver fell silent before it had confirmed. */
+export type DeliveryState = 'pending' | 'delivered' | 'abandoned';
+
+export class Receipts {
+  readonly #metadata: AtomicBuffer;
+
+  constructor(metadata: AtomicBuffer) {
+    this.#metadata = metadata;
+  }
+
+  /** False for IPC, and with a driver of the reference. */
+  get isSupported(): boolean {
+    return this.#metadata.getInt32Volatile(LOG_METADATA_HAS_RECEIPTS_OFFSET) === 1;
+  }
+
+  /** Writer: client. */
+  get isDeliveredAtClose(): boolean {
+    return this.#metadata.getInt32Volatile(LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET) === 1;
+  }
+  set isDeliveredAtClose(value: boolean) {
+    this.#metadata.putInt32Release(LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET, value ? 1 : 0);
+  }
+
+  get requestCount(): number {
+    return this.#metadata.getInt32Volatile(LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET);
+  }
+
+  get confirmedPosition(): number {
+    return this.#metadata.getInt64Volatile(LOG_METADATA_CONFIRMED_POSITION_OFFSET);
+  }
+
+  /** Makes the sender ask for receipts of all that is published now. Signal the log's `data` topic afterwards. */
+  request(): void {
+    this.#metadata.getAndAddInt32(LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET, 1);
+  }
+
+  stateAt(position: number): DeliveryState {
+    if (this.confirmedPosition >= position) {
+      return 'delivered';
+    }
+    return this.#metadata.getInt64Volatile(LOG_METADATA_ABANDONED_POSITION_OFFSET) >= position
+      ? 'abandoned'
+      : 'pending';
+  }
+
+  /** For the sender, when it gets the log. */
+  open(position: number): void {
+    this.answer(position, true);
+    this.#metadata.putInt32Release(LOG_METADATA_HAS_RECEIPTS_OFFSET, 1);
+  }
+
+  /** For the sender. */
+  answer(position: number, isDelivered: boolean): void {
+    const offset = isDelivered ? LOG_METADATA_CONFIRMED_POSITION_OFFSET : LOG_METADATA_ABANDONED_POSITION_OFFSET;
+    this.#metadata.putInt64Release(offset, position);
+  }
+}

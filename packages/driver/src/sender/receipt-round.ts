@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds out whether the receivers of a stream have it up to a position. Status messages alone do not tell: they report what was
+ * consumed, in steps of a quarter of the window. So the sender probes with a heartbeat and an RTT request. See ADR 176.
+ *
+ * - Our receivers answer a probe with a status message for all that they have received.
+ * - Those of the reference only return the RTT request. But a heartbeat makes them send a NAK if anything is missing. So many
+ *   replies without a NAK count as a receipt.
+ */
+import type { ReceiverReport } from '../flow-control/flow-control.ts';
+import type { ReceiverLiveness } from './receiver-liveness.ts';
+
+const FIRST_PROBE_INTERVAL_NS = 500_000;
+const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
+/** They take longer than the delays after which a receiver of the reference sends and repeats a NAK. */
+const QUIET_REPLY_COUNT = 25;
+
+interface AskedReceiver {
+  readonly idLow: number;
+  readonly idHigh: number;
+  /** A receiver ignores heartbeats far beyond its window, so its silence proves nothing until then. */
+  isInWindow: boolean;
+  quietReplyCount: number;
+}
+
+export class ReceiptRound {
+  readonly position: number;
+  /** Whether a receiver has timed out or failed before it confirmed. */
+  isAbandoned = false;
+  readonly #liveness: ReceiverLiveness;
+  /** Those that have not confirmed yet. Receivers that connect later are not asked. */
+  #receivers: AskedReceiver[];
+  #nextProbeNs = Number.NEGATIVE_INFINITY;
+  #intervalNs = FIRST_PROBE_INTERVAL_NS;
+
+  constructor(position: number, liveness: ReceiverLiveness) {
+    this.position = position;
+    this.#liveness = liveness;
+    this.#receivers = liveness.ids().map((id) => ({ ...id, isInWindow: false, quietReplyCount: 0 }));
+  }
+
+  get isOver(): boolean {
+    return this.#receivers.length === 0;
+  }
+
+  /** @returns whether to probe now. */
+  poll(nowNs: number, sentPosition: number): boolean {
+    if (nowNs < this.#nextProbeNs) {
+      return false;
+    }
+    const live = this.#receivers.filter(({ idLow, idHigh }) => this.#liveness.contains(idLow, idHigh));
+    this.isAbandoned ||= live.length < this.#receivers.length;
+    this.#receivers = live;
+    this.#nextProbeNs = nowNs + this.#intervalNs;
+    this.#intervalNs = Math.min(2 * this.#intervalNs, LONGEST_PROBE_INTERVAL_NS);
+    return !this.isOver && sentPosition >= this.position;
+  }
+
+  /** A receiver that announces its end has the whole stream, or does not want it any more. */
+  onStatusMessage({ receiverIdLow, receiverIdHigh, position, windowLength, isEndOfStream }: ReceiverReport): void {
+    const receiver = this.#find(receiverIdLow, receiverIdHigh);
+    if (receiver !== undefined) {
+      receiver.isInWindow ||= position + windowLength >= this.position;
+      receiver.quietReplyCount = receiver.isInWindow ? receiver.quietReplyCount : 0;
+      this.#removeIf(isEndOfStream || position >= this.position, receiver);
+    }
+  }
+
+  onRttReply(idLow: number, idHigh: number): void {
+    const receiver = this.#find(idLow, idHigh);
+    if (receiver !== undefined) {
+      this.#removeIf(++receiver.quietReplyCount >= QUIET_REPLY_COUNT && receiver.isInWindow, receiver);
+    }
+  }
+
+  /** A NAK does not name its receiver. */
+  onNak(): void {
+    for (const receiver of this.#receivers) {
+      receiver.quietReplyCount = 0;
+    }
+  }
+
+  #find(idLow: number, idHigh: number): AskedReceiver | undefined {
+    return this.#receivers.find((receiver) => receiver.idLow === idLow && receiver.idHigh === idHigh);
+  }
+
+  #removeIf(hasConfirmed: boolean, receiver: AskedReceiver): void {
+    if (hasConfirmed) {
+      this.#receivers.splice(this.#receivers.indexOf(receiver), 1);
+    }
+  }
+}
