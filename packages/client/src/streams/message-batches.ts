@@ -32,10 +32,7 @@ export async function* messageBatches(
   reader.acquire(owner);
   const removeListener = onAbort(signal, () => pace.wake());
   try {
-    const nextTurn = conductor.poller.turns.due();
-    if (nextTurn !== undefined) {
-      await nextTurn;
-    }
+    await conductor.poller.turns.due();
     while (!subscription.isClosed && !conductor.isClosed) {
       signal?.throwIfAborted();
       const batch = reader.readBatch(maxMessages);

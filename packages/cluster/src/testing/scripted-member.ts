@@ -95,11 +95,15 @@ export class ScriptedMember {
   }
 
   /** Sends a message of a service. */
-  message(text: string, clusterSessionId = 1): Promise<void> {
+  message(text: string | Uint8Array, clusterSessionId = 1): Promise<void> {
     return this.send('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: 1 }, text);
   }
 
-  async send<Name extends keyof Messages>(name: Name, fields: Fields<Name>, payload = ''): Promise<void> {
+  async send<Name extends keyof Messages>(
+    name: Name,
+    fields: Fields<Name>,
+    payload: string | Uint8Array = '',
+  ): Promise<void> {
     const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
     const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
     message.set(fields as never);

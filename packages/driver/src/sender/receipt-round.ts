@@ -14,6 +14,8 @@ const FIRST_PROBE_INTERVAL_NS = 500_000;
 const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
 /** They take longer than the delays after which a receiver of the reference sends and repeats a NAK. */
 const QUIET_REPLY_COUNT = 25;
+/** A receiver that ends after it has ignored probes for this long has lost the sender. It has not left by choice. */
+const SILENCE_NS = 2e9;
 
 interface AskedReceiver {
   readonly idLow: number;
@@ -21,6 +23,8 @@ interface AskedReceiver {
   /** A receiver ignores heartbeats far beyond its window, so its silence proves nothing until then. */
   isInWindow: boolean;
   quietReplyCount: number;
+  /** The time of the first probe that it has not answered. */
+  silentSinceNs: number;
 }
 
 export class ReceiptRound {
@@ -36,7 +40,9 @@ export class ReceiptRound {
   constructor(position: number, liveness: ReceiverLiveness) {
     this.position = position;
     this.#liveness = liveness;
-    this.#receivers = liveness.ids().map((id) => ({ ...id, isInWindow: false, quietReplyCount: 0 }));
+    this.#receivers = liveness
+      .ids()
+      .map((id) => ({ ...id, isInWindow: false, quietReplyCount: 0, silentSinceNs: Number.POSITIVE_INFINITY }));
   }
 
   get isOver(): boolean {
@@ -53,7 +59,13 @@ export class ReceiptRound {
     this.#receivers = live;
     this.#nextProbeNs = nowNs + this.#intervalNs;
     this.#intervalNs = Math.min(2 * this.#intervalNs, LONGEST_PROBE_INTERVAL_NS);
-    return !this.isOver && sentPosition >= this.position;
+    if (sentPosition < this.position) {
+      return false;
+    }
+    for (const receiver of live) {
+      receiver.silentSinceNs = Math.min(receiver.silentSinceNs, nowNs);
+    }
+    return !this.isOver;
   }
 
   /** A receiver that announces its end has the whole stream, or does not want it any more. */
@@ -62,6 +74,8 @@ export class ReceiptRound {
     if (receiver !== undefined) {
       receiver.isInWindow ||= position + windowLength >= this.position;
       receiver.quietReplyCount = receiver.isInWindow ? receiver.quietReplyCount : 0;
+      this.isAbandoned ||=
+        isEndOfStream && position < this.position && this.#nextProbeNs - receiver.silentSinceNs > SILENCE_NS;
       this.#removeIf(isEndOfStream || position >= this.position, receiver);
     }
   }
@@ -69,6 +83,7 @@ export class ReceiptRound {
   onRttReply(idLow: number, idHigh: number): void {
     const receiver = this.#find(idLow, idHigh);
     if (receiver !== undefined) {
+      receiver.silentSinceNs = Number.POSITIVE_INFINITY;
       this.#removeIf(++receiver.quietReplyCount >= QUIET_REPLY_COUNT && receiver.isInWindow, receiver);
     }
   }

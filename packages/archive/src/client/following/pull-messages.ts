@@ -36,6 +36,7 @@ export async function* pullMessages(
   });
   const removeListener = onAbort(signal, () => pace.wake());
   try {
+    await client.aeron.poller.turns.due();
     for (;;) {
       signal?.throwIfAborted();
       const message = source.read();

@@ -89,5 +89,9 @@ function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, 
         'TIMEOUT',
         `the stream to record has no publisher: add the publication first, or use addRecordedPublication: ${facts}`,
       )
-    : new AeronError('ARCHIVE_DISCONNECTED', `lost the connection to the archive before the recording began: ${facts}`);
+    : (client.failure ??
+        new AeronError(
+          'ARCHIVE_DISCONNECTED',
+          `lost the connection to the archive before the recording began: ${facts}`,
+        ));
 }

@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One row for each public call that waits, and one column for each kind of fault. A cell is exercised by calls.slow.test.ts, unless
+ * the row says why not. To add a kind of fault, add it to `Kind`, and write a test that takes `rowsFor(kind)`.
+ */
+import { finished } from 'node:stream/promises';
+import { readable, readableStream, type Subscription, writable, writableStream } from '@aeron/client';
+import { pay } from '../typed/bank.ts';
+import { type CallScene, IPC } from './call-scene.ts';
+
+/**
+ * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
+ * - `ends`: when the driver has gone, the call fails and says so.
+ * - `delivers`: the call ends only when the receivers have what was offered.
+ */
+export type Kind = 'fair' | 'ends' | 'delivers';
+
+/** Returns a promise, or something to iterate. */
+export type Call = () => unknown;
+
+export interface Row {
+  /** Opens what the call needs. Absent if no kind applies. */
+  readonly prepare?: (scene: CallScene) => Call | Promise<Call>;
+  /** For each kind that is not exercised here: why it does not apply, or which test covers it. */
+  readonly except: Partial<Record<Kind, string>>;
+}
+
+const SENDS_NOTHING = { delivers: 'it neither closes nor flushes' };
+const ONCE = 'it happens once in the life of its object';
+const DELIVERY = 'covered by delivery.slow.test.ts';
+const PROCESSES = 'covered by tests/system/endings.test.ts';
+
+const call = (prepare: NonNullable<Row['prepare']>, except: Row['except'] = {}): Row => ({
+  prepare,
+  except: { ...SENDS_NOTHING, ...except },
+});
+const none = (why: string): Row => ({ except: { fair: why, ends: why, delivers: why } });
+const closes = (delivers: string): Row => ({
+  except: { fair: ONCE, ends: 'closing succeeds also without a driver', delivers },
+});
+const each = (names: string, row: Row): Record<string, Row> =>
+  Object.fromEntries(names.split(' ').map((name) => [name, row]));
+const closing = (owner: string, delivers: string) =>
+  each(`${owner}.close ${owner}.[Symbol.asyncDispose]`, closes(delivers));
+
+const onSubscription = (use: (subscription: Subscription) => unknown, except?: Row['except']): Row =>
+  call(async (scene) => {
+    const { publication, subscription } = await scene.stream();
+    // A backlog lets a loop go on without waiting.
+    for (let i = 0; i < 400; i++) {
+      publication.offer('x');
+    }
+    return () => use(subscription);
+  }, except);
+
+const onPublication = (
+  use: (publication: Awaited<ReturnType<CallScene['stream']>>['publication']) => Call,
+  except?: Row['except'],
+): Row => call(async (scene) => use((await scene.stream()).publication), except);
+
+const requestChannels = (scene: CallScene) => ({
+  requestChannel: IPC,
+  requestStreamId: scene.newStreamId(),
+  responseStreamId: scene.newStreamId(),
+});
+const feedStreams = (scene: CallScene) => ({
+  channel: IPC,
+  updateStreamId: scene.newStreamId(),
+  snapshotStreamId: scene.newStreamId(),
+});
+const DESTINATION = 'aeron:udp?endpoint=localhost:7777';
+const UNKNOWN_ID = 999;
+
+/** Operations of the archive that send one request, with their arguments. The archive refuses most of them. */
+const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
+  ...Object.fromEntries(
+    `stopRecording tryStopRecording tryStopRecordingByIdentity stopAllReplays listRecording getStartPosition getStopPosition
+    getRecordingPosition getMaxRecordedPosition getDurablePosition purgeRecording deleteDetachedSegments attachSegments
+    stopReplication tryStopReplication resumeRecording`
+      .split(/\s+/)
+      .map((name) => [name, [UNKNOWN_ID]]),
+  ),
+  ...Object.fromEntries(
+    'listRecordings truncateRecording detachSegments purgeSegments migrateSegments awaitRecorded awaitDurable'
+      .split(' ')
+      .map((name) => [name, [UNKNOWN_ID, 32]]),
+  ),
+  stopReplay: [1n],
+  listRecordingsForUri: [0, 1, 'ipc', 1],
+  listRecordingSubscriptions: [0, 1, 'ipc', 1, true],
+  findLastMatchingRecording: [0, 'ipc', 1, 1],
+  getPositionAtTime: [UNKNOWN_ID, new Date(0)],
+  applyRetention: [{ maxAgeMs: 1e12 }],
+  updateChannel: [UNKNOWN_ID, IPC],
+  replicate: [UNKNOWN_ID, 10, 'aeron:ipc'],
+  request: ['ArchiveIdRequest', {}],
+  startRecording: [IPC, 77],
+  addRecordedPublication: [IPC, 78],
+  recordings: [],
+};
+
+const SERVERS = [
+  'MediaDriver',
+  'Archive',
+  'ArchivingMediaDriver',
+  'ClusterBackup',
+  'ClusteredServiceContainer',
+  'ConsensusModule',
+];
+const LAUNCH = none('it starts a server once; the tests of that server cover a start that fails');
+const CONNECT = none('it makes a new client, and its timeout is covered by the tests of that client');
+const OPERATOR = none('it is a command of an operator to a running member, with its own timeout');
+
+export const CALLS: Readonly<Record<string, Row>> = {
+  ...each('Aeron.connect Aeron.run ArchiveClient.connect ClusterClient.connect connect ServedMember.connect', CONNECT),
+  'DriverDirectory.isDriverActive': none('a missing driver is its answer, and it needs no client'),
+  'Aeron.addPublication': call((scene) => () => scene.aeron.addPublication(IPC, 2)),
+  'Aeron.addExclusivePublication': call((scene) => () => scene.aeron.addExclusivePublication(IPC, 3)),
+  'Aeron.addSubscription': call((scene) => () => scene.aeron.addSubscription(IPC, 4)),
+  'Aeron.addCounter': call((scene) => () => scene.aeron.addCounter(1000, 'counter')),
+  'Aeron.addStaticCounter': call((scene) => () => scene.aeron.addStaticCounter(1001, 'static', 1)),
+  'Aeron.nextSessionId': call((scene) => () => scene.aeron.nextSessionId(5)),
+  'Aeron.addRequester': call((scene) => () => scene.aeron.addRequester(requestChannels(scene))),
+  'Aeron.addResponder': call((scene) => () => scene.aeron.addResponder(requestChannels(scene), () => 'answer')),
+  'Aeron.addFeedPublisher': call((scene) => () => scene.aeron.addFeedPublisher(feedStreams(scene))),
+  'Aeron.readFeed': call((scene) => () => scene.aeron.readFeed(feedStreams(scene))),
+  'Aeron.flush': call((scene) => () => scene.aeron.flush(), { delivers: DELIVERY }),
+  ...closing('Aeron', DELIVERY),
+
+  'Publication.offerAsync': onPublication((publication) => () => publication.offerAsync('x')),
+  'Publication.waitForSubscriber': onPublication((publication) => () => publication.waitForSubscriber()),
+  'Publication.addDestination': onPublication((publication) => () => publication.addDestination(DESTINATION)),
+  'Publication.removeDestination': onPublication((publication) => () => publication.removeDestination(DESTINATION)),
+  'Publication.flush': onPublication((publication) => () => publication.flush(), { delivers: DELIVERY }),
+  'Publication.[Symbol.asyncDispose]': closes(DELIVERY),
+  writable: onPublication((publication) => () => finished(writable(publication).end('x')), { delivers: DELIVERY }),
+  writableStream: onPublication(
+    (publication) => () => writableStream(publication).getWriter().write(Uint8Array.of(1)),
+    { delivers: DELIVERY },
+  ),
+
+  'Subscription.messages': onSubscription((subscription) => subscription.messages()),
+  'Subscription.[Symbol.asyncIterator]': onSubscription((subscription) => subscription),
+  'Subscription.batches': onSubscription((subscription) => subscription.batches({ maxMessages: 1 })),
+  'Subscription.waitForImage': onSubscription((subscription) => subscription.waitForImage()),
+  'Subscription.waitForConnection': onSubscription((subscription) => subscription.waitForConnection()),
+  'Subscription.addDestination': onSubscription((subscription) => subscription.addDestination(DESTINATION)),
+  'Subscription.removeDestination': onSubscription((subscription) => subscription.removeDestination(DESTINATION)),
+  'Subscription.[Symbol.asyncDispose]': closes('a subscription sends nothing'),
+  ...each(
+    'Subscription.startPolling Polling.finished',
+    onSubscription((subscription) => subscription.startPolling(() => undefined).finished, { fair: ONCE }),
+  ),
+  'MessageIterator.next': call(
+    async (scene) => {
+      const iterator = (await scene.stream()).subscription.messages();
+      return () => iterator.next();
+    },
+    { ends: 'it fails once, and is done after that: see Subscription.messages' },
+  ),
+  ...each(
+    'MessageIterator.return MessageIterator.throw MessageIterator.[Symbol.asyncDispose]',
+    none('it ends an iteration without waiting'),
+  ),
+  readable: onSubscription((subscription) => readable(subscription, { objectMode: true })),
+  readableStream: onSubscription((subscription) => readableStream(subscription)),
+
+  'Requester.request': call(async (scene) => {
+    const requester = await scene.aeron.addRequester(requestChannels(scene));
+    return () => requester.request('question');
+  }),
+  'Responder.finished': call(
+    async (scene) => {
+      const responder = await scene.aeron.addResponder(requestChannels(scene), () => 'answer');
+      return () => responder.finished;
+    },
+    { fair: ONCE },
+  ),
+  ...each('Responder.drain Responder.[Symbol.asyncDispose]', closes(DELIVERY)),
+
+  ...Object.fromEntries(
+    Object.entries(ARCHIVE_OPERATIONS).map(([name, args]) => [
+      `ArchiveClient.${name}`,
+      call(
+        ({ archive }) =>
+          () =>
+            Reflect.apply(Reflect.get(archive, name), archive, args),
+      ),
+    ]),
+  ),
+  'ArchiveClient.replay': call(
+    ({ archive, recordingId }) =>
+      () =>
+        archive.replay(recordingId, { end: 'never' }),
+  ),
+  ...each(
+    'ArchiveClient.consume Consumer.[Symbol.asyncIterator]',
+    call(
+      (scene) => () =>
+        scene.archive.consume({ name: `consumer${scene.newStreamId()}`, streamId: 1, checkpoints: '/checkpoints' }),
+    ),
+  ),
+  ...closing('ArchiveClient', DELIVERY),
+
+  'ClusterClient.offerAsync': call(
+    ({ cluster }) =>
+      () =>
+        cluster.offerAsync('x'),
+  ),
+  'ClusterClient.request': call(
+    ({ cluster }) =>
+      () =>
+        cluster.request('x', () => true),
+  ),
+  'ClusterClient.query': call(
+    ({ cluster }) =>
+      () =>
+        cluster.query('x', () => true),
+  ),
+  'ClusterClient.requestSnapshot': call(
+    ({ cluster }) =>
+      () =>
+        cluster.requestSnapshot(),
+  ),
+  'ClusterClient.messages': call(
+    ({ cluster }) =>
+      () =>
+        cluster.messages(),
+  ),
+  'ClusterClient.[Symbol.asyncIterator]': call(
+    ({ cluster }) =>
+      () =>
+        cluster,
+  ),
+  'ClusterClient.flush': call(
+    ({ cluster }) =>
+      () =>
+        cluster.flush(),
+    { delivers: DELIVERY },
+  ),
+  ...closing('ClusterClient', DELIVERY),
+  'ClientBase.status': call(
+    ({ typed }) =>
+      () =>
+        typed.status(),
+  ),
+  'ClientBase.events': call(
+    ({ typed }) =>
+      () =>
+        typed.events(),
+  ),
+  'ClientBase.close': closes('it is ClusterClient.close, and then MediaDriver.close'),
+
+  ...each(
+    `${SERVERS.map((name) => `${name}.launch`).join(' ')} MediaDriver.launchEmbedded ArchivingMediaDriver.launchEmbedded serve`,
+    LAUNCH,
+  ),
+  ...each(
+    [...SERVERS, 'ServedMember'].map((name) => `${name}.closed`).join(' '),
+    none('it reports the end of a server, which its tests cover'),
+  ),
+  ...Object.assign({}, ...SERVERS.map((name) => closing(name, 'a server only confirms what it has stored'))),
+  ...closing('MediaDriver', PROCESSES),
+  ...closing('ArchivingMediaDriver', PROCESSES),
+  'ServedMember.close': closes('a server only confirms what it has stored'),
+  'MediaDriver.fail': none('it ends a driver at once, because of an error'),
+  ...each(
+    'ClusterTool.isLeader ClusterTool.members ClusterTool.run ConsensusModule.purge ConsensusModule.transferLeadership',
+    OPERATOR,
+  ),
+};
+
+/** The functions of a typed client are made from its service, so no report names them. */
+export const TYPED_CALLS: Readonly<Record<string, Row>> = {
+  'a typed command': call(
+    ({ typed }) =>
+      () =>
+        typed.transfer(pay(1)),
+  ),
+  'a typed query': call(
+    ({ typed }) =>
+      () =>
+        typed.balance('a'),
+  ),
+  'a typed command with an invalid input': call(
+    ({ typed }) =>
+      () =>
+        typed.transfer(0),
+    { ends: 'it fails before it needs the driver' },
+  ),
+};
+
+/** The rows that do not say why this kind is left out. */
+export function rowsFor(kind: Kind): [name: string, row: Row][] {
+  return Object.entries({ ...CALLS, ...TYPED_CALLS }).filter(([, row]) => row.except[kind] === undefined);
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
+import { pay } from '../typed/bank.ts';
+import { type CallScene, openScene } from './call-scene.ts';
+import { CALLS, type Call, type Kind, rowsFor } from './call-table.ts';
+import { publicCalls } from './public-calls.ts';
+
+/** Each step of a loop computes for this long. */
+const STEP_NS = 200_000;
+/** Far more than a turn of a millisecond allows, and less than any backlog of the table. */
+const MAX_STEPS_PER_TURN = 100;
+
+jest.setTimeout(60_000);
+
+const isIterable = (result: unknown): result is AsyncIterable<unknown> => Symbol.asyncIterator in Object(result);
+
+async function prepared(scene: CallScene, kind: Kind): Promise<[string, Call][]> {
+  const calls = rowsFor(kind).map(async ([name, { prepare }]): Promise<[string, Call]> => {
+    if (prepare === undefined) {
+      throw new Error(`the row must prepare its call, or say why this kind does not apply: name=${name} kind=${kind}`);
+    }
+    return [name, await prepare(scene)];
+  });
+  return await scene.stage.settle(Promise.all(calls));
+}
+
+/** Ends the driver, and waits until the program has noticed. */
+async function loseDriver({ stage, aeron }: CallScene): Promise<void> {
+  stage.killArchive();
+  await stage.settle(stage.driver.close());
+  await stage.advance(1000, 50);
+  expect(aeron.closeReason).toMatchObject({ code: 'DRIVER_TIMEOUT' });
+}
+
+/** Makes a call, and takes up to `limit` items if it returns something to iterate. @returns whether an iteration has ended normally. */
+async function use(call: Call, limit = Number.POSITIVE_INFINITY, onItem = (): boolean => true): Promise<boolean> {
+  const result = call();
+  if (!isIterable(result)) {
+    await result;
+    return false;
+  }
+  let count = 0;
+  for await (const _ of result) {
+    if (++count >= limit || !onItem()) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/** Runs a loop that ignores errors for a few turns. @returns whether it has held up the event loop. */
+async function starves(scene: CallScene, call: Call, itemLimit: number): Promise<boolean> {
+  let stepCount = 0;
+  let isOver = false;
+  const step = (): boolean => {
+    scene.compute(STEP_NS);
+    return ++stepCount <= MAX_STEPS_PER_TURN && !isOver;
+  };
+  void (async () => {
+    while (step()) {
+      await use(call, itemLimit, step).catch(() => undefined);
+    }
+  })();
+  for (let turn = 0; turn < 3 && stepCount <= MAX_STEPS_PER_TURN; turn++) {
+    stepCount = 0;
+    await scene.stage.tick();
+  }
+  isOver = true;
+  await scene.stage.tick();
+  return stepCount > MAX_STEPS_PER_TURN;
+}
+
+describe('the table of public calls', () => {
+  it('has a row for each call that waits, and no other', () => {
+    expect(Object.keys(CALLS).sort()).toEqual(publicCalls());
+  });
+
+  it('says for each call how its delivery is covered', () => {
+    expect(rowsFor('delivers')).toEqual([]);
+  });
+});
+
+describe('each public call', () => {
+  beforeEach(() => {
+    jest.spyOn(console, 'error').mockImplementation(() => undefined); // the scripted members lose their driver too
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  it.each([
+    ['while it works', false],
+    ['while it fails at once', true],
+  ])('lets the event loop turn in a loop, %s', async (_, isDriverLost) => {
+    const scene = await openScene();
+    const calls = await prepared(scene, 'fair');
+    if (isDriverLost) {
+      await loseDriver(scene);
+    }
+    const starving: string[] = [];
+    for (const [name, call] of calls) {
+      // First a new iteration for each item, then one for all.
+      if ((await starves(scene, call, 1)) || (await starves(scene, call, Number.POSITIVE_INFINITY))) {
+        starving.push(name);
+      }
+    }
+    expect(starving).toEqual([]);
+  });
+
+  it('fails and names the driver when that has gone, whether it waits already or is made later', async () => {
+    const scene = await openScene();
+    const calls = await prepared(scene, 'ends');
+    const outcomes = new Map<string, string>();
+    const watch = (name: string, call: Call): void => {
+      outcomes.set(name, 'pending');
+      use(call).then(
+        (hasEnded) => outcomes.set(name, hasEnded ? 'the loop ended normally' : 'resolved'),
+        (error) => outcomes.set(name, /MediaDriver .* has been shutdown/.test(error.message) ? 'right' : String(error)),
+      );
+    };
+    const wrong = (): unknown[] => [...outcomes].filter(([, outcome]) => outcome !== 'right');
+    for (const [name, call] of calls) {
+      watch(name, call);
+    }
+    await scene.stage.advance(300);
+    for (const [name, outcome] of outcomes) {
+      if (outcome !== 'pending') {
+        outcomes.delete(name);
+      }
+    }
+    expect(outcomes.size).toBeGreaterThan(20);
+    await loseDriver(scene);
+    await scene.stage.advance(1500, 50);
+    expect(wrong()).toEqual([]);
+    for (const [name, call] of calls) {
+      watch(name, call);
+    }
+    await scene.stage.advance(1500, 50);
+    expect(wrong()).toEqual([]);
+  });
+});
+
+describe('a loop over a recording', () => {
+  const loopsOf = ({ archive, recordingId }: CallScene): Promise<unknown>[] =>
+    [
+      () => archive.replay(recordingId, { end: 'never' }),
+      () => archive.consume({ name: 'a', streamId: 1, checkpoints: '/checkpoints' }),
+    ].map((call) => use(call).catch((error) => error.code));
+
+  it('fails when its archive stays away', async () => {
+    const scene = await openScene();
+    const loops = Promise.all(loopsOf(scene));
+    await scene.stage.advance(300);
+    await scene.stage.stopArchive();
+    await scene.stage.advance(40_000, 100);
+    expect(await scene.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
+  });
+
+  it('ends normally when the program closes its client', async () => {
+    const scene = await openScene();
+    const loops = Promise.all(loopsOf(scene));
+    await scene.stage.advance(300);
+    await scene.stage.settle(scene.archive.close());
+    expect(await scene.stage.settle(loops, 100)).toEqual([true, true]);
+  });
+});
+
+it('a typed command keeps its timeout when one message answers commands of two messages', async () => {
+  const { stage, typed, members } = await openScene();
+  const outcomeOf = (id: number) => typed.transfer(pay(id)).catch((error) => error.code);
+  const first = [outcomeOf(1), outcomeOf(2)];
+  await stage.tick();
+  const second = outcomeOf(3);
+  await stage.until(() => members[1]?.texts.length === 3);
+  await members[1]?.message(
+    Buffer.from(
+      encode([
+        [3, null, 'third'],
+        [1, null, 'first'],
+        [1, null, 'again'],
+      ]),
+    ),
+  );
+  await stage.advance(31_000, 100);
+  expect(await stage.settle(Promise.all([...first, second]), 10)).toEqual(['first', 'TIMEOUT', 'third']);
+});

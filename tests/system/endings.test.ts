@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How ordinary programs end: their last messages arrive, and a lost driver is an error. */
+import { freePort } from '../support/ports.ts';
+import { onStage } from '../support/stage.ts';
+import { until } from '../support/until.ts';
+
+jest.setTimeout(90_000);
+
+const CLEAN = { code: 0, stderr: '' };
+
+it('a program with its own driver delivers its last messages however it ends, and a reader without its driver fails', async () => {
+  await onStage(async (stage) => {
+    const directory = stage.newDirectory();
+    const driver = await stage.startDriver(directory);
+    const startReader = async () => {
+      const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=8m`;
+      const reader = stage.startProgram('endings.mjs', 'read', directory, channel);
+      await until(
+        () => reader.stdout.includes('reading'),
+        () => `the reader: ${reader.stderr}`,
+      );
+      return { channel, reader };
+    };
+    for (const role of ['close both', 'close the driver', 'reach the end']) {
+      const { channel, reader } = await startReader();
+      expect(await stage.startProgram('endings.mjs', role, stage.newDirectory(), channel).ended).toMatchObject(CLEAN);
+      await until(
+        () => reader.stdout.includes('complete'),
+        () => `all messages after "${role}": ${reader.stderr}`,
+      );
+      if (role !== 'reach the end') {
+        expect(await reader.ended).toMatchObject(CLEAN);
+      }
+    }
+    const { reader } = await startReader();
+    await driver.kill();
+    expect(await reader.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('DRIVER_TIMEOUT') });
+  });
+});
+
+it('an archive that closes with its driver has recorded the last messages', async () => {
+  await onStage(async (stage) => {
+    const { ended } = stage.startProgram('endings.mjs', 'record', stage.newDirectory(), stage.newFolder());
+    expect(await ended).toMatchObject({ ...CLEAN, stdout: 'missing=0\n' });
+  });
+});
