@@ -18,11 +18,7 @@ export async function openScene() {
   const stage = await ArchiveStage.open();
   const ports = stage.platform();
   let busyNs = 0;
-  const clock = Object.assign(Object.create(null), {
-    nanoTime: () => ports.clock.nanoTime() + busyNs,
-    epochMs: () => ports.clock.epochMs(),
-    epochNs: () => ports.clock.epochNs(),
-  });
+  const clock = { nanoTime: () => ports.clock.nanoTime() + busyNs, epochMs: () => ports.clock.epochMs() };
   const platform: Platform = { ...ports, clock };
   const errors: Error[] = [];
   const options = { aeronDirectoryName: AERON_DIRECTORY, platform, errorHandler: (error: Error) => errors.push(error) };

@@ -140,7 +140,12 @@ it('a requester that stops reading delays no other', async () => {
     responseStreamId: 51,
   };
   let handledCount = 0;
-  await stage.settle(aeron.addResponder(channels, () => ++handledCount && MESSAGE));
+  await stage.settle(
+    aeron.addResponder(channels, () => {
+      handledCount++;
+      return MESSAGE;
+    }),
+  );
   await stage.settle(aeron.addSubscription(`${IPC}|session-id=5`, 51));
   const stalled = await stage.settle(aeron.addExclusivePublication(`${channels.requestChannel}|session-id=5`, 50));
   await stage.settle(Promise.all(Array.from({ length: 3000 }, () => stalled.offerAsync('request'))));

@@ -82,7 +82,7 @@ function requestRecording(
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
 }
 
-function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, timeoutMs: number): AeronError {
+function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, timeoutMs: number): Error {
   const facts = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return client.isConnected
     ? new AeronError(
