@@ -96,17 +96,17 @@ describe('recording.log', () => {
 });
 
 describe('node-state.dat', () => {
-  const options = { canRepair: false, nowMs: NOW_MS, onError: () => undefined };
+  const options = { canRepair: false, onError: () => undefined };
 
   it('of the reference is understood', () => {
-    const { files } = newPlatform();
-    files.write(`${DIRECTORY}/node-state.dat`, goldenRow(golden, 'node-state.dat').bytes);
-    expect(new MemberFiles(files, DIRECTORY, options).candidateTermId).toBe(5);
+    const platform = newPlatform();
+    platform.files.write(`${DIRECTORY}/node-state.dat`, goldenRow(golden, 'node-state.dat').bytes);
+    expect(new MemberFiles(platform, DIRECTORY, options).candidateTermId).toBe(5);
   });
 
   it('is written as the reference does', () => {
     const platform = newPlatform();
-    const state = new MemberFiles(platform.files, DIRECTORY, options);
+    const state = new MemberFiles(platform, DIRECTORY, options);
     const lines = (name: string): string[] => goldenLines(goldenRow(golden, name));
     expect(goldenLines(contentOf(platform, 'node-state.dat'))).toEqual(lines('node-state-new.dat'));
     state.propose(5, 1920, NOW_MS);

@@ -26,6 +26,10 @@ class Site {
     this.#client = client;
   }
 
+  get leaderOfClient(): number | undefined {
+    return this.#client.session?.leaderMemberId;
+  }
+
   async ask(): Promise<void> {
     const prefix = `${this.#index++} `;
     await this.#client.request(`${prefix}${PADDING}`, (answer) => answer.text().startsWith(prefix));
@@ -99,19 +103,19 @@ it('transfers leadership within 500 ms and without a warning, and says why it do
     expect(cluster.nodes.flatMap(({ errors }) => errors)).toEqual([]);
   }));
 
-it('purges what a dry run has listed, and never the log that a stopped member needs', () =>
+it('purges what a dry run has listed, and a stopped member returns by a snapshot', () =>
   onSite({}, async (site) => {
     const { followers, leader } = site;
     await site.fill(1);
     await followers[0].stop();
     await site.fill(2);
     expect(await site.tool(leader, 'purge')).toMatch(/^255 .*1 or more/);
-    expect(await site.tool(leader, 'purge 2')).toMatch(/log: length=0 .*kept log for member/s);
+    expect(await site.tool(leader, 'purge 2')).toMatch(new RegExp(`deleted log: length=${2 * SEGMENT_LENGTH} `));
     await site.expectEqualServices();
     await site.fill(1);
     const before = site.segments(leader);
     const listed = await site.tool(leader, 'purge 1', true);
-    expect(listed).toMatch(`log: length=${4 * SEGMENT_LENGTH}`);
+    expect(listed).toMatch(`log: length=${2 * SEGMENT_LENGTH}`);
     expect(site.segments(leader)).toEqual(before);
     expect(await site.tool(leader, 'purge 1')).toBe(listed.replaceAll('would delete', 'deleted'));
     await site.cluster.until(() => site.segments(leader).length === 3);
@@ -134,6 +138,21 @@ it('bounds the disk use, and members with new disks rejoin and lead', () =>
     await site.ask();
     leader.wipeDisk();
     followers[1].wipeDisk();
+    await site.expectEqualServices();
+  }));
+
+it('keeps the disks bounded while a member is away, which then forms a majority with one other', () =>
+  onSite(RETENTION, async (site) => {
+    const { cluster, followers, leader } = site;
+    const [away, other] = followers;
+    await site.ask();
+    away.kill();
+    await site.fill(5);
+    await cluster.until(() => [leader, other].every((node) => site.segments(node).length === 6));
+    leader.kill();
+    away.start();
+    await cluster.until(() => away.isReady && other.isReady && site.leaderOfClient === other.id);
+    await site.ask();
     await site.expectEqualServices();
   }));
 
@@ -161,7 +180,9 @@ it('says what is missing after a purge by hand, and repairs it', () =>
     await archive.purgeSegments(0, SEGMENT_LENGTH);
     followers[0].start();
     await cluster.until(() =>
-      followers[0].errors.some(({ message }) => message.includes('lacks a part of the log that this member needs')),
+      followers[0].errors.some(({ message }) =>
+        message.includes('has deleted a part of the log that this member needs'),
+      ),
     );
     await site.expectEqualServices();
   }));

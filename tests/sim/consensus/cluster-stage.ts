@@ -286,7 +286,9 @@ export class ClusterStage {
       .map(({ isRejoining, latestTermId, log }) => ({
         isRejoining,
         candidateTermId: latestTermId,
+        hasLostData: false,
         logStartPosition: 0,
+        logLeadershipTermId: latestTermId,
         logPosition: log.endPosition,
         snapshots: [],
       }));

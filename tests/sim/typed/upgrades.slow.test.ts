@@ -52,6 +52,21 @@ describe('an upgrade', () => {
     });
   });
 
+  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one', async () => {
+    await simulateService({ ...upgrade, stepMs: 4 }, async ({ cluster, connect, deploy }) => {
+      await (await connect()).transfer(pay(1));
+      cluster.nodes.forEach((node) => void deploy(node, bankV2));
+      await cluster.until(() => cluster.nodes.every((node) => node.counter('SNAPSHOT_COUNT')?.get() === 1));
+      const node = cluster.nodes.find((each) => each !== cluster.leader) as SimulatedNode;
+      await node.stop();
+      node.disk.flip('/data/archive/1-0.rec', 56);
+      deploy(node, bankV2Alone);
+      await cluster.until(() => node.isReady || !node.isRunning);
+      expect([node.failure, node.isReady]).toEqual([undefined, true]);
+      expect(node.errors.map(({ message }) => message).join()).toContain('a snapshot is damaged');
+    });
+  });
+
   it('is refused by a member that has dropped the rules of entries in its log', async () => {
     await simulateService({ ...upgrade, nodes: 1 }, async ({ cluster, connect, deploy }) => {
       const node = cluster.leader as SimulatedNode;

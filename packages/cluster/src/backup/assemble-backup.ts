@@ -24,7 +24,7 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { RecordingLog } from '../files/recording-log.ts';
+import { MemberFiles } from '../files/member-files.ts';
 import { clusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { BackupAgent } from './backup-agent.ts';
@@ -42,12 +42,13 @@ export function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit'
     linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const { onError } = errors;
-    const recordingLog = new RecordingLog(platform.files, clusterDirectoryName);
+    const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });
+    const { recordingLog } = memberFiles;
     const servedDirectory = new ServedDirectory(platform);
     let aeron: Aeron | undefined;
     const release = (): void => {
       servedDirectory.close();
-      recordingLog.close();
+      memberFiles.close();
       void aeron?.close();
       errors.close();
     };
@@ -62,7 +63,7 @@ export function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit'
         errorHandler: onError,
       });
       errors.counter = await addCounter(aeron, plan, 'BACKUP_ERRORS');
-      const agent = await createAgent({ ...plan, aeron, emit, onError, recordingLog }, markFile);
+      const agent = await createAgent({ ...plan, aeron, emit, onError, memberFiles, recordingLog }, markFile);
       servedDirectory.open(clusterDirectoryName);
       const close = (): void => {
         release();

@@ -2,6 +2,7 @@
 /** The state that the parts of a backup share, and the events for the application. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron, Counter, Subscription } from '@aeron/client';
+import type { MemberFiles } from '../files/member-files.ts';
 import type { RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import type { BackupPlan } from './backup-options.ts';
@@ -48,6 +49,7 @@ export interface BackupDependencies extends BackupPlan {
   readonly aeron: Aeron;
   /** Receives the answers to queries. */
   readonly subscription: Subscription;
+  readonly memberFiles: MemberFiles;
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];

@@ -12,8 +12,7 @@ import { AeronError, type Task, until, watchProgress, within } from '@aeron/core
 import type { ClusterMember } from '../config/cluster-members.ts';
 import { snapshotSets } from '../files/snapshot-sets.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
-import { copySnapshots } from '../recordings/copy-snapshots.ts';
-import { PendingCopies } from '../recordings/pending-copies.ts';
+import { copySnapshots, sweepCopies } from '../recordings/copy-snapshots.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
 import { findSource } from './find-source.ts';
@@ -28,7 +27,6 @@ export class BackupRound {
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
   readonly #log: LiveLog;
-  readonly #pendingCopies: PendingCopies;
   readonly #task: Task<void>;
   #sourceArchive: ArchiveSession | undefined;
 
@@ -37,7 +35,6 @@ export class BackupRound {
     this.#dependencies = dependencies;
     this.#archive = archive;
     this.#log = new LiveLog(dependencies, archive);
-    this.#pendingCopies = new PendingCopies(dependencies, archive);
     this.#task = this.#run(endpoints);
   }
 
@@ -64,7 +61,7 @@ export class BackupRound {
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
       const entryCount = dependencies.recordingLog.entries.length;
       yield* this.#retrieveSnapshots(source.archive, response);
-      yield* this.#pendingCopies.sweep();
+      yield* sweepCopies(this.#archive, dependencies.memberFiles);
       const problem = `timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
       recordingId ??= yield* within(
         dependencies.platform.clock,
@@ -131,7 +128,7 @@ export class BackupRound {
       replicationChannel: config.catchupChannel,
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
-    const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#pendingCopies);
+    const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
     // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes
     // the set.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {

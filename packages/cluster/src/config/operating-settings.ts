@@ -18,18 +18,18 @@ export const operatingSettings = settingsTable(
     snapshotLogLength: size({
       property: 'aeron.cluster.snapshot.log.length',
       default: '0',
-      doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never.',
+      doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never. `serve` has 128m, and so has `aeron-cluster node` if it runs all services and they take snapshots.',
     }),
     snapshotIntervalNs: duration({
       property: 'aeron.cluster.snapshot.interval',
       default: '0',
-      doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never.',
+      doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never. `serve` and `aeron-cluster node` have one hour, under the same condition.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
       default: 0,
       min: 0,
-      doc: 'Number of snapshot sets to keep. Older sets, and the log that no member needs, are deleted once that many exist. 0: nothing is deleted.',
+      doc: 'Number of snapshot sets to keep. Older sets and the log before them are deleted once that many exist. Up to twice as many stay for a member that is catching up. 0: nothing is deleted. `serve` and `aeron-cluster node` keep 2, under the same condition.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.cluster.retention.interval',
@@ -40,7 +40,7 @@ export const operatingSettings = settingsTable(
     rejoinEnabled: boolean({
       property: 'aeron.cluster.rejoin.enabled',
       default: true,
-      doc: 'Whether a member with an empty or damaged directory first asks the others and copies their snapshots. With false a damaged one stops, and an empty one votes at once, which can lose committed entries.',
+      doc: 'Whether a member with an empty, damaged or outdated directory first asks the others and copies their snapshots. With false a damaged one stops, and an empty one votes at once, which can lose committed entries.',
     }),
   },
   'Leadership transfer, retention and disk replacement',

@@ -20,11 +20,11 @@ export class LogState {
   #commitPosition: number;
   #isClosing = false;
 
-  constructor({ appendPosition, commitPosition, terms }: RecoveredState, effects: Effect[]) {
+  constructor({ appendPosition, commitPosition, quorumPosition = 0, terms }: RecoveredState, effects: Effect[]) {
     this.#effects = effects;
     this.#terms = new LogTerms(terms);
     this.#appendPosition = appendPosition;
-    this.#quorumPosition = commitPosition;
+    this.#quorumPosition = Math.max(commitPosition, quorumPosition);
     this.#commitPosition = commitPosition;
   }
 

@@ -36,10 +36,10 @@ export interface RecoveredState {
   readonly terms: readonly LogTerm[];
   /** End of the recording of the log. */
   readonly appendPosition: number;
-  /**
-   * Position of the snapshot that the services have loaded, or 0. Only up to there the log is known to be committed.
-   */
+  /** Position of the snapshot that the services have loaded, or 0. */
   readonly commitPosition: number;
+  /** The position up to which the member knew its log to be committed before it ended. */
+  readonly quorumPosition?: number;
   /**
    * The member has lost its disk, and has not completed an election since. Its log may lack entries that it once
    * confirmed.

@@ -156,6 +156,9 @@ export interface DiskReport {
   readonly type: 'DiskReport';
   readonly correlationId: number;
   readonly memberId: number;
+  /** See `MemberRecord`. Both are 0 if the sender has none. */
+  readonly diskId: number;
+  readonly historyId: number;
   /** Latest term in which the sender has voted or taken part. */
   readonly candidateTermId: number;
   readonly logStartPosition: number;
@@ -164,7 +167,12 @@ export interface DiskReport {
   readonly initialTermId: number;
   readonly termBufferLength: number;
   readonly mtuLength: number;
+  /** The sender's log does not prove what the sender has confirmed. */
   readonly isRejoining: boolean;
+  /** The sender has had data, so the cluster is not new. */
+  readonly hasLostData: boolean;
+  /** The sender has restored or imported data, and waits for a history id. */
+  readonly isFounding: boolean;
   readonly hasReferencePeer: boolean;
   /** Complete sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { termTimestamp } from './log-terms.ts';
-import { planRecovery, type RecoveryEntry } from './plan-recovery.ts';
+import { type DiskFacts, judgeDisk, planRecovery, type RecoveryEntry, type Verdict } from './plan-recovery.ts';
 
 const LOG_RECORDING_ID = 1;
 const term = (leadershipTermId: number, termBaseLogPosition: number, logPosition = -1): RecoveryEntry => ({
@@ -63,13 +63,6 @@ describe('recovery', () => {
     expect(recovered.terms.map(({ leadershipTermId }) => leadershipTermId)).toEqual([0, 1]);
   });
 
-  it('fails with advice if the beginning of the log is gone and no snapshot stands for it', () => {
-    const purged = { startPosition: 500, stopPosition: 900 };
-    expect(() => planRecovery([term(0, 0), snapshot(5, -1, 400)], purged, 0, 0)).toThrow(
-      expect.objectContaining({ code: 'LOG_GAP', message: expect.stringContaining('Restore a snapshot') }),
-    );
-  });
-
   it('starts from snapshots alone', () => {
     const { recovered } = planRecovery([snapshot(5, -1, 400)], undefined, 0, -1);
     expect(recovered).toMatchObject({
@@ -77,5 +70,69 @@ describe('recovery', () => {
       commitPosition: 400,
       terms: [{ leadershipTermId: 0, termBaseLogPosition: 400 }],
     });
+  });
+});
+
+describe('the verdict on a disk', () => {
+  const stored = { leadershipTermId: 1, termBaseLogPosition: 500 };
+  const later = { leadershipTermId: 2, termBaseLogPosition: 700 };
+  const whole: DiskFacts = {
+    entries: [term(0, 0, 500), term(1, 500)],
+    commitPosition: 600,
+    isImported: false,
+    log: LOG,
+    base: { logPosition: 0, recordingIds: [] },
+    unusable: [],
+    terms: [{ stored, logged: stored }],
+  };
+  const unread = { base: undefined, terms: [] };
+  const reason = 'a reason';
+  /** For each row: facts that lead to it, and what the member then lacks. The type demands all rows. */
+  const cases: Record<Verdict['row'], readonly [Partial<DiskFacts>, string | undefined][]> = {
+    LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
+    LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, lack: { kind: 'OUTDATED', reason } }, 'LOST']],
+    RECORDED: [[{ lack: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
+    EMPTY: [[{ entries: [], commitPosition: 0, terms: [] }, 'EMPTY']],
+    LOG_DAMAGED: [
+      [{ logDamage: { reason, isEndKnown: true } }, 'DAMAGED'],
+      [{ logDamage: { reason, isEndKnown: false }, lack: { kind: 'DAMAGED', reason } }, 'LOST'],
+    ],
+    TERM_MISSING: [[{ terms: [{ stored, logged: undefined }] }, 'LOST']],
+    TERM_DIFFERS: [
+      [{ terms: [{ stored, logged: later }] }, 'LOST'],
+      [{ terms: [{ stored: later, logged: stored }], commitPosition: 0 }, 'LOST'],
+      [{ terms: [{ stored, logged: { ...later, leadershipTermId: 2000 } }], commitPosition: 0 }, 'LOST'],
+    ],
+    NO_BASE: [[unread, 'DAMAGED']],
+    TERM_UNSTORED: [[{ terms: [{ stored, logged: later }], commitPosition: 0 }, undefined]],
+    REQUESTED: [
+      [{ lack: { kind: 'DAMAGED', reason } }, 'DAMAGED'],
+      [{ lack: { kind: 'OUTDATED', reason } }, 'OUTDATED'],
+    ],
+    IMPORTED: [[{ isImported: true }, undefined]],
+    SNAPSHOT_LOST: [
+      [{ unusable: [{ logPosition: 400, reason }] }, 'OUTDATED'],
+      [{ lostSnapshotPosition: 400 }, 'OUTDATED'],
+    ],
+    WHOLE: [
+      [{}, undefined],
+      [{ lostSnapshotPosition: 400, base: { logPosition: 400, recordingIds: [5] } }, undefined],
+    ],
+  };
+
+  it.each(Object.entries(cases))('has the row %s', (row, examples) => {
+    for (const [facts, kind] of examples) {
+      const verdict = judgeDisk({ ...whole, ...facts });
+      const isUnproven = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
+      expect([verdict.row, verdict.lack?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
+    }
+  });
+
+  it.each<[string, Partial<DiskFacts>]>([
+    ['base without a log', { log: undefined }],
+    ['base beyond the log', { base: { logPosition: 5000, recordingIds: [5] } }],
+    ['term without a base', { base: undefined }],
+  ])('asserts that there is no %s', (_, facts) => {
+    expect(() => judgeDisk({ ...whole, ...facts })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
   });
 });

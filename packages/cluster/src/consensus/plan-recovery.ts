@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides what a member loads and replays at its start, from recording.log and the archive. */
-import { AeronError } from '@aeron/core/internal';
-import { withoutFillers } from './log-terms.ts';
+/**
+ * Decides what has survived on the disk of a member: whether it lacks something, and otherwise what it loads. The first
+ * row of `ROWS` that applies is the verdict. See ADR 180.
+ */
+import { assert } from '@aeron/core/internal';
+import { type LogTerm, withoutFillers } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 
@@ -43,12 +46,161 @@ export interface RecoveryPlan {
   readonly recovered: RecoveredState;
 }
 
+/** Why a member needs the snapshots of another one, and the log after them. */
+export interface Lack {
+  readonly reason: string;
+  /**
+   * What the member's own disk is still good for.
+   *
+   * - `EMPTY`: it has nothing, and the cluster may be new.
+   * - `LOST`: it is unknown what the member has confirmed.
+   * - `DAMAGED`: the end of its log still covers all that it has confirmed.
+   * - `OUTDATED`: the same, and the member can start from it if no other member has something better.
+   */
+  readonly kind: 'EMPTY' | 'LOST' | 'DAMAGED' | 'OUTDATED';
+}
+
+/** What a member has found on its disk. `inspectDisk` gathers it. */
+export interface DiskFacts {
+  /** From the record. */
+  readonly entries: readonly RecoveryEntry[];
+  readonly commitPosition: number;
+  readonly lack?: Lack | undefined;
+  readonly lostSnapshotPosition?: number | undefined;
+  /** The files have come from the reference or from a backup, and no member of ours has run on them. */
+  readonly isImported: boolean;
+  /** Undefined if the archive does not have it. Before the first term, the log is empty. */
+  readonly log: LogExtent | undefined;
+  /** The newest intact starting point; undefined if there is none. The facts below are about the log after it. */
+  readonly base: RecoveryBase | undefined;
+  /** The newer ones, and what is wrong with them. */
+  readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
+  readonly logDamage?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
+  /** The terms that the log shows where the record has these ones. `logged` is undefined if no term begins there. */
+  readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
+}
+
+/** A set of snapshots, or the start of a log that has the whole history. */
+export interface RecoveryBase {
+  readonly logPosition: number;
+  /** The recording of the consensus module comes first. */
+  readonly recordingIds: readonly number[];
+}
+
+export interface Verdict {
+  readonly row: keyof typeof ROWS;
+  /** Undefined if the member has all that it needs. */
+  readonly lack?: Lack;
+  /** The disk is usable, but nothing proves that it has all that the member has confirmed. */
+  readonly isUnproven?: true;
+  /** The member must count as having voted in this term. */
+  readonly unstoredTerm?: LogTerm;
+}
+
+/** Frames of the reference have no checksum. A term with a flipped bit must not become the term of the whole cluster. */
+const MAX_UNSTORED_TERMS = 1024;
+
+const lacks = (kind: Lack['kind'], reason: string) => ({ lack: { kind, reason } });
+
+const ROWS = {
+  LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', 'the archive does not have the log'),
+  LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
+    stopPosition < commitPosition &&
+    lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
+  RECORDED: ({ lack }) => lack?.kind === 'LOST' && { lack },
+  // A vote proves nothing here. It may be all that is left of a member that has confirmed entries.
+  EMPTY: ({ entries, lack }) =>
+    lack === undefined &&
+    entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
+    lacks('EMPTY', 'the directory is empty'),
+  LOG_DAMAGED: ({ logDamage }) =>
+    logDamage !== undefined && lacks(logDamage.isEndKnown ? 'DAMAGED' : 'LOST', logDamage.reason),
+  // Older files of the archive have brought back entries that the member had cut off. See ADR 160.
+  TERM_MISSING: ({ terms }) => {
+    const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
+    const facts = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
+    return stored && lacks('LOST', `the log does not begin the leadership term that recording.log names: ${facts}`);
+  },
+  TERM_DIFFERS: (facts) => {
+    const { stored, logged } = otherTerms(facts).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
+    const text = `position=${logged?.termBaseLogPosition} stored=${stored?.leadershipTermId} logged=${logged?.leadershipTermId}`;
+    return stored && lacks('LOST', `recording.log and the log name different leadership terms: ${text}`);
+  },
+  NO_BASE: ({ base, log: { startPosition, stopPosition } = EMPTY_LOG, unusable }) => {
+    const missing = `the log from ${startPosition} to ${stopPosition} has no intact set of snapshots to begin with`;
+    return base === undefined && lacks('DAMAGED', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
+  },
+  // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
+  TERM_UNSTORED: (facts) => {
+    const unstoredTerm = facts.lack?.kind === 'DAMAGED' ? undefined : otherTerms(facts).at(-1)?.logged;
+    return unstoredTerm && { isUnproven: true, unstoredTerm };
+  },
+  REQUESTED: ({ lack }) => lack && { lack },
+  IMPORTED: ({ isImported }) => isImported && { isUnproven: true },
+  // The services may be unable to load an older snapshot, or to apply the log after it.
+  SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>
+    (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
+    lacks('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
+  WHOLE: () => ({}),
+} satisfies Record<string, (facts: DiskFacts) => Omit<Verdict, 'row'> | false | undefined>;
+
+export const EMPTY_LOG: LogExtent = { startPosition: 0, stopPosition: 0 };
+
+export function judgeDisk(facts: DiskFacts): Verdict {
+  const { base, log, logDamage, terms } = facts;
+  assert(base !== undefined || (logDamage === undefined && terms.length === 0), 'a log is read only after a base');
+  assert(
+    base === undefined || (log !== undefined && isWithin(log, base.logPosition)),
+    `the log must go on from its base: logPosition=${base?.logPosition}`,
+  );
+  for (const [row, judge] of Object.entries(ROWS)) {
+    const verdict = judge(facts);
+    if (verdict) {
+      return { row, ...verdict } as Verdict;
+    }
+  }
+  assert(false, 'the last row always applies');
+}
+
+/** Backups and members of the reference copy the log before they store its terms. They store no commit position. */
+function otherTerms({ commitPosition, terms }: DiskFacts) {
+  return terms.flatMap(({ stored, logged = stored }) => {
+    const distance = logged.leadershipTermId - stored.leadershipTermId;
+    const mayBeUnstored = commitPosition === 0 && distance > 0 && distance <= MAX_UNSTORED_TERMS;
+    return distance === 0 ? [] : [{ stored, logged, mayBeUnstored }];
+  });
+}
+
+/** The starting points from which the log goes on, newest first. */
+export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent, serviceCount: number): RecoveryBase[] {
+  const sets = usableSets(entries, log, serviceCount).map((set) => ({
+    logPosition: set.logPosition,
+    recordingIds: [set.moduleRecordingId, ...set.serviceRecordingIds],
+  }));
+  const isWhole = log.startPosition === 0 && !entries.some(isSeed);
+  return [...(isWhole ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
+}
+
+/** A snapshot from an earlier log. The present log can't replace it. */
+export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
+  return type === 'SNAPSHOT' && logPosition === 0;
+}
+
+/** The valid and complete sets from which the log goes on, oldest first. */
+export function usableSets(entries: readonly RecoveryEntry[], log: LogExtent | undefined, serviceCount: number) {
+  const valid = entries.filter(({ isValid }) => isValid);
+  return completeSets(valid, serviceCount).filter(({ logPosition }) => log === undefined || isWithin(log, logPosition));
+}
+
+function isWithin({ startPosition, stopPosition }: LogExtent, position: number): boolean {
+  return position >= startPosition && position <= stopPosition;
+}
+
 /**
- * The newest complete set of snapshots from which the log goes on, and the log after it.
+ * What a member loads whose disk was judged usable: the newest valid set of snapshots, and the log after it.
  *
  * @param entries in any order.
  * @param log undefined if there is no recording of the log.
- * @throws AeronError if the log does not begin at 0 and no snapshot has what is missing.
  */
 export function planRecovery(
   entries: readonly RecoveryEntry[],
@@ -57,18 +209,11 @@ export function planRecovery(
   candidateTermId: number,
 ): RecoveryPlan {
   const valid = entries.filter(({ isValid }) => isValid);
-  const sets = completeSets(valid, serviceCount);
-  const snapshots = sets.findLast(
-    ({ logPosition }) => log === undefined || (logPosition >= log.startPosition && logPosition <= log.stopPosition),
+  const snapshots = usableSets(entries, log, serviceCount).at(-1);
+  assert(
+    snapshots !== undefined || (log?.startPosition ?? 0) === 0,
+    `a purged log needs a set of snapshots: startPosition=${log?.startPosition}`,
   );
-  if (snapshots === undefined && log !== undefined && log.startPosition > 0) {
-    throw new AeronError(
-      'LOG_GAP',
-      `the log begins at position ${log.startPosition}, and there is no complete and valid set of snapshots between that and its end ` +
-        `at position ${log.stopPosition}. Restore a snapshot, or start the member with an empty directory to get the state from the others.`,
-      { category: 'FATAL' },
-    );
-  }
   const commitPosition = snapshots?.logPosition ?? 0;
   const appendPosition = log?.stopPosition ?? commitPosition;
   const terms = withoutFillers(
@@ -84,7 +229,7 @@ export function planRecovery(
 }
 
 /** Returns the complete sets, oldest first. */
-export function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
+function completeSets(entries: readonly RecoveryEntry[], serviceCount: number): SnapshotSet[] {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
   const sets: SnapshotSet[] = [];
   for (const module of snapshots.filter(({ serviceId }) => serviceId === NULL_VALUE)) {

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how a member with an empty disk starts. It can't tell a new cluster from a lost disk. In the second case it
- * has forgotten its votes and the entries that it confirmed, so it learns from the others what it may have promised.
- * See ADR 63.
+ * Decides from the answers of the other members to which history a member belongs, and which snapshots it installs. A
+ * member that has lost data has forgotten its votes and the entries that it confirmed, so it also learns from them what
+ * it may have promised. See ADR 181 and ADR 182.
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
-import { coveredPosition } from './plan-retention.ts';
+import type { Lack } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
-export type PeerDisk = Pick<
-  DiskReport,
-  'candidateTermId' | 'isRejoining' | 'logPosition' | 'logStartPosition' | 'snapshots'
->;
+/** The history id of a member that runs beside members of the reference, which have none. */
+export const NO_HISTORY = 0;
+
+export type PeerDisk = LogEnd &
+  Pick<DiskReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
 export interface Survey<Disk = PeerDisk> {
   /** One for each other member that has answered within the last election timeout. */
@@ -26,8 +27,17 @@ export interface Survey<Disk = PeerDisk> {
   readonly hasReferenceMember: boolean;
 }
 
+/** What the member knows about itself. */
+export interface OwnDisk {
+  readonly kind: Lack['kind'];
+  /** Covers all that the member has confirmed. Undefined if that is unknown. */
+  readonly logEnd: LogEnd | undefined;
+  /** The log is known to be committed up to here. */
+  readonly commitPosition: number;
+}
+
 export interface RejoinPlan {
-  /** False in a new cluster. */
+  /** Whether the new log lacks entries that the member may have confirmed. */
   readonly isRejoining: boolean;
   /** The member votes only in later terms, and follows no leader of an earlier one. */
   readonly candidateTermId: number;
@@ -36,37 +46,65 @@ export interface RejoinPlan {
 }
 
 type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds'>;
+type Identity = Pick<DiskReport, 'diskId' | 'historyId'>;
 
-/** @returns undefined while the member must wait for more answers. */
-export function planRejoin(settings: Settings, survey: Survey): RejoinPlan | undefined {
-  const { disks, leadershipTermId } = survey;
-  const isComplete = disks.length === settings.memberIds.length - 1;
-  const isRejoining = leadershipTermId !== NULL_VALUE || disks.some(({ logPosition }) => logPosition > 0);
-  // A new cluster needs all members. The silent one may have the data, as when a cluster grows.
-  if (!isComplete && !(isRejoining && knowsLatestTerm(settings, survey))) {
-    return undefined;
-  }
-  const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
-  const logPosition = chooseStart(disks, isComplete ? coveredPosition(disks.filter(hasBegun)) : 0);
-  return logPosition === undefined ? undefined : { isRejoining, candidateTermId, logPosition };
-}
+const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
+const ID_LIMIT = 2 ** 48;
 
 /**
- * Whether the intact members have all that a damaged member may have helped to commit. Until then it keeps what it has.
+ * A member joins the history of the others. If they have none, all members found one together: each computes the same
+ * id from the random ids of their disks.
  *
- * @param logEnd of the damaged log, if it is known.
+ * @returns undefined while the member must wait for more answers.
  */
-export function hasIntactCopy(
+export function chooseHistory(
+  own: { readonly diskId: number; readonly historyId?: number | undefined; readonly isRestored?: boolean | undefined },
   memberCount: number,
-  { disks, hasReferenceMember, leadershipTermId }: Survey<PeerDisk & LogEnd>,
-  logEnd: LogEnd | undefined,
-): boolean {
-  const intact = disks.filter(({ isRejoining }) => !isRejoining);
-  return (
-    intact.length > memberCount - quorumSize(memberCount) ||
-    (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0)) ||
-    (hasReferenceMember && leadershipTermId !== NULL_VALUE)
-  );
+  { disks, hasReferenceMember }: Pick<Survey<Identity>, 'disks' | 'hasReferenceMember'>,
+): number | undefined {
+  if (own.historyId !== undefined && own.historyId !== NO_HISTORY) {
+    return own.historyId;
+  }
+  const ids = own.isRestored ? [] : disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY);
+  if (ids.length > 0) {
+    const needed = Math.min(ids.length, quorumSize(memberCount));
+    return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.historyId;
+  }
+  if (disks.filter(({ diskId }) => diskId !== 0).length === memberCount - 1) {
+    return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
+  }
+  return hasReferenceMember ? NO_HISTORY : own.historyId;
+}
+
+/** The form in which people and services see a history id. */
+export function historyText(historyId: number): string {
+  return historyId.toString(16).padStart(12, '0');
+}
+
+/** @returns undefined while the member must keep what it has, and wait for more answers. */
+export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): RejoinPlan | undefined {
+  const { disks, leadershipTermId } = survey;
+  const logPosition = chooseStart(survey);
+  if (logPosition === undefined) {
+    return undefined;
+  }
+  // Snapshots are committed. If they cover the whole log, the member forgets nothing, and one other member is enough.
+  if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(disks, logPosition, own.logEnd)) {
+    return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
+  }
+  const isComplete = disks.length === settings.memberIds.length - 1;
+  const isRejoining =
+    own.kind !== 'EMPTY' ||
+    leadershipTermId !== NULL_VALUE ||
+    disks.some((disk) => disk.logPosition > 0 || disk.hasLostData);
+  // A new cluster needs all members. The silent one may have the data, as when a cluster grows.
+  const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, survey));
+  const mayDiscard =
+    own.kind === 'OUTDATED'
+      ? canLeaveForRepair(settings.memberIds.length, disks) && hasIntactCopy(settings, survey, own)
+      : own.kind === 'EMPTY' || hasIntactCopy(settings, survey, own);
+  const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
+  return knowsPromises && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
 
 /** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
@@ -74,12 +112,28 @@ export function canLeaveForRepair(memberCount: number, disks: readonly Pick<Peer
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
-/**
- * Another empty member needs no old log: it begins at a snapshot, too. The service may be unable to apply older
- * entries.
- */
-function hasBegun({ isRejoining, logPosition }: PeerDisk): boolean {
-  return !isRejoining || logPosition > 0;
+/** Whether a member with this log can't follow the other one, which has deleted the entries or terms in between. */
+export function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
+  const lacksTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
+  return logStartPosition > end.logPosition || lacksTerms;
+}
+
+/** Entries of an earlier term that lie beyond a snapshot were never committed. */
+function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): boolean {
+  const snapshot = disks.flatMap(({ snapshots }) => snapshots).find(({ logPosition }) => logPosition === position);
+  return snapshot !== undefined && (position >= end.logPosition || snapshot.leadershipTermId > end.logLeadershipTermId);
+}
+
+/** Whether the intact members have all that this member knows to be committed, or may have helped to commit. */
+function hasIntactCopy({ memberIds }: Settings, survey: Survey, { commitPosition, logEnd }: OwnDisk): boolean {
+  const intact = survey.disks.filter(({ isRejoining }) => !isRejoining);
+  const hasConfirmed =
+    intact.length > memberIds.length - quorumSize(memberIds.length) ||
+    (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0));
+  return (
+    (hasConfirmed && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
+    (survey.hasReferenceMember && survey.leadershipTermId !== NULL_VALUE)
+  );
 }
 
 /**
@@ -96,13 +150,13 @@ function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waited
 }
 
 /**
- * Any leader must have the log from the start position on. This member may lead later, so it also copies the log that
- * others still need.
+ * The newest snapshots from which all have the log. Members of the reference can't install snapshots, so beside them
+ * it is the oldest ones: this member may lead later, and must have the log that they need.
  */
-function chooseStart(disks: readonly PeerDisk[], covered: number): number | undefined {
+function chooseStart({ disks, hasReferenceMember }: Survey): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
-  const positions = [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
+  return [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
     .filter((position) => position >= earliest)
-    .sort((left, right) => left - right);
-  return positions.findLast((position) => position <= covered) ?? positions[0];
+    .sort((left, right) => left - right)
+    .at(hasReferenceMember ? 0 : -1);
 }

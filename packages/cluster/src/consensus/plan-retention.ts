@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what a member may delete.
+ * Decides what a member may delete. See ADR 182.
  *
- *     log   ──────S1──────S2──────S3──────S4───▶     keep 1, and the newest snapshot of another member is S2:
- *           ╰── deleted ──╯       deleted            that member may ask for the log from S2 on
+ *     log   ──────S1──────S2──────S3──────S4───▶     keep 2, and the log of another member ends between S2 and S3:
+ *           ╰── deleted ──╯                          S2 and the log after it stay until that member has caught up
  */
-import type { DiskReport } from './messages.ts';
 
 export interface RetentionPlan {
   /** Positions of the snapshot sets that stay, oldest first. */
@@ -14,33 +13,28 @@ export interface RetentionPlan {
   readonly logStartPosition: number;
 }
 
-/** All these members have a snapshot at this position or a later one, so none of them asks for the log before it. */
-export function coveredPosition(disks: readonly Pick<DiskReport, 'snapshots'>[]): number {
-  return Math.min(...disks.map(({ snapshots }) => snapshots.at(-1)?.logPosition ?? 0));
-}
-
 /**
- * Keeps the newest sets, and one from which the log that others need can be replayed. A member with a new disk starts
- * from that one.
+ * Keeps the newest sets. For members that are catching up it keeps up to twice as many, so that they need not begin
+ * again. A member that is further behind installs a snapshot.
  *
  * @param positions of the member's usable snapshot sets, oldest first.
  * @param keepCount 1 or more. With fewer sets than that, no log is deleted.
- * @param covered see `coveredPosition`; 0 if a member has not answered.
+ * @param needed the end of the shortest log among the members that have answered; 'all' keeps the whole log.
  * @param logStartPosition where the log begins now.
  */
 export function planRetention(
   positions: readonly number[],
   keepCount: number,
-  covered: number,
+  needed: number | 'all',
   logStartPosition: number,
 ): RetentionPlan {
-  const newest = positions.slice(-keepCount);
+  const spareCount = positions.length - keepCount;
   // Until all wanted sets exist, the log is what a member falls back to if its oldest set is unusable.
-  const limit = newest.length < keepCount ? 0 : Math.min(covered, newest[0] ?? 0);
-  const base = positions.findLast((position) => position <= limit);
-  const keptBase = base ?? (logStartPosition > 0 ? positions[0] : undefined);
-  return {
-    keptPositions: positions.filter((position) => position === keptBase || newest.includes(position)),
-    logStartPosition: base ?? logStartPosition,
-  };
+  if (needed === 'all' || spareCount < 0) {
+    const isKept = (index: number): boolean => index >= spareCount || (index === 0 && logStartPosition > 0);
+    return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
+  }
+  const neededIndex = positions.findLastIndex((position) => position <= needed);
+  const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
+  return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };
 }

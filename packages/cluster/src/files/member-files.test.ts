@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '@aeron/core/testing';
 import { MemberFiles } from './member-files.ts';
-import { encodeNodeState, NODE_STATE_FILE_NAME } from './node-state-file.ts';
+import { COPY_NAMES } from './member-record.ts';
+import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from './recording-log.ts';
-import { STATE_COPY_NAMES } from './state-copy.ts';
 import { replaceRecordingLog } from './whole-recording-log.ts';
 
 const DIRECTORY = '/cluster';
-const NAMES = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, ...STATE_COPY_NAMES];
+const NAMES = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, ...COPY_NAMES];
 const SNAPSHOT = { leadershipTermId: 0, termBaseLogPosition: 0, logPosition: 256, timestamp: 5 };
 
 const term = (id: number) => ({ recordingId: 0, leadershipTermId: id, termBaseLogPosition: id * 512, timestamp: id });
-const promisesOf = ({ candidateTermId, recordingLog, state }: MemberFiles): string =>
-  JSON.stringify([candidateTermId, recordingLog.entries.map((entry) => Object.entries(entry).sort()), state.damage]);
+const promisesOf = ({ candidateTermId, recordingLog, record }: MemberFiles): string =>
+  JSON.stringify([candidateTermId, recordingLog.entries.map((entry) => Object.entries(entry).sort()), record.lack]);
 
 function start(seed = 1) {
   const world = new SimulatedWorld(seed);
   const { files } = world.platform('member');
   const errors: Error[] = [];
-  const open = (canRepair = true): MemberFiles =>
-    new MemberFiles(world.platform('member').files, DIRECTORY, {
+  const open = (canRepair = true, memberId = 0): MemberFiles =>
+    new MemberFiles(world.platform('member'), DIRECTORY, {
       canRepair,
-      nowMs: 0,
+      membership: { memberId, memberIds: [0, 1, 2] },
       onError: (error) => errors.push(error),
     });
   const read = (name: string): Uint8Array => files.read(`${DIRECTORY}/${name}`).slice();
@@ -39,7 +39,7 @@ function start(seed = 1) {
 it.each([
   [RECORDING_LOG_NAME, 256],
   [NODE_STATE_FILE_NAME, 64],
-  [STATE_COPY_NAMES[0], 32],
+  [COPY_NAMES[0], 48],
 ])('survives a flipped bit in each byte of %s', (name, length) => {
   const { world, member, open } = start();
   for (let offset = 0; offset < length; offset++) {
@@ -83,18 +83,15 @@ it('makes all of a change or none, if the power fails at any write or sync', () 
   expect([...outcomes]).toEqual([before, promisesOf(open())]);
 });
 
-it.each([[STATE_COPY_NAMES], [[STATE_COPY_NAMES[1], RECORDING_LOG_NAME]]])(
-  'needs other members without %s',
-  (names) => {
-    const { open, write } = start();
-    for (const name of names) {
-      write(name, new Uint8Array());
-    }
-    expect(() => open(false)).toThrow('damaged files have no intact copy');
-    open();
-    expect(open().state.damage?.isLogEndKnown).toBe(false);
-  },
-);
+it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other members without %s', (names) => {
+  const { open, write } = start();
+  for (const name of names) {
+    write(name, new Uint8Array());
+  }
+  expect(() => open(false)).toThrow('restore the member from a backup');
+  open();
+  expect(open().record.lack?.kind).toBe('LOST');
+});
 
 it('accepts what tools and members of the reference change', () => {
   const { errors, files, member, open, write } = start();
@@ -106,7 +103,10 @@ it('accepts what tools and members of the reference change', () => {
   expect(open().recordingLog.entries.filter(({ isValid }) => !isValid)).toHaveLength(2);
 
   foreign().storeTerm(term(3));
-  write(NODE_STATE_FILE_NAME, encodeNodeState({ candidateTermId: 3, logPosition: 0, timestamp: 3000 }));
+  write(
+    NODE_STATE_FILE_NAME,
+    encodeNodeState({ candidateTermId: 3, logPosition: 0, timestamp: 3000 }, NODE_STATE_FILE_LENGTH),
+  );
   expect([open().candidateTermId, open().recordingLog.terms.length]).toEqual([3, 4]);
 
   const seeds = snapshots.map((entry) => ({ ...entry, logPosition: 0 }));
@@ -115,12 +115,38 @@ it('accepts what tools and members of the reference change', () => {
   expect(errors).toEqual([]);
 });
 
+it('refuses the directory of another member, and changes nothing', () => {
+  const { open, read } = start();
+  const before = NAMES.map((name) => Buffer.from(read(name)).toString('base64'));
+  expect(() => open(true, 2)).toThrow('belongs to another member: foundMemberId=0 memberId=2');
+  expect(NAMES.every((name, index) => Buffer.from(read(name)).toString('base64') === before[index])).toBe(true);
+});
+
+it('needs other members if its copies are from different disks', () => {
+  const { open, write } = start();
+  write(COPY_NAMES[0], start(2).read(COPY_NAMES[0]));
+  expect(open().record.lack?.kind).toBe('LOST');
+});
+
+it('keeps the commit position without a sync, and only until a change replaces it', () => {
+  const { world, member, open } = start();
+  const { faults } = world.host('member').disk;
+  const operations: string[] = [];
+  faults.onCall = (operation) => void operations.push(operation);
+  member.noteCommit(640);
+  expect(operations).toEqual(['open', 'write']);
+  const restarted = open();
+  expect(restarted.record.commitPosition).toBe(640);
+  restarted.noteCommit(704);
+  restarted.change({ commitPosition: 0 });
+  expect(open().record.commitPosition).toBe(0);
+});
+
 it('begins with the term of an old mark file, and never lowers it', () => {
-  const { files } = start();
+  const { files, world } = start();
   files.createDirectories('/old');
-  const member = new MemberFiles(files, '/old', {
+  const member = new MemberFiles(world.platform('member'), '/old', {
     canRepair: false,
-    nowMs: 0,
     initialTermId: 7,
     onError: () => undefined,
   });

@@ -1,44 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The verified files of a member: its votes, terms and snapshot entries, and the progress of a repair. See ADR 105.
+ * Keeps the record of a member on its disk, and writes the reference's files from it. See ADR 180.
  *
  * A change is atomic, and durable when the call returns. It is synced after each of these steps:
  *
- *     first state copy ─▶ recording.log and node-state.dat ─▶ second state copy
+ *     first copy ─▶ recording.log and node-state.dat ─▶ second copy
  */
-import { AeronError, ConfigurationError, type Files, replaceIfUnreadable, toError } from '@aeron/core/internal';
-import { judgeRecordingLog, lastTermId, plausibleEntries } from './judge-recording-log.ts';
+import {
+  AeronError,
+  ConfigurationError,
+  type Files,
+  type OpenFile,
+  type Platform,
+  replaceFile,
+  replaceIfUnreadable,
+  syncFile,
+  syncNamesAbove,
+  toError,
+} from '@aeron/core/internal';
+import {
+  COPY_NAMES,
+  changeOf,
+  decodeRecord,
+  encodeCommitPosition,
+  encodeRecord,
+  type MemberRecord,
+  plausibleEntries,
+  readCopies,
+  recoverRecord,
+} from './member-record.ts';
 import { MemoryFile } from './memory-file.ts';
-import { NO_VOTE, NODE_STATE_FILE_NAME } from './node-state-file.ts';
+import {
+  decodeNodeState,
+  encodeNodeState,
+  NO_VOTE,
+  NODE_STATE_FILE_LENGTH,
+  NODE_STATE_FILE_NAME,
+} from './node-state-file.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from './recording-log.ts';
-import { recoverState } from './recover-state.ts';
-import { type MemberState, STATE_COPY_NAMES } from './state-copy.ts';
-import { REJOIN_FILE_NAME, StateDirectory } from './state-directory.ts';
 
-const [FIRST_COPY, SECOND_COPY] = STATE_COPY_NAMES;
+const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
+const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
+
+type Name = (typeof NAMES)[number];
+type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'latestTermId' | 'recordingLog'>>;
 
 export interface MemberFilesOptions {
-  /** Whether other members can replace a state that is lost. */
+  /** Whether other members can replace what is lost. */
   readonly canRepair: boolean;
-  /** Milliseconds since 1970. A new directory is marked with it. */
-  readonly nowMs: number;
-  /** Number of members in the list. It must not be lower than at the last start. */
-  readonly memberCount?: number;
+  /** The member that starts. Backups and tools leave it out. */
+  readonly membership?: { readonly memberId: number; readonly memberIds: readonly number[] };
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
   readonly onError: (error: Error) => void;
 }
 
-type Changes = Partial<Omit<MemberState, 'latestTermId' | 'recordingLog' | 'sequence'>>;
-
 export class MemberFiles {
   readonly recordingLog: RecordingLog;
-  readonly #directory: StateDirectory;
+  readonly #files: Files;
+  readonly #directory: string;
   readonly #onError: (error: Error) => void;
   readonly #logFile: MemoryFile;
-  #state: MemberState;
-  #durablePosition: number;
+  #record: MemberRecord;
+  #commitPosition: number;
+  /** The copy that takes the commit position until the next sync; 'failed' after an error. */
+  #commitFile: OpenFile | 'failed' | undefined;
+  #commitCopy: Name = FIRST_COPY;
   #isChanging = false;
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
@@ -46,32 +74,30 @@ export class MemberFiles {
   /**
    * Verifies the files, and restores or creates them.
    *
-   * @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError.
+   * @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError if they belong to another member.
    */
-  constructor(files: Files, clusterDirectory: string, options: MemberFilesOptions) {
-    this.#directory = new StateDirectory(files, clusterDirectory);
+  constructor({ files, host }: Pick<Platform, 'files' | 'host'>, directory: string, options: MemberFilesOptions) {
+    this.#files = files;
+    this.#directory = directory;
     this.#onError = options.onError;
-    for (const name of [...STATE_COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME]) {
-      const text = replaceIfUnreadable(files, this.#directory.pathOf(name));
-      if (text !== undefined) {
-        this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
-      }
+    for (const text of NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
+      this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
     }
-    this.#state = this.#recover(options);
-    this.#durablePosition = this.#state.durablePosition;
-    const path = this.#directory.pathOf(RECORDING_LOG_NAME);
-    this.#logFile = new MemoryFile(path, this.#state.recordingLog, () => this.#isChanging || this.change({}));
-    this.recordingLog = new RecordingLog(files, clusterDirectory, this.#logFile);
+    this.#record = this.#recover(options, (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1);
+    this.#commitPosition = this.#record.commitPosition;
+    const path = this.#pathOf(RECORDING_LOG_NAME);
+    this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isChanging || this.change({}));
+    this.recordingLog = new RecordingLog(files, directory, this.#logFile);
   }
 
-  /** The state that is on the disk. */
-  get state(): MemberState {
-    return this.#state;
+  /** The record as of the last change. */
+  get record(): MemberRecord {
+    return this.#record;
   }
 
   /** -1 if the member has never taken part in an election. */
   get candidateTermId(): number {
-    return this.#state.vote.candidateTermId;
+    return this.#record.vote.candidateTermId;
   }
 
   /** Raises the term in which the member has voted. A lower term changes nothing. */
@@ -81,16 +107,38 @@ export class MemberFiles {
     }
   }
 
-  /** The position is stored with the next change, so that it costs no sync. */
-  noteDurable(logPosition: number): void {
-    this.#durablePosition = logPosition;
+  /**
+   * Raises the commit position. It survives the end of the process at once, and a power cut after `syncCommit`.
+   *
+   * @param position the log of this member must be durable up to there.
+   */
+  noteCommit(position: number): void {
+    if (position <= this.#commitPosition) {
+      return;
+    }
+    this.#commitPosition = position;
+    try {
+      this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
+      if (this.#commitFile !== 'failed') {
+        const bytes = encodeCommitPosition(this.#record.generation, position);
+        this.#commitFile.write(0, bytes, 0, bytes.length);
+      }
+    } catch (error) {
+      this.#closeCommitFile();
+      this.#commitFile = 'failed'; // the log has the entries, so the member goes on
+      this.#onError(toError(error));
+    }
   }
 
-  /** Lowers the stored durable position. Call before truncating. */
-  limitDurable(logPosition: number): void {
-    this.#durablePosition = Math.min(this.#durablePosition, logPosition);
-    if (logPosition < this.#state.durablePosition) {
-      this.change({});
+  /** Syncs the commit position in the background. The copies take turns, so that damage to one loses little. */
+  syncCommit(): void {
+    try {
+      if (this.#commitFile !== 'failed') {
+        this.#commitFile?.startSync();
+      }
+    } finally {
+      this.#closeCommitFile();
+      this.#commitCopy = this.#commitCopy === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
     }
   }
 
@@ -103,44 +151,37 @@ export class MemberFiles {
       this.#isChanging = false;
     }
     this.#adoptInvalidations();
-    const old = this.#state;
-    const next = { ...old, recordingLog: this.#logFile.content, durablePosition: this.#durablePosition, ...changes };
-    if (Object.entries(next).every(([key, value]) => value === old[key as keyof MemberState])) {
+    const old = this.#record;
+    const next = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
+    if (Object.entries(next).every(([key, value]) => value === old[key as keyof MemberRecord])) {
       return;
     }
-    next.sequence++;
-    next.latestTermId = Math.max(old.latestTermId, lastTermId(this.recordingLog.entries));
+    next.generation++;
+    next.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
     this.#hasFailed = true;
-    this.#directory.writeCopy(FIRST_COPY, next);
-    this.#writeShared(next, old);
-    this.#directory.writeCopy(SECOND_COPY, next);
+    this.#write(next, [
+      FIRST_COPY,
+      ...(next.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
+      ...(next.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
+      SECOND_COPY,
+    ]);
     this.#hasFailed = false;
-    this.#state = next;
-    this.#durablePosition = next.durablePosition;
+    this.#record = next;
+    this.#commitPosition = next.commitPosition;
   }
 
-  /** Compares the files with the state in memory, and restores those that differ. */
+  /** Compares the files with the record in memory, and restores those that differ. */
   scrub(): void {
-    const directory = this.#directory;
-    const state = this.#state;
-    for (const name of STATE_COPY_NAMES.filter((each) => directory.readCopy(each)?.sequence !== state.sequence)) {
-      directory.writeCopy(name, state);
-      this.#reportRestored(name);
-    }
-    if (!['same', 'edited'].includes(judgeRecordingLog(directory.read(RECORDING_LOG_NAME), state))) {
-      directory.writeRecordingLog(state.recordingLog);
-      this.#reportRestored(RECORDING_LOG_NAME);
-    }
-    if (!directory.hasVote(state.vote)) {
-      directory.writeVote(state.vote);
-      this.#reportRestored(NODE_STATE_FILE_NAME);
-    }
+    const names = NAMES.filter((name) => !this.#agrees(name, this.#record));
+    this.#write({ ...this.#record, commitPosition: this.#commitPosition }, names);
+    this.#reportRestored(names);
   }
 
-  /** Stores the durable position. */
+  /** Stores the commit position in both copies. */
   close(): void {
     try {
-      if (!this.#hasFailed && this.#logFile.content === this.#state.recordingLog) {
+      this.#closeCommitFile();
+      if (!this.#hasFailed && this.#logFile.content === this.#record.recordingLog) {
         this.change({});
       }
     } catch (error) {
@@ -148,93 +189,146 @@ export class MemberFiles {
     }
   }
 
-  #recover({ canRepair, initialTermId = -1, memberCount, nowMs }: MemberFilesOptions): MemberState {
-    const directory = this.#directory;
-    const copies = STATE_COPY_NAMES.filter((name) => directory.has(name)).map((name) => directory.readCopy(name));
-    const [recordingLog, nodeState] = [directory.read(RECORDING_LOG_NAME), directory.read(NODE_STATE_FILE_NAME)];
-    const { state: found, damagedNames, isLost } = recoverState({ copies, recordingLog, nodeState }, nowMs);
-    const reason = `damaged files have no intact copy on this member: ${damagedNames.map((name) => directory.pathOf(name))}`;
+  #recover({ canRepair, initialTermId = -1, membership }: MemberFilesOptions, diskId: number): MemberRecord {
+    const copies = readCopies(this.#files, this.#directory);
+    const [recordingLog, nodeState] = [this.#read(RECORDING_LOG_NAME), this.#read(NODE_STATE_FILE_NAME)];
+    const isNew = copies.length + nodeState.length === 0;
+    const vote = isNew ? { ...NO_VOTE, candidateTermId: initialTermId } : decodeNodeState(nodeState);
+    const found = recoverRecord({ copies, recordingLog, vote }, diskId);
+    const isLost = found.lack !== undefined && !copies.some((copy) => copy?.lack === found.lack);
     if (isLost && !canRepair) {
-      const advice = `restore the member from a backup, or delete ${STATE_COPY_NAMES.join(' and ')} to trust the other files`;
-      throw new AeronError('FILE_ACCESS', `${reason}; ${advice}`);
+      const advice = `restore the member from a backup, or delete ${COPY_NAMES.join(' and ')} to trust the other files`;
+      throw new AeronError('FILE_ACCESS', `${found.lack?.reason}: path=${this.#directory}; ${advice}`);
     }
-    checkMemberCount(directory, found.memberCount, memberCount);
-    const state = {
-      ...found,
-      ...(memberCount !== undefined && { memberCount }),
-      sequence: found.sequence + 1,
-      isRejoining: found.isRejoining || directory.has(REJOIN_FILE_NAME),
-      ...(copies.length + nodeState.length === 0 && { vote: { ...NO_VOTE, candidateTermId: initialTermId } }),
-      ...(isLost && { damage: { reason, isLogEndKnown: false } }),
-    };
+    checkMembership(this.#directory, found, membership);
+    const record = { ...found, ...membership, generation: found.generation + 1 };
+    // Otherwise a crash has interrupted a change, which is not damage.
+    const wasAtRest = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
+    const damagedNames = wasAtRest ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
+
+    // A killed process or a failed sync may have left any file or name in the page cache only, so all are written.
+    const [first = -1, second = -1] = COPY_NAMES.map((name) => decodeRecord(this.#read(name))?.generation);
+    const [worse, best] = first > second ? [SECOND_COPY, FIRST_COPY] : COPY_NAMES;
+    if (this.#lengthOf(best) >= 0) {
+      syncFile(this.#files, this.#pathOf(best));
+    }
+    this.#files.syncDirectory(this.#directory);
+    syncNamesAbove(this.#files, this.#directory);
     if (isLost) {
-      directory.setAside(RECORDING_LOG_NAME);
+      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, recordingLog); // for a human
+      this.#write(record, [worse]); // before the evidence is overwritten
     }
-    this.#rewrite(state, isLost);
-    // Otherwise a crash interrupted a change, which is not damage.
-    if (!isLost && copies[0]?.sequence === copies[1]?.sequence) {
-      for (const name of damagedNames) {
-        this.#reportRestored(name);
-      }
-    }
-    return state;
+    this.#write(record, [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best]);
+    this.#reportRestored(damagedNames);
+    return record;
   }
 
-  /** Writes all files, because after a failed sync they may be in the page cache only. The best copy comes last. */
-  #rewrite(state: MemberState, isLost: boolean): void {
-    const directory = this.#directory;
-    const sequenceOf = (name: string): number => directory.readCopy(name)?.sequence ?? -1;
-    const [worse, best] =
-      sequenceOf(FIRST_COPY) > sequenceOf(SECOND_COPY) ? [SECOND_COPY, FIRST_COPY] : STATE_COPY_NAMES;
-    directory.sync(best);
-    if (isLost) {
-      directory.writeCopy(worse, state); // before the evidence is overwritten
+  #agrees(name: Name, record: MemberRecord): boolean {
+    if (name === NODE_STATE_FILE_NAME) {
+      const isWhole = this.#lengthOf(name) === NODE_STATE_FILE_LENGTH;
+      return isWhole && JSON.stringify(decodeNodeState(this.#read(name, 4096))) === JSON.stringify(record.vote);
     }
-    this.#writeShared(state);
-    directory.writeCopy(worse, state);
-    directory.writeCopy(best, state);
-  }
-
-  #writeShared({ isRejoining, recordingLog, vote }: MemberState, old?: MemberState): void {
-    this.#directory.writeRejoining(isRejoining);
-    if (recordingLog !== old?.recordingLog) {
-      this.#directory.writeRecordingLog(recordingLog);
-    }
-    if (vote !== old?.vote) {
-      this.#directory.writeVote(vote);
-    }
+    return name === RECORDING_LOG_NAME
+      ? ['none', 'edited'].includes(changeOf(this.#read(name), record))
+      : decodeRecord(this.#read(name))?.generation === record.generation;
   }
 
   /** A tool may invalidate snapshots while the member runs. The next write must not undo that. */
   #adoptInvalidations(): void {
-    const content = this.#directory.read(RECORDING_LOG_NAME);
-    if (judgeRecordingLog(content, this.#state) !== 'edited') {
-      return;
-    }
-    const invalid = plausibleEntries(content)?.filter(({ isValid }) => !isValid) ?? [];
-    for (const entry of this.recordingLog.entries) {
-      if (
-        invalid.some(
-          ({ type, recordingId, logPosition }) =>
-            type === entry.type && recordingId === entry.recordingId && logPosition === entry.logPosition,
-        )
-      ) {
+    const content = this.#read(RECORDING_LOG_NAME);
+    const found = changeOf(content, this.#record) === 'edited' ? (plausibleEntries(content) ?? []) : [];
+    for (const { type, recordingId, logPosition } of found.filter(({ isValid }) => !isValid)) {
+      const entry = this.recordingLog.entries.find(
+        (each) => each.type === type && each.recordingId === recordingId && each.logPosition === logPosition,
+      );
+      if (entry !== undefined) {
         this.recordingLog.invalidate(entry);
       }
     }
   }
 
-  #reportRestored(name: string): void {
-    const text = `a damaged file was restored: path=${this.#directory.pathOf(name)}`;
-    this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+  /** Writes and syncs one file after the other. A write in place takes one sync instead of two, and no free space. */
+  #write(record: MemberRecord, names: readonly Name[]): void {
+    for (const name of names) {
+      const length = this.#lengthOf(name);
+      const isInPlace = {
+        [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,
+        [NODE_STATE_FILE_NAME]: length === NODE_STATE_FILE_LENGTH,
+        [FIRST_COPY]: length >= 0,
+        [SECOND_COPY]: length >= 0,
+      }[name];
+      let content = name === RECORDING_LOG_NAME ? record.recordingLog : encodeRecord(record);
+      if (name === NODE_STATE_FILE_NAME) {
+        content = encodeNodeState(record.vote, isInPlace ? undefined : NODE_STATE_FILE_LENGTH);
+      }
+      if (isInPlace) {
+        this.#withFile(name, 'read-write', (file) => {
+          file.write(0, content, 0, content.length);
+          file.syncData();
+        });
+      } else {
+        this.#files.createDirectories(this.#directory);
+        replaceFile(this.#files, this.#pathOf(name), content);
+      }
+    }
+  }
+
+  /** A missing file counts as empty. */
+  #read(name: Name, maxLength = Number.POSITIVE_INFINITY): Uint8Array {
+    const content = new Uint8Array(Math.min(Math.max(0, this.#lengthOf(name)), maxLength));
+    return content.length === 0
+      ? content
+      : this.#withFile(name, 'read', (file) => content.subarray(0, file.read(0, content, 0, content.length)));
+  }
+
+  /** Each use opens the file anew, because it may have been replaced. */
+  #withFile<Result>(name: Name, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
+    const file = this.#files.open(this.#pathOf(name), mode);
+    try {
+      return use(file);
+    } finally {
+      file.close();
+    }
+  }
+
+  #closeCommitFile(): void {
+    const file = this.#commitFile;
+    this.#commitFile = undefined;
+    if (file !== 'failed') {
+      file?.close();
+    }
+  }
+
+  #lengthOf(name: Name): number {
+    return this.#files.kind(this.#pathOf(name)) === 'none' ? -1 : this.#files.length(this.#pathOf(name));
+  }
+
+  #pathOf(name: Name): string {
+    return `${this.#directory}/${name}`;
+  }
+
+  #reportRestored(names: readonly Name[]): void {
+    for (const name of names) {
+      const text = `a damaged file was restored: path=${this.#pathOf(name)}`;
+      this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+    }
   }
 }
 
-/** Fewer members would have a quorum of their own, and begin a second history. */
-function checkMemberCount(directory: StateDirectory, lastCount = 0, memberCount = lastCount): void {
-  if (memberCount < lastCount) {
-    const facts = `memberCount=${memberCount} lastMemberCount=${lastCount} path=${directory.pathOf(FIRST_COPY)}`;
-    const advice = `If the other members are gone for good, delete ${STATE_COPY_NAMES.join(' and ')}; this member may lack confirmed entries`;
+function checkMembership(directory: string, last: MemberRecord, now: MemberFilesOptions['membership']): void {
+  if (now === undefined) {
+    return;
+  }
+  // Two members with the same disk would count its votes and entries twice, and those of the other disk not at all.
+  if (last.memberId !== undefined && last.memberId !== now.memberId) {
+    const facts = `foundMemberId=${last.memberId} memberId=${now.memberId} path=${directory}`;
+    const advice = 'Give this member its own directories, or empty ones, which it fills from the other members';
+    throw new ConfigurationError(`the directory belongs to another member: ${facts}. ${advice}`);
+  }
+  // Fewer members would have a quorum of their own, and begin a second history.
+  if (last.memberIds !== undefined && now.memberIds.length < last.memberIds.length) {
+    const facts = `memberCount=${now.memberIds.length} lastMemberCount=${last.memberIds.length} path=${directory}`;
+    const advice = `If the other members are gone for good, delete ${COPY_NAMES.join(' and ')}; this member may lack confirmed entries`;
     throw new ConfigurationError(`aeron.cluster.members has fewer members than at the last start: ${facts}. ${advice}`);
   }
 }

@@ -21,7 +21,7 @@ import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver
 import { longestParkNs, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { NodeAgent } from './node-agent.ts';
-import { type NodeSources, withDefaults, withNodeDefaults } from './node-defaults.ts';
+import { type NodeSources, SNAPSHOT_DEFAULTS, withDefaults, withNodeDefaults } from './node-defaults.ts';
 import { endingOnlyByFailure, startRestartable } from './restartable.ts';
 import { startServiceThread } from './service-thread.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
@@ -74,6 +74,8 @@ class NodeLauncher {
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
   #module: ConsensusModule | undefined;
+  /** The services of this process that take snapshots. They start before the module. */
+  readonly #snapshotServices = new Set<number>();
 
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
@@ -160,8 +162,12 @@ class NodeLauncher {
 
   async #startModule(): Promise<Part> {
     await this.#options.beforeModuleStart?.();
+    // A service in another process may be one of the reference, whose snapshots can be empty without any sign.
+    const { serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
     const module = await ConsensusModule.launch({
       ...this.#common,
+      ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
       platform: this.#platform,
       callingThread: 'invoked',
     });
@@ -179,6 +185,9 @@ class NodeLauncher {
       ...(serviceModules.length > 1 && { serviceId: index }),
     };
     const thread = await startServiceThread(this.#platform, serviceThreadModule, { options }, onError);
+    if (thread.info === true) {
+      this.#snapshotServices.add(index);
+    }
     return this.#has('module') ? endingOnlyByFailure(thread) : thread;
   }
 }

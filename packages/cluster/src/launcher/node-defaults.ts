@@ -13,6 +13,13 @@ export interface NodeSources {
 /** Two for the log, and one each for the snapshots of module and service. */
 const RESERVED_SEGMENTS = 4;
 
+/** They keep the disk bounded. A node has them if it knows that all its services take snapshots. */
+export const SNAPSHOT_DEFAULTS = {
+  'aeron.cluster.snapshot.log.length': '128m',
+  'aeron.cluster.snapshot.interval': '3600s',
+  'aeron.cluster.retention.snapshots': '2',
+} as const;
+
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };
 }

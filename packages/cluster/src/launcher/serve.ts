@@ -20,6 +20,7 @@ import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { answerProbes } from './health/answer-probes.ts';
 import type { NodeSources } from './node-defaults.ts';
+import { SNAPSHOT_DEFAULTS } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
 import { startRestartable } from './restartable.ts';
@@ -28,9 +29,7 @@ import { closeInReverse, type Part } from './start-parts.ts';
 const DEFAULTS = {
   // The log waits while the terms of a snapshot are allocated. Its pieces are short.
   'aeron.cluster.snapshot.channel': 'aeron:ipc?alias=snapshot|term-length=1m',
-  'aeron.cluster.snapshot.log.length': '128m',
-  'aeron.cluster.snapshot.interval': '3600s',
-  'aeron.cluster.retention.snapshots': '2',
+  ...SNAPSHOT_DEFAULTS,
   'aeron.dir.delete.on.shutdown': 'true',
 } as const;
 

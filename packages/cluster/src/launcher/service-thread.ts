@@ -22,13 +22,17 @@ export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;
 }
 
-/** @param module URL of bin/service-thread. @throws what `ClusteredServiceContainer.launch` throws. */
+/**
+ * @param module URL of bin/service-thread.
+ * @returns the thread. Its `info` says whether the service takes snapshots.
+ * @throws what `ClusteredServiceContainer.launch` throws.
+ */
 export function startServiceThread(
   platform: Platform,
   module: string,
   data: ServiceThreadData,
   onError: ErrorHandler,
-): Promise<RunningServer> {
+): Promise<RunningServer & { readonly info: unknown }> {
   const onFailure = (failure: Error, hasClosed: boolean): void => {
     if (!hasClosed) {
       onError(failure); // a service that has closed has reported it
@@ -49,5 +53,5 @@ export async function runService({ data, onError }: ServerThread<ServiceThreadDa
   // A message can make the service start a promise or a timer that fails. That would end each member, at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
-  return { server: await runServer(container, platform, 'owner') };
+  return { server: await runServer(container, platform, 'owner'), info: plan.service.onTakeSnapshot !== undefined };
 }

@@ -40,13 +40,13 @@ import { TimeKeeper } from './members/time-keeper.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
 import { NodeControl } from './node-control.ts';
 import { Maintenance } from './operating/maintenance.ts';
+import type { StartedMember } from './recovery/start-member.ts';
 import { DivergenceGuard } from './services/divergence-guard.ts';
 import type { ServiceAcks } from './services/service-acks.ts';
 import type { ServiceLink } from './services/service-link.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import { Queries } from './sessions/queries.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
-import type { StartedMember } from './start/start-member.ts';
 import { StatusDisplay } from './status-display.ts';
 import { StorageReserve } from './storage-reserve.ts';
 
@@ -119,7 +119,7 @@ export class ActiveMember {
       ...shared,
       archive,
       recording,
-      isLogSynced: started.syncLevel !== 0,
+      syncLevel: started.syncLevel,
       serviceLink,
       serviceAcks,
       publisher,
@@ -169,7 +169,7 @@ export class ActiveMember {
         this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: shared.onError }),
     });
     this.#backups = new BackupRequests(sessionDependencies);
-    this.#inbox = new MemberInbox(dependencies.consensusSubscription, config, shared.onError, onMessage, {
+    this.#inbox = new MemberInbox(dependencies.consensusSubscription, shared, onMessage, {
       ...this.#backups.handlers,
       ReadHeartbeat: (message) => this.#queries.onHeartbeat(message),
       ReadHeartbeatAck: (message) => this.#queries.onHeartbeatAck(message),

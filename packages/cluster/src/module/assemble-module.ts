@@ -3,7 +3,7 @@
  * Assembles a consensus module for the calling thread. Each step needs the ones before it, and a step that fails undoes
  * them:
  *
- *     mark file ─▶ recording log and node state ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
+ *     mark file ─▶ record ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
  */
 
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
@@ -22,7 +22,7 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { hasStateCopy } from '../files/state-directory.ts';
+import { hasRecord } from '../files/member-record.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
@@ -32,7 +32,7 @@ import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { MemberInbox } from './members/member-inbox.ts';
 import { MemberProgresses } from './members/member-progress.ts';
-import { canRepair } from './repair/request-repair.ts';
+import { canRepair } from './recovery/install-snapshot.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
 
@@ -58,7 +58,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
   files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
     ...facts,
-    isOwn: hasStateCopy(files, clusterDirectoryName),
+    isOwn: hasRecord(files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
     notice,
@@ -72,10 +72,9 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       }
     }
     const errors = new ServerErrors(markFile, platform.clock, plan);
-    const memberFiles = new MemberFiles(files, clusterDirectoryName, {
+    const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
       canRepair: canRepair(config),
-      nowMs: platform.clock.epochMs(),
-      memberCount: config.members.length,
+      membership: { memberId: config.clusterMemberId, memberIds: config.members.map(({ id }) => id) },
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
     });

@@ -11,9 +11,9 @@ import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import { Operator } from './operating/operator.ts';
+import { type StartedMember, startMember } from './recovery/start-member.ts';
 import { pauseAfterDivergence } from './services/divergence-guard.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';
-import { type StartedMember, startMember } from './start/start-member.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
 /** The interval while the thread of a dormant member sleeps between duty cycles. */

@@ -28,7 +28,7 @@ import type { ClientSide } from './sessions/client-side.ts';
 import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
 
-const REFUSAL_ADVICE = 'copy its directories before you restart it, because they may hold the last copy';
+const REFUSAL_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
 
 export interface EffectTargets {
   readonly state: ReplicatedState;
@@ -167,7 +167,7 @@ export class EffectActions {
     const isLeader = role === 'LEADER';
     clients.open({ isLeader, isStartup, nowNs: platform.clock.nanoTime() });
     nodeControl.activate();
-    this.#targets.maintenance.onElectionCompleted();
+    this.#targets.maintenance.recovery.onElectionCompleted();
     if (isLeader) {
       repairServiceMessages(this.#dependencies, this.#targets.state);
       toggle.reset();
@@ -175,13 +175,14 @@ export class EffectActions {
   }
 
   /**
-   * Without syncs, a majority can lose the log of a snapshot. That snapshot would make the member refuse again after
-   * each restart. The log has the same entries, and stays until then.
+   * Without syncs, a majority can lose committed entries. Such a member forgets that they were committed, and follows
+   * after a restart. The log has the same entries as the snapshots that go, and stays until then.
    */
   #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
-    const { isLogSynced, onError, recordingLog } = this.#dependencies;
-    if (!isLogSynced) {
-      recordingLog.removeSnapshotsAfter(commonPosition);
+    const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
+    this.#targets.maintenance.recovery.hasRefusedLeader = true;
+    if (syncLevel === 0) {
+      memberFiles.change({ commitPosition: 0 }, () => recordingLog.removeSnapshotsAfter(commonPosition));
     }
     onError(new AeronError('CLUSTER', `${reason}; ${REFUSAL_ADVICE}`));
   }

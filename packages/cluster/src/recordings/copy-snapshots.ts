@@ -2,18 +2,25 @@
 /**
  * Copies stopped recordings from another archive. The caller polls the session of the local archive.
  *
+ * The record announces each copy by a random session id, which the archive stores with it. So the copies that never
+ * reached recording.log can be found and deleted, also after a crash, and no other recording is. See ADR 161.
+ *
  * @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
  */
 
+import type { RecordingDescriptor } from '@aeron/archive';
+import { settled } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, ignoring, type Task, within } from '@aeron/core/internal';
-import { makeDurable, purgeRecording, stoppedPosition } from './archive-calls.ts';
-import type { PendingCopies } from './pending-copies.ts';
+import type { MemberFiles } from '../files/member-files.ts';
+import { makeDurable, purgeRecording, stoppedPosition, stopRecording } from './archive-calls.ts';
 import { type Copy, type CopySource, replicate } from './replicate.ts';
 
+const PAGE_LENGTH = 100;
+
 /**
- * Copies all snapshots or none. The caller stores them in recording.log, and then calls `pending.sweep`.
+ * Copies all snapshots or none. The caller stores them in recording.log, and then calls `sweepCopies`.
  *
  * @returns the same snapshots with their local recording ids.
  */
@@ -21,13 +28,15 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   archive: ArchiveSession,
   source: CopySource,
   snapshots: readonly Snapshot[],
-  pending: PendingCopies,
+  memberFiles: MemberFiles,
 ): Task<Snapshot[]> {
-  yield* pending.sweep();
+  yield* sweepCopies(archive, memberFiles);
   const copies: Snapshot[] = [];
   try {
     for (const snapshot of snapshots) {
-      const sessionId = yield* pending.announce();
+      const minRecordingId = ((yield* listRecordings(archive, 0)).at(-1)?.recordingId ?? -1) + 1;
+      const sessionId = archive.aeron.platform.host.randomInt32() >>> 1;
+      memberFiles.change({ pendingCopies: [...memberFiles.record.pendingCopies, { minRecordingId, sessionId }] });
       copies.push({ ...snapshot, recordingId: yield* copyRecording(archive, source, snapshot.recordingId, sessionId) });
     }
     return copies;
@@ -36,6 +45,43 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
       yield* discard(archive, source, recordingId);
     }
     throw error;
+  }
+}
+
+/** Deletes the announced copies that recording.log does not name. Store finished copies there first. */
+export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
+  for (const pending of memberFiles.record.pendingCopies) {
+    const found = yield* listRecordings(archive, pending.minRecordingId);
+    const id = found.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
+    // The entry of a standby has an id of another archive.
+    const isStored = memberFiles.recordingLog.entries.some(
+      ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
+    );
+    // A copy that is still in use must not prevent a start. The next sweep tries again.
+    if (id === undefined || isStored || (yield* ignoring('TIMEOUT', ignoring('ARCHIVE', deleteCopy(archive, id))))) {
+      memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
+    }
+  }
+}
+
+function* deleteCopy(archive: ArchiveSession, recordingId: number): Task<true> {
+  const { aeron, config } = archive;
+  const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
+  yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
+  yield* purgeRecording(archive, recordingId);
+  return true;
+}
+
+function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<RecordingDescriptor[]> {
+  const found: RecordingDescriptor[] = [];
+  for (;;) {
+    const fromRecordingId = (found.at(-1)?.recordingId ?? minRecordingId - 1) + 1;
+    const request = archive.request('ListRecordingsRequest', { fromRecordingId, recordCount: PAGE_LENGTH });
+    const { descriptors } = yield* settled('LIST_RECORDINGS', request);
+    found.push(...descriptors);
+    if (descriptors.length < PAGE_LENGTH) {
+      return found;
+    }
   }
 }
 

@@ -25,7 +25,7 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { hasStateCopy } from '../files/state-directory.ts';
+import { hasRecord } from '../files/member-record.ts';
 import { addContainerCounters } from '../status/container-counters.ts';
 import { Readiness } from '../status/readiness.ts';
 import { Cluster } from './cluster.ts';
@@ -58,7 +58,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
   platform.files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
     ...facts,
-    isOwn: hasStateCopy(platform.files, clusterDirectoryName),
+    isOwn: hasRecord(platform.files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
     notice,

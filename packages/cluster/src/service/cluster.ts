@@ -70,6 +70,17 @@ export class Cluster {
     return this.#state.memberId;
   }
 
+  /**
+   * Identifies the cluster since it was founded, or last restored from a backup: 12 hexadecimal digits. Give it to
+   * clients together with any position that they store, because positions of different histories can't be compared.
+   *
+   * It is undefined in `onStart`, and in a cluster that has always had members of the reference. The replicated state
+   * must not depend on it, because a restored cluster replays old entries under its new id.
+   */
+  get historyId(): string | undefined {
+    return this.#state.historyId;
+  }
+
   /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
     this.#tap.onLocalFact('knowsRole');

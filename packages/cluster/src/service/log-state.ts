@@ -12,6 +12,7 @@ export type ClusterRole = (typeof CLUSTER_ROLES)[number];
 export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
+  historyId?: string | undefined;
   role: ClusterRole;
   logPosition: number;
   time: number;

@@ -7,6 +7,7 @@
 import { ControlledAction, ControlledFragmentAssembler, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
+import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import type { ModuleLink } from './module-link.ts';
 import { answerQuery, type QueryDependencies } from './service-queries.ts';
 
@@ -44,7 +45,8 @@ export class ModuleRequests {
       ServiceTerminationPosition: ({ logPosition, ackRequired }) => {
         this.termination = { logPosition, ackRequired };
       },
-      ModuleGreeting: () => {
+      ModuleGreeting: ({ historyId }) => {
+        state.historyId = historyId === NO_HISTORY ? undefined : historyText(historyId);
         link.hasExtendedProtocol = true;
       },
       ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),

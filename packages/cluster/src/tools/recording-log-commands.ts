@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
 import { AeronError, syncFile } from '@aeron/core/internal';
+import { COPY_NAMES } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { latestSnapshots, snapshotSets } from '../files/snapshot-sets.ts';
-import { STATE_COPY_NAMES } from '../files/state-copy.ts';
 import { type IndexedEntry, readRecordingLog, replaceRecordingLog } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';
@@ -47,7 +47,7 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
     files.write(`${path}.bak`, files.read(path));
     syncFile(files, `${path}.bak`);
     if (snapshots === undefined) {
-      for (const name of files.list(directory).filter((each) => STATE_COPY_NAMES.some((copy) => copy === each))) {
+      for (const name of files.list(directory).filter((each) => COPY_NAMES.some((copy) => copy === each))) {
         files.deleteFile(`${directory}/${name}`); // they would restore the file
       }
       files.deleteFile(path);

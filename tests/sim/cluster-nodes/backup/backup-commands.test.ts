@@ -3,7 +3,10 @@
 
 import { epochOfFrame, putFrameChecksums } from '@aeron/archive/checksum/frame-checksums';
 import { AeronArchive } from '@aeron/archive/low-level';
+import { readCopies } from '@aeron/cluster/files/member-record';
+import type { SimulatedNode } from '@aeron/cluster/testing';
 import { AtomicBuffer } from '@aeron/core';
+import { hasReported } from '../counter-service.ts';
 import { BACKUP, onStage, PROPERTIES, VAULT } from './backup-stage.ts';
 
 const LIMIT_MS = 600_000;
@@ -36,6 +39,41 @@ describe('cluster-tool', () => {
         await expect(stage.tool('node0', BACKUP, ['restore', '/data/cluster', '/new'])).rejects.toThrow(
           'needs empty directories',
         );
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'begins a new history with each restore, and refuses a member that has kept the old one',
+    () =>
+      onStage({ nodes: 3 }, async (stage) => {
+        const { cluster } = stage;
+        const [first, second, survivor] = cluster.nodes as readonly SimulatedNode[] as readonly [
+          SimulatedNode,
+          SimulatedNode,
+          SimulatedNode,
+        ];
+        const historyOf = ({ host }: SimulatedNode) =>
+          readCopies(cluster.world.platform(host.name).files, '/data/cluster')[0]?.historyId;
+        await stage.send(2);
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.disconnect();
+        cluster.permitLoss();
+        await stage.restoreAll();
+        await stage.send(3);
+        await stage.disconnect();
+        await survivor.stop();
+        const [oldId, volume] = [historyOf(survivor), survivor.disk.files().map((path) => survivor.disk.copy(path))];
+        await stage.restoreAll();
+        expect(new Set([oldId, ...cluster.nodes.map(historyOf)]).size).toBe(2);
+
+        survivor.kill();
+        survivor.disk.files().map((path) => survivor.disk.delete(path));
+        volume.map((file) => survivor.disk.restore(file));
+        survivor.start();
+        await cluster.until(() => [first, survivor].every((node) => hasReported(node, 'belongs to another cluster')));
+        expect(await stage.send(1)).toBe(3);
+        expect([first.isReady, second.isReady, survivor.isReady]).toEqual([true, true, false]);
       }),
     LIMIT_MS,
   );

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Backups of real members in virtual time. After a restore, the simulation compares each applied entry with the history of the old cluster. */
+
 import { once } from 'node:events';
+import { readCopies } from '@aeron/cluster/files/member-record';
 import { BACKUP, onStage, VAULT } from './backup-stage.ts';
 
 const LIMIT_MS = 600_000;
@@ -50,7 +52,7 @@ describe('a backup', () => {
         expect(stage.entries(VAULT, BACKUP)).toEqual([]);
         await stage.untilLevel((await stage.startBackup()).backup);
         expect(segments()).toHaveLength(3);
-        expect(files.list(BACKUP).filter((name) => name.startsWith('copying-'))).toEqual([]);
+        expect(readCopies(files, BACKUP).flatMap((record) => record?.pendingCopies)).toEqual([]);
       }),
     LIMIT_MS,
   );

@@ -8,6 +8,7 @@ import { SNAPSHOT } from './backup.layout.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
+const HISTORY_ID = i64.about('Identifies the cluster since it was founded or restored. 0: it has none.');
 const SENDER = i32.about('The sender.');
 
 export const leadershipTransfer = message(
@@ -47,6 +48,10 @@ export const diskReport = message(
     isRejoining: boolean32.at(48).about('The sender started with an empty or damaged disk and has not caught up.'),
     hasReferencePeer: boolean32.at(52).about('The sender has heard a member of the reference implementation.'),
     logLeadershipTermId: i64.at(56).about('Last term of the log.'),
+    diskId: i64.at(64).about('A random number that the directory of the sender has got with its first record.'),
+    historyId: HISTORY_ID.at(72),
+    hasLostData: boolean32.at(80).about('The sender has had data, so the cluster is not new.'),
+    isFounding: boolean32.at(84).about('The sender has restored or imported data, and waits for a history id.'),
     snapshots: group(SNAPSHOT),
   },
   { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
@@ -92,7 +97,7 @@ export const moduleGreeting = message(
   cluster,
   1007,
   'ModuleGreeting',
-  { memberId: SENDER.at(0) },
+  { historyId: HISTORY_ID.at(0), memberId: SENDER.at(8) },
   { doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress.' },
 );
 

@@ -5,7 +5,6 @@ import { AeronError, type Task, toError } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { standbyCandidates } from '../../files/snapshot-sets.ts';
 import { copySnapshots } from '../../recordings/copy-snapshots.ts';
-import { PendingCopies } from '../../recordings/pending-copies.ts';
 import { type CopySource, sourceAt } from '../../recordings/replicate.ts';
 import { logEvent } from '../events/member-events.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
@@ -23,7 +22,7 @@ export function* fetchStandbySnapshots(dependencies: ModuleDependencies, archive
     let copies: RecordingLogEntry[];
     try {
       const source = standbySource(dependencies, archive, archiveEndpoint);
-      copies = yield* copySnapshots(archive, source, set, new PendingCopies(dependencies, archive));
+      copies = yield* copySnapshots(archive, source, set, dependencies.memberFiles);
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));

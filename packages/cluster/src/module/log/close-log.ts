@@ -19,7 +19,6 @@ export function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task
   streams.subscription = undefined;
   yield* recording.stop();
   if (truncatePosition >= 0) {
-    dependencies.memberFiles.limitDurable(truncatePosition);
     yield* recording.truncate(truncatePosition);
     recordingLog.truncate(truncateTermId, truncatePosition);
   }

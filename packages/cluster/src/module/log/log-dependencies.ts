@@ -24,8 +24,8 @@ export interface LogStreams {
 export interface LogDependencies extends ModuleDependencies {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
-  /** False only if the archive is known to confirm entries before they are durable. */
-  readonly isLogSynced: boolean;
+  /** Above 0, the archive confirms only durable entries. An archive of the reference does not report its level. */
+  readonly syncLevel: number | undefined;
   readonly streams: LogStreams;
   readonly publisher: LogPublisher;
   readonly reader: ModuleLogReader;

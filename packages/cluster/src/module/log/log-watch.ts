@@ -82,8 +82,12 @@ export class LogWatch {
 }
 
 /** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
-export function publishCommitPosition({ counters }: LogDependencies, view: ConsensusView, topic: Topic): void {
+export function publishCommitPosition(dependencies: LogDependencies, view: ConsensusView, topic: Topic): void {
+  const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
+    if (syncLevel > 0) {
+      memberFiles.noteCommit(view.commitPosition); // first, so that a restart knows all that was answered
+    }
     counters.commitPosition.set(view.commitPosition);
     topic.signal();
   }

@@ -8,6 +8,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { hasOtherRules } from '../../config/app-version.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { formatDifference } from '../compatibility.ts';
 
 export type StampedSettings = Pick<
@@ -15,7 +16,7 @@ export type StampedSettings = Pick<
   'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'members' | 'membersCheck' | 'timeUnit'
 >;
 
-/** The clock is an int64, and all other fields are int32. The marker fills two, so that no message looks like it. */
+/** Clock and history id are int64, the other fields int32. The marker fills two, so that no message looks like it. */
 const OFFSETS = {
   clusterId: 0,
   appVersion: 4,
@@ -23,10 +24,11 @@ const OFFSETS = {
   ids: 12,
   endpoints: 16,
   wallMs: 20,
-  marker: 28,
-  markerEnd: 32,
+  historyId: 28,
+  marker: 36,
+  markerEnd: 40,
 } as const;
-const STAMP_LENGTH = 36;
+const STAMP_LENGTH = 44;
 const MARKER = -0x2c51a3e7;
 /** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
@@ -53,6 +55,10 @@ export class ClusterStamp {
   /** Each message tells the time of its sender, so a new leader knows that of a quorum before it appends an entry. */
   setWallMs(wallMs: number): void {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
+  }
+
+  setHistoryId(historyId: number): void {
+    this.buffer.putInt64Unaligned(OFFSETS.historyId, historyId);
   }
 
   /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no stamp. */
@@ -102,6 +108,12 @@ export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): 
 /** The wall clock of the sender of a stamped message. */
 export function stampedWallMs(buffer: AtomicBuffer, offset: number, length: number): number {
   return buffer.getInt64Unaligned(offset + length - STAMP_LENGTH + OFFSETS.wallMs);
+}
+
+/** @returns `NO_HISTORY` if the message has no stamp. */
+export function stampedHistoryId(buffer: AtomicBuffer, offset: number, length: number): number {
+  const at = offset + length - STAMP_LENGTH + OFFSETS.historyId;
+  return hasStamp(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
 }
 
 /** FNV-1a. It finds mistakes, and is no defence against an attacker. */

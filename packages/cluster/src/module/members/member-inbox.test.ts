@@ -50,8 +50,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
   const types: string[] = [];
   new MemberInbox(
     { poll } as never,
-    OWN,
-    ({ message }) => errors.push(message),
+    { config: OWN, memberFiles: { record: {} }, onError: ({ message }) => errors.push(message) },
     ({ type }) => types.push(type),
   ).poll();
   return { errors, types };

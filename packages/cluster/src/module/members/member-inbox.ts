@@ -4,12 +4,11 @@ import { type Aeron, FragmentAssembler, type Header, type Subscription } from '@
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import type { ErrorHandler } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { reportInvalid } from '../report-invalid.ts';
 import { hasStamp, stampedWallMs } from './cluster-stamp.ts';
-import { PeerGate, type PeerSettings } from './peer-gate.ts';
+import { type GateDependencies, PeerGate } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -44,13 +43,13 @@ export class MemberInbox {
 
   constructor(
     subscription: Subscription,
-    config: PeerSettings,
-    onError: ErrorHandler,
+    dependencies: GateDependencies,
     onMessage: (message: MemberMessage, clock?: PeerClock) => void,
     otherHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
   ) {
     let wallMs: number | undefined;
-    const gate = new PeerGate(config, onError);
+    const { onError } = dependencies;
+    const gate = new PeerGate(dependencies);
     const handlers = Object.fromEntries(
       Object.entries(SENDERS).map(([type, sender]) => [
         type,

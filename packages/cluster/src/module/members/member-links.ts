@@ -11,6 +11,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { MessageWriter } from '../../message-writer.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
@@ -26,11 +27,13 @@ export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
   readonly #clock: Clock;
   readonly #stamp: ClusterStamp;
+  readonly #memberFiles: ModuleDependencies['memberFiles'];
   #dueNs = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
     this.#stamp = new ClusterStamp(dependencies.config);
+    this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#stamp.buffer);
     const { members, member: own } = dependencies.config;
     for (const member of members.filter(({ id }) => id !== own.id)) {
@@ -58,6 +61,7 @@ export class MemberLinks {
     }
     const nowNs = this.#clock.nanoTime();
     this.#stamp.setWallMs(this.#clock.epochMs());
+    this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {

@@ -3,18 +3,32 @@
  * Keeps the messages of peers that do not fit this cluster away from the consensus rules, and tells the operator why.
  */
 import type { Header, Image } from '@aeron/client';
-import { ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
+import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { formatDifference } from '../compatibility.ts';
-import { ClusterStamp, type StampedSettings } from './cluster-stamp.ts';
+import { ClusterStamp, type StampedSettings, stampedHistoryId } from './cluster-stamp.ts';
 
 export type PeerSettings = StampedSettings & Pick<ConsensusModuleConfig, 'member'>;
 
+export interface GateDependencies {
+  readonly config: PeerSettings;
+  readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
+  readonly onError: ErrorHandler;
+}
+
+/** A restored member needs the disk ids of all others, even of those with its old history. They answer, and no more. */
+const SURVEY_TEMPLATE_IDS: readonly number[] = [
+  CLUSTER_SCHEMA.messages.DiskQuery.templateId,
+  CLUSTER_SCHEMA.messages.DiskReport.templateId,
+];
+
 export class PeerGate {
+  readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: PeerSettings;
   readonly #stamp: ClusterStamp;
   readonly #otherIds: ReadonlySet<number>;
@@ -25,7 +39,11 @@ export class PeerGate {
    */
   readonly #refused = new WeakSet<Image>();
 
-  constructor(config: PeerSettings, onError: ErrorHandler) {
+  /** The peers of another history that were reported. */
+  readonly #foreign = new WeakSet<Image>();
+
+  constructor({ config, memberFiles, onError }: GateDependencies) {
+    this.#memberFiles = memberFiles;
     this.#config = config;
     this.#stamp = new ClusterStamp(config);
     this.#otherIds = new Set(config.members.map(({ id }) => id).filter((id) => id !== config.member.id));
@@ -35,13 +53,33 @@ export class PeerGate {
   /** Call it before a message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
     return (
-      !this.#refused.has(header.context as Image) && this.#judge(this.#stamp.difference(buffer, offset, length), header)
+      !this.#refused.has(header.context as Image) &&
+      this.#judge(this.#stamp.difference(buffer, offset, length), header) &&
+      this.#admitsHistory(buffer, offset, length, header)
     );
   }
 
   /** @param senderId undefined if the message does not name its sender. */
   admitsMessage(message: MemberMessage, senderId: number | undefined, header: Header): boolean {
     return this.#judge(this.#difference(message, senderId), header);
+  }
+
+  #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
+    const found = stampedHistoryId(buffer, offset, length);
+    const own = this.#memberFiles.record.historyId ?? NO_HISTORY;
+    if (found === own || found === NO_HISTORY || own === NO_HISTORY) {
+      return true;
+    }
+    const image = header.context as Image;
+    if (!this.#foreign.has(image)) {
+      this.#foreign.add(image);
+      const problem = `it belongs to another cluster: foundHistoryId=${historyText(found)} ownHistoryId=${historyText(own)}`;
+      const advice = 'Give the member with the wrong id its own directories, or empty ones';
+      this.#onError(
+        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
+      );
+    }
+    return SURVEY_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
   }
 
   #difference(message: MemberMessage, senderId: number | undefined): string | undefined {

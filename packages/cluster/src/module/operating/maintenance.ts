@@ -6,36 +6,31 @@
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { canLeaveForRepair } from '../../consensus/plan-rejoin.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import { DamageWatch } from '../repair/damage-watch.ts';
-import { canRepair, requestRepair } from '../repair/request-repair.ts';
-import type { StartedMember } from '../start/start-member.ts';
-import { DiskSurvey } from './disk-survey.ts';
+import { DiskSurvey } from '../recovery/disk-survey.ts';
+import { RecoveryWatch } from '../recovery/recovery-watch.ts';
+import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
-import { reportDisk } from './report-disk.ts';
 import { type Outcome, TaskQueue } from './task-queue.ts';
 
 export class Maintenance {
+  readonly recovery: RecoveryWatch;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
-  readonly #started: StartedMember;
   readonly #survey: DiskSurvey;
-  readonly #damageWatch: DamageWatch;
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: string | undefined;
   #retentionAtNs = 0;
-  #gapCheckAtNs: number | undefined;
+  #hasReferencePeer = false;
   /** Value of the snapshot counter when retention last left nothing to do. */
   #purgedSnapshotCount = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
     this.#dependencies = dependencies;
     this.#view = view;
-    this.#started = started;
     this.#survey = new DiskSurvey(dependencies, started.links);
-    this.#damageWatch = new DamageWatch(dependencies, view, new DiskSurvey(dependencies, started.links));
+    this.recovery = new RecoveryWatch(dependencies, view, this.#survey, started.isGreeted);
   }
 
   get isLeader(): boolean {
@@ -61,7 +56,8 @@ export class Maintenance {
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      this.#diskTasks.add(purge(this.#dependencies, this.#survey, snapshotCount, isDryRun), outcome);
+      const request = { snapshotCount, isDryRun, hasReferencePeer: this.#hasReferencePeer };
+      this.#diskTasks.add(purge(this.#dependencies, this.#survey, request), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
@@ -73,12 +69,11 @@ export class Maintenance {
   }
 
   onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
+    this.#hasReferencePeer = hasReferencePeer;
     if (message.type === 'DiskQuery') {
-      const { isRejoining } = this.#dependencies.memberFiles.state;
-      reportDisk(this.#dependencies, this.#started.links, message, { hasReferencePeer, isRejoining });
+      this.#survey.report(message, this.#dependencies, hasReferencePeer);
     } else {
       this.#survey.onMessage(message);
-      this.#damageWatch.survey.onMessage(message);
     }
   }
 
@@ -86,26 +81,19 @@ export class Maintenance {
     this.#transferFailure = reason;
   }
 
-  onElectionCompleted(): void {
-    this.#damageWatch.onElectionCompleted();
-    this.#gapCheckAtNs = undefined;
-  }
-
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
-    this.#damageWatch.poll(nowNs);
+    this.recovery.poll(nowNs);
     this.#transfers.poll();
     if (!this.#diskTasks.isEmpty) {
       this.#diskTasks.poll();
     } else if (this.#view.electionState === 'CLOSED') {
       this.#retain(nowNs);
-    } else {
-      this.#checkGap(nowNs);
     }
   }
 
   close(): void {
-    this.#damageWatch.close();
+    this.recovery.close();
     this.#transfers.close();
     this.#diskTasks.close();
   }
@@ -148,31 +136,6 @@ export class Maintenance {
       }
     };
     this.purge({}, { resolve, reject: this.#report });
-  }
-
-  /** A long election may mean that the others were purged by hand, or that this member has an old copy of its disk. */
-  #checkGap(nowNs: number): void {
-    const { config, onError, recording } = this.#dependencies;
-    this.#gapCheckAtNs ??= nowNs + config.leaderHeartbeatTimeoutNs;
-    if (nowNs < this.#gapCheckAtNs) {
-      return;
-    }
-    this.#gapCheckAtNs = undefined;
-    this.#diskTasks.add(this.#survey.ask(), {
-      resolve: (reports) => {
-        for (const { memberId, logStartPosition } of reports.filter(
-          (each) => each.logStartPosition > recording.position,
-        )) {
-          const facts = `logStartPosition=${logStartPosition} needed=${recording.position}`;
-          const reason = `member ${memberId} lacks a part of the log that this member needs: ${facts}`;
-          if (canRepair(config) && canLeaveForRepair(config.members.length, reports)) {
-            throw requestRepair(this.#dependencies, reason);
-          }
-          onError(new AeronError('CLUSTER', `${reason}; start all members, or let one with a longer log lead`));
-        }
-      },
-      reject: this.#report,
-    });
   }
 
   readonly #report = (error: Error): void => {

@@ -3,12 +3,13 @@
 
 import { segmentBasePosition } from '@aeron/archive/internal';
 import { assert, type Task } from '@aeron/core/internal';
-import { completeSets } from '../../consensus/plan-recovery.ts';
-import { coveredPosition, planRetention } from '../../consensus/plan-retention.ts';
+import { usableSets } from '../../consensus/plan-recovery.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { describeRecording, makeDurable, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { DiskSurvey } from './disk-survey.ts';
+import type { DiskSurvey } from '../recovery/disk-survey.ts';
 
 /** The options of `ConsensusModule.purge`. */
 export interface PurgeOptions {
@@ -31,7 +32,7 @@ export interface PurgeResult {
   readonly deletedLogLength: number;
   /** The position at which the log begins afterwards. */
   readonly logStartPosition: number;
-  /** Members for which more of the log stays. They lack a newer snapshot, or have not answered. */
+  /** Members for which more of the log stays. They are catching up, or can't install a snapshot. */
   readonly awaitedMemberIds: readonly number[];
 }
 
@@ -41,20 +42,30 @@ const LISTED_MAX = 20;
 export function* purge(
   dependencies: LogDependencies,
   survey: DiskSurvey,
-  snapshotCount: number,
-  isDryRun: boolean,
+  {
+    snapshotCount,
+    isDryRun,
+    hasReferencePeer,
+  }: { snapshotCount: number; isDryRun: boolean; hasReferencePeer: boolean },
 ): Task<PurgeResult> {
-  const { archive, config, recording, recordingLog } = dependencies;
+  const { archive, config, memberFiles, recording, recordingLog } = dependencies;
   const { recordingId } = recording;
   const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* survey.ask();
-  const disks = config.members
-    .filter(({ id }) => id !== config.clusterMemberId)
-    .map(({ id }) => reports.find(({ memberId }) => memberId === id) ?? { memberId: id, snapshots: [] });
-  const plan = planRetention(positions, snapshotCount, coveredPosition(disks), log.startPosition);
+  // A member of the reference does not answer, and can't install a snapshot.
+  const isMixed =
+    hasReferencePeer || memberFiles.record.historyId === NO_HISTORY || reports.some((each) => each.hasReferencePeer);
+  const silentIds = config.members
+    .map(({ id }) => id)
+    .filter(
+      (id) => id !== config.clusterMemberId && !reports.some((each) => each.memberId === id && each.diskId !== 0),
+    );
+  const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;
+  const needed = keepsLog ? 'all' : Math.min(...reports.map(({ logPosition }) => logPosition));
+  const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
   // If the log begins at 0, only its seed snapshots show that it lacks the earlier history.
@@ -73,7 +84,9 @@ export function* purge(
     keptSnapshotPositions: plan.keptPositions,
     deletedLogLength: newStartPosition - log.startPosition,
     logStartPosition: newStartPosition,
-    awaitedMemberIds: disks.filter((disk) => coveredPosition([disk]) < wanted).map(({ memberId }) => memberId),
+    awaitedMemberIds: keepsLog
+      ? silentIds
+      : reports.filter(({ logPosition }) => logPosition < wanted).map(({ memberId }) => memberId),
   };
 }
 
@@ -85,7 +98,7 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
     `${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
     `${verb} log: length=${result.deletedLogLength} newStartPosition=${result.logStartPosition}`,
     `kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
-    ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it lacks a newer snapshot, or has not answered`),
+    ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it is catching up, or can't install a snapshot`),
   ];
 }
 
@@ -104,7 +117,8 @@ function* usablePositions(
       present.push(entry);
     }
   }
-  return [...new Set(completeSets(present, dependencies.config.serviceCount).map(({ logPosition }) => logPosition))];
+  const sets = usableSets(present, undefined, dependencies.config.serviceCount);
+  return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 
 /** The order is safe against a crash: no valid entry lacks its recording, and the next purge deletes the rest. */

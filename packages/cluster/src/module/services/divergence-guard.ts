@@ -9,11 +9,10 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Comparison, MemberDigest } from '../../divergence/comparison.ts';
 import type { DigestExchange, DigestMessage } from '../../divergence/digest-exchange.ts';
 import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '../../divergence/service-digest.ts';
-import { DivergedFile } from '../../files/diverged-file.ts';
 import { restartRequest } from '../../restart-request.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
-import { requestRepair } from '../repair/request-repair.ts';
+import { requestInstall } from '../recovery/install-snapshot.ts';
 
 const TOPIC = 'divergence';
 /** The time that a snapshot waits for the vote. Other members may need much longer to write theirs. */
@@ -38,8 +37,8 @@ interface GuardedMember {
 }
 
 /** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
-export function* pauseAfterDivergence({ config, platform, readiness }: ModuleDependencies): Task<void> {
-  const { count } = new DivergedFile(platform.files, config.clusterDirectoryName);
+export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
+  const count = memberFiles.record.divergence?.count ?? 0;
   if (count > 0) {
     readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
     const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
@@ -50,7 +49,6 @@ export function* pauseAfterDivergence({ config, platform, readiness }: ModuleDep
 export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
-  readonly #file: DivergedFile;
   /**
    * The start position of the hashes for which a difference was reported, by service and member. It lasts until a
    * snapshot.
@@ -67,8 +65,7 @@ export class DivergenceGuard {
   constructor(dependencies: ModuleDependencies, member: GuardedMember) {
     this.#dependencies = dependencies;
     this.#member = member;
-    this.#file = new DivergedFile(dependencies.platform.files, dependencies.config.clusterDirectoryName);
-    member.digests.isRebuilding = this.#file.logPosition !== undefined;
+    member.digests.isRebuilding = dependencies.memberFiles.record.divergence !== undefined;
   }
 
   /** @throws AgentTerminationError if this member is outvoted. */
@@ -114,14 +111,14 @@ export class DivergenceGuard {
     for (const comparison of current) {
       this.#releaseAnswers(comparison);
     }
-    const divergedPosition = this.#file.logPosition;
+    const divergedPosition = this.#dependencies.memberFiles.record.divergence?.logPosition;
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
       // The others may have forgotten the digests of a long replay.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
-      this.#file.set(undefined);
+      this.#dependencies.memberFiles.change({ divergence: undefined });
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(TOPIC);
     }
@@ -188,18 +185,18 @@ export class DivergenceGuard {
   }
 
   #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
-    const { onError, readiness, recordingLog } = this.#dependencies;
+    const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
     const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
     readiness.report(TOPIC, reason);
     try {
-      recordingLog.removeSnapshotsAfter(own.startPosition);
-      this.#file.set(own.logPosition);
+      const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
+      memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
       // A majority must never discard its logs together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
-        return requestRepair(this.#dependencies, reason);
+        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }
     } catch (error) {
       onError(toError(error));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `restore`: makes the directories of one member from a backup. */
 import { AeronError, type Files } from '@aeron/core/internal';
-import { RECORDING_LOG_NAME, RecordingLog } from '../../files/recording-log.ts';
+import { MemberFiles } from '../../files/member-files.ts';
 import { type ClusterToolCall, SUCCESS } from '../tool-call.ts';
 import { copyBackup } from './copy-backup.ts';
 import { type BackupContents, contentsText, inspectBackup } from './inspect-backup.ts';
@@ -24,7 +24,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
       }
       return found;
     });
-    writeRecordingLog(files, clusterDirectory, contents);
+    writeRecord(call, clusterDirectory, contents);
     call.print(`member is restored: ${contentsText(contents)}`);
     return SUCCESS;
   } catch (error) {
@@ -35,25 +35,21 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
   }
 }
 
-/** The file appears last and at once, so that no member starts from half a restore. */
-function writeRecordingLog(files: Files, directory: string, { terms, snapshots }: BackupContents): void {
-  const staging = `${directory}/restoring`;
-  files.createDirectories(staging);
-  const log = new RecordingLog(files, staging);
-  try {
-    for (const snapshot of snapshots) {
-      log.appendSnapshot(snapshot);
+/** One change of the record, and the last step, so that no member starts from half a restore. */
+function writeRecord({ platform, print }: ClusterToolCall, directory: string, contents: BackupContents): void {
+  platform.files.createDirectories(directory);
+  const memberFiles = new MemberFiles(platform, directory, {
+    canRepair: false,
+    onError: (error) => print(error.message),
+  });
+  memberFiles.change({ isRestored: true }, () => {
+    for (const snapshot of contents.snapshots) {
+      memberFiles.recordingLog.appendSnapshot(snapshot);
     }
-    for (const term of terms) {
-      log.storeTerm(term);
+    for (const term of contents.terms) {
+      memberFiles.recordingLog.storeTerm(term);
     }
-    log.sync();
-  } finally {
-    log.close();
-  }
-  files.rename(`${staging}/${RECORDING_LOG_NAME}`, `${directory}/${RECORDING_LOG_NAME}`);
-  files.deleteTree(staging);
-  files.syncDirectory(directory);
+  });
 }
 
 /** The root of a new file system counts as empty. */

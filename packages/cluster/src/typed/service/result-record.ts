@@ -6,6 +6,7 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
+import { readCopies } from '../../files/member-record.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { mix } from '../wire/frozen-copier.ts';
@@ -74,7 +75,7 @@ export class ResultRecord {
   #open(directory: string): void {
     const { files, mapper } = this.#cluster.aeron.platform;
     // A member that the others have outvoted replays in order to get other results.
-    const wasOutvoted = files.list(directory).some((name) => name.startsWith('diverged-at-'));
+    const wasOutvoted = readCopies(files, directory).some((record) => record?.divergence !== undefined);
     if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);
     }

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1002;
-const BLOCK_LENGTH = 64;
+const BLOCK_LENGTH = 88;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -225,6 +225,10 @@ export interface DiskReportFields {
   readonly isRejoining: boolean;
   readonly hasReferencePeer: boolean;
   readonly logLeadershipTermId: number;
+  readonly diskId: number;
+  readonly historyId: number;
+  readonly hasLostData: boolean;
+  readonly isFounding: boolean;
   readonly snapshots: readonly DiskReportSnapshotsFields[];
 }
 
@@ -360,6 +364,42 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 56, value);
   }
 
+  /** A random number that the directory of the sender has got with its first record. */
+  get diskId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 64);
+  }
+
+  set diskId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 64, value);
+  }
+
+  /** Identifies the cluster since it was founded or restored. 0: it has none. */
+  get historyId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 72);
+  }
+
+  set historyId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 72, value);
+  }
+
+  /** The sender has had data, so the cluster is not new. */
+  get hasLostData(): boolean {
+    return this.buffer.getInt32(this.offset + 80) === 1;
+  }
+
+  set hasLostData(value: boolean) {
+    this.buffer.putInt32(this.offset + 80, value ? 1 : 0);
+  }
+
+  /** The sender has restored or imported data, and waits for a history id. */
+  get isFounding(): boolean {
+    return this.buffer.getInt32(this.offset + 84) === 1;
+  }
+
+  set isFounding(value: boolean) {
+    this.buffer.putInt32(this.offset + 84, value ? 1 : 0);
+  }
+
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
@@ -381,7 +421,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 64;
+    const required = 88;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -407,6 +447,10 @@ export class DiskReportFlyweight implements SbeFlyweight {
       isRejoining: this.isRejoining,
       hasReferencePeer: this.hasReferencePeer,
       logLeadershipTermId: this.logLeadershipTermId,
+      diskId: this.diskId,
+      historyId: this.historyId,
+      hasLostData: this.hasLostData,
+      isFounding: this.isFounding,
       snapshots: Array.from(this.snapshots, (element) => element.toObject()),
     };
   }
@@ -425,6 +469,10 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.isRejoining = values.isRejoining;
     this.hasReferencePeer = values.hasReferencePeer;
     this.logLeadershipTermId = values.logLeadershipTermId;
+    this.diskId = values.diskId;
+    this.historyId = values.historyId;
+    this.hasLostData = values.hasLostData;
+    this.isFounding = values.isFounding;
     this.snapshots.addAll(values.snapshots);
     return this;
   }

@@ -4,12 +4,13 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1007;
-const BLOCK_LENGTH = 4;
+const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The fields of ModuleGreeting as a plain object. */
 export interface ModuleGreetingFields {
+  readonly historyId: number;
   readonly memberId: number;
 }
 
@@ -48,18 +49,27 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     return this;
   }
 
+  /** Identifies the cluster since it was founded or restored. 0: it has none. */
+  get historyId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set historyId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
   /** The sender. */
   get memberId(): number {
-    return this.buffer.getInt32(this.offset);
+    return this.buffer.getInt32(this.offset + 8);
   }
 
   set memberId(value: number) {
-    this.buffer.putInt32(this.offset, value);
+    this.buffer.putInt32(this.offset + 8, value);
   }
 
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 12;
+    return 20;
   }
 
   get encodedLength(): number {
@@ -68,7 +78,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 4;
+    const required = 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -79,12 +89,14 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
   /** A copy, which stays valid when the buffer is used again. */
   toObject(): ModuleGreetingFields {
     return {
+      historyId: this.historyId,
       memberId: this.memberId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
   set(values: ModuleGreetingFields): this {
+    this.historyId = values.historyId;
     this.memberId = values.memberId;
     return this;
   }

@@ -1,20 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts a member from its disk: it finds the log, loads the snapshots and waits for the services. */
+/**
+ * Starts a member. docs/ARCHITECTURE.md walks through it.
+ *
+ *     gather ─▶ decide ─▶ load the snapshots ─▶ wait for the services
+ *        ▲         │ it lacks something
+ *        └─ install the snapshots of another member
+ */
 
 import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
-import { NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS, polling, type Task, until } from '@aeron/core/internal';
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
+import { AeronError, assert, NS_PER_MS, parseSize, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
-import { planRecovery, type RecoveryPlan } from '../../consensus/plan-recovery.ts';
-import { PendingCopies } from '../../recordings/pending-copies.ts';
+import {
+  type DiskFacts,
+  judgeDisk,
+  planRecovery,
+  type RecoveryPlan,
+  type Verdict,
+} from '../../consensus/plan-recovery.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
+import { sweepCopies } from '../../recordings/copy-snapshots.ts';
 import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import { fetchStandbySnapshots } from '../backup/fetch-standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
-import type { LogRecording } from '../log/log-recording.ts';
+import type { LogFormat } from '../log/log-channels.ts';
+import { LogRecording } from '../log/log-recording.ts';
 import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
@@ -22,9 +37,14 @@ import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress } from '../services/service-progress.ts';
 import { ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
-import { findLog } from './find-log.ts';
-import { prepareDisk } from './prepare-disk.ts';
+import { inspectDisk } from './inspect-disk.ts';
+import { canRepair, createLog, Installer, joinHistory, REPAIR_TOPIC } from './install-snapshot.ts';
+import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 
+type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+/** A disk that damages each new copy must not be filled with them. */
+const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
   'WARNING: this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
   'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
@@ -39,6 +59,8 @@ export interface StartedMember {
   /** An extension has none. */
   readonly serviceProgress?: ServiceProgress;
   readonly links: MemberLinks;
+  /** Whether the services are of this implementation. */
+  readonly isGreeted: boolean;
 }
 
 /** @param connect polls the connection to the archive of this member. */
@@ -64,19 +86,22 @@ export function* startMember(
     dependencies.notice(UNPROTECTED_WARNING);
   }
   const links = new MemberLinks(dependencies);
-  const hasAwaitedMembers = yield* prepareDisk(dependencies, archive, links, consensusSubscription);
-  const { recording, startPosition } = yield* polling(archive, findLog(dependencies, archive));
+  const disk = { ...dependencies, archive };
+  const installer = new Installer(disk, links, consensusSubscription);
+  yield* recoverDisk(disk, installer);
+  const { recording, startPosition } = yield* polling(archive, openLog(disk));
   invalidateLostSnapshots(dependencies, recording.position);
   yield* polling(archive, fetchStandbySnapshots(dependencies, archive));
-  yield* polling(archive, new PendingCopies(dependencies, archive).sweep());
+  yield* polling(archive, sweepCopies(archive, memberFiles));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
   removeLostTerms(dependencies, plan.recovered);
   const { snapshots } = plan;
   const recovered = {
     ...plan.recovered,
-    hasAwaitedMembers,
-    isRejoining: config.rejoinEnabled && memberFiles.state.isRejoining,
+    quorumPosition: memberFiles.record.commitPosition,
+    hasAwaitedMembers: installer.hasAwaitedMembers,
+    isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
   };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
@@ -101,6 +126,7 @@ export function* startMember(
       recording,
       recovered,
       links,
+      isGreeted: false,
       serviceWatch: new ServiceWatch(aeron.countersReader, []),
     };
   }
@@ -112,15 +138,89 @@ export function* startMember(
       throw new AeronError('CLUSTER', `the services loaded a snapshot of an unexpected position: ${facts}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
-    if (state.timers.expiries.knowsPositions) {
-      serviceLink.post('ModuleGreeting', { memberId: config.clusterMemberId });
+    const isGreeted = state.timers.expiries.knowsPositions;
+    if (isGreeted) {
+      greetServices({ ...dependencies, serviceLink });
     }
     // A single member has nobody to transfer leadership to.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
-    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links };
+    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links, isGreeted };
   } finally {
     counter.close();
+  }
+}
+
+/** Ends when the member has a verified log and snapshots. @throws AeronError if nothing can repair its damage. */
+function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
+  const { archive, config, memberFiles, onError, readiness, recordingLog } = disk;
+  for (let installCount = 0; ; installCount++) {
+    const facts = yield* polling(archive, restartOnDamage(archive, inspectDisk(disk)));
+    const verdict = judgeDisk(facts);
+    const { lack } = verdict;
+    // A member that has copied nothing is empty for good reason: the others have no snapshots.
+    const mayInstall = canRepair(config) && installCount < (lack?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
+    if (lack !== undefined && mayInstall) {
+      if (lack.kind !== 'EMPTY') {
+        onError(new AeronError('CLUSTER', `this member needs a repair: ${lack.reason}`, { category: 'WARN' }));
+        readiness.report(REPAIR_TOPIC, `it is being repaired: ${lack.reason}`);
+      }
+      if (verdict.row === 'LOG_DAMAGED' && lack.kind === 'LOST') {
+        memberFiles.change({ lack }); // the log may look whole by now, and its commit file can be lost too
+      }
+      const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
+      const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(lack.kind) && !memberFiles.record.isRejoining;
+      const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: facts.log?.stopPosition ?? 0 } : undefined;
+      if (yield* polling(installer, installer.install(lack, logEnd))) {
+        continue;
+      }
+    } else if (lack?.kind === 'LOST' || lack?.kind === 'DAMAGED') {
+      const advice = 'no other member can repair this: check the disk, and restore the member from a backup';
+      throw new AeronError('CLUSTER', `${lack.reason}; ${advice}`, { category: 'FATAL' });
+    }
+    acceptDisk(disk, facts, verdict);
+    if (config.members.length > 1 && !config.rejoinEnabled && !memberFiles.record.isRestored) {
+      joinHistory(disk, memberFiles.record.historyId ?? NO_HISTORY); // it asks the others while it runs
+    }
+    return yield* polling(installer, installer.findHistory());
+  }
+}
+
+/** Stores what follows from the verdict on a disk that is used. */
+function acceptDisk(disk: Disk, { unusable }: DiskFacts, { isUnproven, unstoredTerm }: Verdict): void {
+  const { config, memberFiles, platform } = disk;
+  const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(config));
+  memberFiles.change({ lack: undefined, isRejoining });
+  if (unstoredTerm !== undefined) {
+    memberFiles.propose(unstoredTerm.leadershipTermId, unstoredTerm.termBaseLogPosition, platform.clock.epochMs());
+  }
+  invalidateSnapshots(disk, unusable);
+}
+
+/** Finds the recording of the log, or creates an empty one: a term can only be stored with a recording. */
+function* openLog(disk: Disk): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
+  const { archive, recordingLog } = disk;
+  const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk));
+  const descriptor = yield* describeRecording(archive, recordingId);
+  assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
+  const { initialTermId, termBufferLength, mtuLength, startPosition } = descriptor;
+  const format = { initialTermId, termBufferLength, mtuLength };
+  explainOtherFormat(disk, format);
+  const position = yield* stopRecording(archive, recordingId);
+  return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
+}
+
+/** A recording has one format for good, so a changed setting has no effect. */
+function explainOtherFormat({ config, notice }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
+  const uri = ChannelUri.parse(config.logChannel);
+  for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
+    const wanted = uri.get(key);
+    if (wanted !== undefined && parseSize(wanted) !== recorded) {
+      notice(
+        `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
+          'to change it, run cluster-tool reconfigure on each member',
+      );
+    }
   }
 }
 

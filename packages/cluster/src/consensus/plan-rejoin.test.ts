@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ReportedSnapshot } from './messages.ts';
+import { chooseHistory, isOutOfReach, type OwnDisk, type PeerDisk, planRejoin } from './plan-rejoin.ts';
+
+const SETTINGS = { memberIds: [0, 1, 2], electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs: 10_000 };
+const PEER: PeerDisk = {
+  candidateTermId: 5,
+  isRejoining: false,
+  hasLostData: false,
+  logStartPosition: 400,
+  logLeadershipTermId: 4,
+  logPosition: 900,
+  snapshots: [400, 600].map((logPosition) => ({ logPosition, leadershipTermId: 3 }) as ReportedSnapshot),
+};
+const end = (logLeadershipTermId: number, logPosition: number) => ({ logLeadershipTermId, logPosition });
+
+describe('the snapshots to install', () => {
+  const plan = (peerCount: number, own: Partial<OwnDisk>, hasReferenceMember = false) =>
+    planRejoin(
+      SETTINGS,
+      { disks: Array(peerCount).fill(PEER), waitedMs: 0, leadershipTermId: -1, hasReferenceMember },
+      { kind: 'OUTDATED', logEnd: undefined, commitPosition: 0, ...own },
+    );
+
+  it.each([end(3, 300), end(2, 800)])('come from one member if they cover the log that ends at %j', (logEnd) => {
+    const candidateTermId = logEnd.logLeadershipTermId;
+    expect(plan(1, { logEnd })).toEqual({ isRejoining: false, candidateTermId, logPosition: 600 });
+  });
+
+  it.each<Partial<OwnDisk>>([{ logEnd: end(3, 700) }, { kind: 'LOST' }, { kind: 'EMPTY' }])(
+    'need both other members otherwise: %j',
+    (own) => {
+      expect(plan(1, own)).toBeUndefined();
+      expect(plan(2, own)).toEqual({ isRejoining: true, candidateTermId: 5, logPosition: 600 });
+    },
+  );
+
+  it('never replace committed entries that the others lack', () => {
+    expect(plan(2, { kind: 'DAMAGED', logEnd: end(2, 1000), commitPosition: 1000 })).toBeUndefined();
+  });
+
+  it('are the oldest ones beside a member of the reference', () => {
+    expect(plan(2, { kind: 'EMPTY' }, true)?.logPosition).toBe(400);
+  });
+
+  it('are needed if the other log lacks the entries or the terms after this one', () => {
+    const ends = [end(3, 300), end(2, 800), end(3, 400)];
+    expect(ends.map((each) => isOutOfReach(PEER, each))).toEqual([true, true, false]);
+  });
+});
+
+describe('the history of a member with disk id 1', () => {
+  it.each<[string, object, [diskId: number, historyId: number][], boolean, number | undefined]>([
+    ['stays', { historyId: 7 }, [[2, 9]], false, 7],
+    ['is that of the others', {}, [[2, 9]], false, 9],
+    [
+      'is open while the others disagree',
+      {},
+      [
+        [2, 9],
+        [4, 8],
+      ],
+      false,
+      undefined,
+    ],
+    [
+      'is founded by all',
+      {},
+      [
+        [2, 0],
+        [4, 0],
+      ],
+      false,
+      7,
+    ],
+    ['is not founded without one of them', {}, [[2, 0]], false, undefined],
+    [
+      'is new after a restore',
+      { isRestored: true },
+      [
+        [2, 9],
+        [4, 9],
+      ],
+      false,
+      7,
+    ],
+    [
+      'is none beside a member of the reference',
+      {},
+      [
+        [2, 0],
+        [0, 0],
+      ],
+      true,
+      0,
+    ],
+    [
+      'is founded when that member is replaced',
+      { historyId: 0 },
+      [
+        [2, 0],
+        [4, 0],
+      ],
+      true,
+      7,
+    ],
+  ])('%s', (_, own, peers, hasReferenceMember, expected) => {
+    const disks = peers.map(([diskId, historyId]) => ({ diskId, historyId }));
+    expect(chooseHistory({ diskId: 1, ...own }, 3, { disks, hasReferenceMember })).toBe(expected);
+  });
+});

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The record of a member: who it is, and all that it has promised. See ADR 180. Each of its two copies has this layout:
+ *
+ *     0               20        24            28           32
+ *     | commit position | CRC-32C | JSON length | log length | JSON | content of recording.log | unused |
+ *
+ * The commit position changes with each commit, so it has a checksum of its own, and is written alone.
+ */
+import { createChecksum } from '@aeron/archive/internal';
+import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import { isSeed, type Lack } from '../consensus/plan-recovery.ts';
+import { MemoryFile } from './memory-file.ts';
+import { NO_VOTE, type Vote } from './node-state-file.ts';
+import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
+import type { RecordingLogEntry } from './recording-log-entry.ts';
+
+export const COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
+
+export interface MemberRecord {
+  /** Rises with each change. */
+  readonly generation: number;
+  /** A random number that the directory gets with its first record. */
+  readonly diskId: number;
+  /** Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members. */
+  readonly historyId?: number | undefined;
+  /** The directory was restored from a backup, so it must begin a new history. */
+  readonly isRestored?: boolean | undefined;
+  /** This member, and all members, at the latest start. */
+  readonly memberId?: number | undefined;
+  readonly memberIds?: readonly number[] | undefined;
+  readonly vote: Vote;
+  /** The terms and snapshots, as recording.log holds them. */
+  readonly recordingLog: Uint8Array;
+  /** The latest term that recording.log has ever had. */
+  readonly latestTermId: number;
+  /** The log of this member is committed and durable up to here, or further. */
+  readonly commitPosition: number;
+  /** The position of the newest snapshots that damage has made unusable. */
+  readonly lostSnapshotPosition?: number | undefined;
+  /** The reason why the next start installs the snapshots of another member. */
+  readonly lack?: Lack | undefined;
+  /** The log may lack entries that the member has confirmed. That lasts until it has completed an election. */
+  readonly isRejoining: boolean;
+  /** Copies of snapshots that may not have reached recording.log. See ADR 161. */
+  readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
+  /** The recordings that an installation has replaced. They are deleted when the member has caught up. */
+  readonly retiredRecordingIds: readonly number[];
+  /** Where the majority has last outvoted the services, and how often in a row. See ADR 67. */
+  readonly divergence?: { readonly logPosition: number; readonly count: number } | undefined;
+}
+
+/** The content of a cluster directory. */
+export interface FoundFiles {
+  /** One for each copy that exists; undefined if it is not intact. */
+  readonly copies: readonly (MemberRecord | undefined)[];
+  /** A missing file counts as empty. */
+  readonly recordingLog: Uint8Array;
+  /** The content of node-state.dat; undefined if it is damaged. */
+  readonly vote: Vote | undefined;
+}
+
+type Entries = readonly RecordingLogEntry[];
+
+const CHECK_OFFSET = 20;
+const JSON_LENGTH_OFFSET = 24;
+const LOG_LENGTH_OFFSET = 28;
+const HEADER_LENGTH = 32;
+/** The file grows in steps, so that a member with a full disk can usually still vote. */
+const LENGTH_STEP = 4096;
+
+let checksum: ReturnType<typeof createChecksum> | undefined;
+const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
+
+/**
+ * Decides what the member has promised. The newest intact copy counts. The reference's files count only where the
+ * reference or a tool has changed them.
+ *
+ * @param diskId for a directory without a record.
+ * @returns a record with `lack` if the member may have promised more than it says.
+ */
+export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
+  const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
+  const [known] = intact;
+  const lose = (record: MemberRecord, reason: string): MemberRecord => ({ ...record, lack: { reason, kind: 'LOST' } });
+  if (known === undefined) {
+    const isPlausible = plausibleEntries(recordingLog) !== undefined;
+    const none = {
+      generation: 0,
+      diskId,
+      vote: NO_VOTE,
+      isRejoining: false,
+      pendingCopies: [],
+      retiredRecordingIds: [],
+    };
+    const record = { ...none, ...importLog(isPlausible ? recordingLog : new Uint8Array()) };
+    return copies.length === 0 && isPlausible && vote !== undefined
+      ? { ...record, vote }
+      : lose(record, 'files of the cluster directory are damaged, and no copy of its record is intact');
+  }
+  // Each disk counts its generations from 0, so either copy may be the old one.
+  if (intact.some((copy) => copy.diskId !== known.diskId)) {
+    return lose({ ...known, historyId: undefined }, 'the copies of the record are from different disks');
+  }
+  const change = changeOf(recordingLog, known);
+  // A flipped bit changes only one of the two fields.
+  const hasVoted =
+    vote !== undefined && vote.candidateTermId > known.vote.candidateTermId && vote.timestamp !== known.vote.timestamp;
+  const record = {
+    ...known,
+    commitPosition: Math.max(
+      ...intact.filter(({ generation }) => generation === known.generation).map((copy) => copy.commitPosition),
+    ),
+    ...(hasVoted && { vote }),
+    ...(change === 'edited' && { recordingLog }),
+    ...(change === 'continued' && importLog(recordingLog)),
+    // Seeded directories are equal on all members, so one may be copied to another.
+    ...(change === 'seeded' && { ...importLog(recordingLog), memberId: undefined, lostSnapshotPosition: undefined }),
+  };
+  if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
+    return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
+  }
+  // A crash tears only one file. So a single copy that the other files contradict may be an old one.
+  const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
+  return agrees || intact.length > 1
+    ? record
+    : lose(record, 'only one copy of the record is intact, and it may be old');
+}
+
+/**
+ * Tells damage to recording.log from the work of those who don't know the record. A tool has `edited` the file if it
+ * has sorted it or invalidated whole sets of snapshots. A member of the reference has `continued` it.
+ */
+export function changeOf(
+  content: Uint8Array,
+  { latestTermId, recordingLog }: MemberRecord,
+): 'none' | 'edited' | 'continued' | 'seeded' | 'damaged' {
+  if (Buffer.compare(content, recordingLog) === 0) {
+    return 'none';
+  }
+  const [known, found] = [plausibleEntries(recordingLog) ?? [], plausibleEntries(content)];
+  if (found === undefined) {
+    return 'damaged';
+  }
+  if (isSeeded(known, found)) {
+    return 'seeded';
+  }
+  // A member never shortens the file, so an older copy of it is never longer.
+  if ((content.length > recordingLog.length || lastTermId(found) > latestTermId) && keepsTerms(known, found)) {
+    return 'continued';
+  }
+  return isEdited(known, found) ? 'edited' : 'damaged';
+}
+
+/** @returns undefined if an entry can't be read, or if the terms contradict each other. */
+export function plausibleEntries(content: Uint8Array): Entries | undefined {
+  let entries: Entries;
+  try {
+    entries = readAll(new MemoryFile(RECORDING_LOG_NAME, content)).map(({ entry }) => entry);
+  } catch {
+    return undefined;
+  }
+  const isOrdered = termsOf(entries).every((term, index, terms) => {
+    const before = terms[index - 1] ?? { recordingId: term.recordingId, leadershipTermId: -1, termBaseLogPosition: -1 };
+    return (
+      term.recordingId === before.recordingId &&
+      term.leadershipTermId > before.leadershipTermId &&
+      term.termBaseLogPosition >= before.termBaseLogPosition
+    );
+  });
+  return isOrdered ? entries : undefined;
+}
+
+/** One for each copy that exists; undefined if it is not intact. It changes nothing. */
+export function readCopies(files: Files, directory: string): (MemberRecord | undefined)[] {
+  return COPY_NAMES.map((name) => `${directory}/${name}`)
+    .filter((path) => files.kind(path) !== 'none')
+    .map((path) => decodeRecord(files.read(path)));
+}
+
+/** Whether this implementation has used the directory. */
+export function hasRecord(files: Files, directory: string): boolean {
+  return COPY_NAMES.some((name) => files.kind(`${directory}/${name}`) !== 'none');
+}
+
+export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Array {
+  const json = Buffer.from(JSON.stringify(fields));
+  const end = HEADER_LENGTH + json.length + recordingLog.length;
+  const buffer = AtomicBuffer.allocate(Math.ceil(end / LENGTH_STEP) * LENGTH_STEP);
+  buffer.putInt32(JSON_LENGTH_OFFSET, json.length);
+  buffer.putInt32(LOG_LENGTH_OFFSET, recordingLog.length);
+  buffer.bytes.set(json, HEADER_LENGTH);
+  buffer.bytes.set(recordingLog, HEADER_LENGTH + json.length);
+  buffer.putInt32(CHECK_OFFSET, checksumOf(buffer, JSON_LENGTH_OFFSET, end));
+  return buffer.bytes;
+}
+
+/** @returns the first bytes of a copy, which are valid until the next call. They count only in this generation. */
+export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
+  commitSlot.putInt64(0, generation);
+  commitSlot.putInt64(8, commitPosition);
+  commitSlot.putInt32(16, checksumOf(commitSlot, 0, 16));
+  return commitSlot.bytes;
+}
+
+/** @returns undefined if the copy is torn or damaged. */
+export function decodeRecord(content: Uint8Array): MemberRecord | undefined {
+  const buffer = AtomicBuffer.allocate(HEADER_LENGTH + content.length);
+  buffer.bytes.set(content);
+  const logOffset = HEADER_LENGTH + (buffer.getInt32(JSON_LENGTH_OFFSET) >>> 0);
+  const end = logOffset + (buffer.getInt32(LOG_LENGTH_OFFSET) >>> 0);
+  if (end > content.length || buffer.getInt32(CHECK_OFFSET) !== checksumOf(buffer, JSON_LENGTH_OFFSET, end)) {
+    return undefined;
+  }
+  const fields = JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString());
+  const hasPosition = buffer.getInt32(16) === checksumOf(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
+  const commitPosition = hasPosition ? buffer.getInt64(8) : fields.commitPosition;
+  return { ...fields, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };
+}
+
+function checksumOf(buffer: AtomicBuffer, start: number, end: number): number {
+  checksum ??= createChecksum('CRC-32C');
+  return checksum(buffer, start, end - start);
+}
+
+function importLog(recordingLog: Uint8Array): Pick<MemberRecord, 'recordingLog' | 'latestTermId' | 'commitPosition'> {
+  return { recordingLog, latestTermId: lastTermId(plausibleEntries(recordingLog) ?? []), commitPosition: 0 };
+}
+
+function termsOf(entries: Entries): Entries {
+  return entries.filter(({ type, isValid }) => type === 'TERM' && isValid);
+}
+
+function lastTermId(entries: Entries): number {
+  return termsOf(entries).at(-1)?.leadershipTermId ?? -1;
+}
+
+function keepsTerms(known: Entries, found: Entries): boolean {
+  const keyOf = (term: RecordingLogEntry): string =>
+    [term.recordingId, term.leadershipTermId, term.termBaseLogPosition].join();
+  const keys = new Set(termsOf(found).map(keyOf));
+  return termsOf(known).every((term) => keys.has(keyOf(term)));
+}
+
+/** Seeding drops all terms, and moves the newest snapshots to position 0. */
+function isSeeded(known: Entries, found: Entries): boolean {
+  const newestSeed = (entries: Entries): number =>
+    Math.max(-1, ...entries.filter(isSeed).map(({ recordingId }) => recordingId));
+  const [oldTerm] = termsOf(known);
+  return (
+    oldTerm !== undefined &&
+    newestSeed(found) > newestSeed(known) &&
+    termsOf(found).every(({ recordingId }) => recordingId > oldTerm.recordingId)
+  );
+}
+
+function isEdited(known: Entries, found: Entries): boolean {
+  const validPositions = new Set(
+    found.filter(({ type, isValid }) => type !== 'TERM' && isValid).map(({ logPosition }) => logPosition),
+  );
+  const expected = known.map((entry) =>
+    entry.type === 'TERM' || validPositions.has(entry.logPosition) ? entry : { ...entry, isValid: false },
+  );
+  return JSON.stringify(expected) === JSON.stringify(found);
+}

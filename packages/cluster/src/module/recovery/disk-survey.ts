@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Asks the other members what they have on their disks, and tells them what this one has. */
+import type { Task } from '@aeron/core/internal';
+import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
+import { usableSets } from '../../consensus/plan-recovery.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { MemberLinks } from '../members/member-links.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+
+/** The limit keeps a report with ten services within one message at the shortest term length. */
+const NEWEST_SETS = 10;
+
+const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
+  type: 'DiskReport',
+  diskId: 0,
+  historyId: NO_HISTORY,
+  candidateTermId: NULL_VALUE,
+  logStartPosition: 0,
+  logLeadershipTermId: NULL_VALUE,
+  logPosition: 0,
+  initialTermId: 0,
+  termBufferLength: 0,
+  mtuLength: 0,
+  isRejoining: true,
+  hasLostData: false,
+  isFounding: false,
+  hasReferencePeer: false,
+  snapshots: [],
+};
+
+/** Leaves out the disks of other clusters. */
+export function ofHistory(disks: readonly DiskReport[], historyId = NO_HISTORY): DiskReport[] {
+  return disks.filter((disk) => historyId === NO_HISTORY || [historyId, NO_HISTORY].includes(disk.historyId));
+}
+
+export class DiskSurvey {
+  readonly #dependencies: ModuleDependencies;
+  readonly #links: MemberLinks;
+  /** The answers by member, for each survey that runs. */
+  readonly #surveys = new Map<number, Map<number, DiskReport>>();
+
+  constructor(dependencies: ModuleDependencies, links: MemberLinks) {
+    this.#dependencies = dependencies;
+    this.#links = links;
+  }
+
+  /** @returns the answers of this cluster, when all have come or an election timeout has passed. */
+  *ask(): Task<readonly DiskReport[]> {
+    const { config, memberFiles, platform } = this.#dependencies;
+    const { clusterMemberId: memberId, electionStatusIntervalNs, electionTimeoutNs } = config;
+    const others = config.members.filter(({ id }) => id !== memberId);
+    // Random, because an answer to an earlier process of this member must not count.
+    const correlationId = platform.host.randomInt32() >>> 0;
+    const reports = new Map<number, DiskReport>();
+    let sendAtNs = platform.clock.nanoTime();
+    const deadlineNs = sendAtNs + electionTimeoutNs;
+    this.#surveys.set(correlationId, reports);
+    try {
+      while (reports.size < others.length && platform.clock.nanoTime() < deadlineNs) {
+        if (platform.clock.nanoTime() >= sendAtNs) {
+          sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
+          for (const { id } of others.filter((other) => !reports.has(other.id))) {
+            this.#links.send(id, { type: 'DiskQuery', correlationId, memberId });
+          }
+        }
+        yield 'ASK_MEMBERS';
+      }
+    } finally {
+      this.#surveys.delete(correlationId);
+    }
+    return ofHistory([...reports.values()], memberFiles.record.historyId);
+  }
+
+  onMessage(message: MemberMessage): void {
+    if (message.type === 'DiskReport') {
+      this.#surveys.get(message.correlationId)?.set(message.memberId, message);
+    } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
+      // A reference member reports nothing more.
+      const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
+      for (const [correlationId, reports] of this.#surveys) {
+        reports.set(memberId, { ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
+      }
+    }
+  }
+
+  /** Answers with what the record says. Unless `facts` say otherwise, the member has nothing that others can rely on. */
+  answer({ correlationId, memberId }: DiskQuery, facts: Partial<DiskReport>): void {
+    const { config, memberFiles, recordingLog } = this.#dependencies;
+    const { diskId, historyId = NO_HISTORY, vote } = memberFiles.record;
+    const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
+    const own = { correlationId, memberId: config.clusterMemberId, diskId, historyId, candidateTermId };
+    this.#links.send(memberId, { ...EMPTY_DISK, ...own, ...facts });
+  }
+
+  /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */
+  report(query: DiskQuery, { archive, recording }: LogDependencies, hasReferencePeer: boolean): void {
+    const { config, memberFiles, onError, recordingLog } = this.#dependencies;
+    const send = (startPosition: number): void => {
+      const { entries, terms } = recordingLog;
+      const { isRejoining } = memberFiles.record;
+      const snapshots = usableSets(entries, { startPosition, stopPosition: recording.position }, config.serviceCount)
+        .filter((_, index, sets) => index === 0 || index >= sets.length - NEWEST_SETS)
+        .flatMap(({ moduleRecordingId, serviceRecordingIds }) => [...serviceRecordingIds, moduleRecordingId])
+        .flatMap((id) => entries.filter((each) => each.type === 'SNAPSHOT' && each.isValid && each.recordingId === id));
+      this.answer(query, {
+        ...recording.format,
+        logStartPosition: startPosition,
+        logLeadershipTermId: terms.at(-1)?.leadershipTermId ?? NULL_VALUE,
+        logPosition: recording.position,
+        snapshots,
+        isRejoining,
+        hasLostData: isRejoining,
+        hasReferencePeer,
+      });
+    };
+    // Only the archive knows whether somebody has purged the log by hand.
+    archive.request(
+      'StartPositionRequest',
+      { recordingId: recording.recordingId },
+      { onDone: ({ error, relevantId }) => (error === undefined ? send(relevantId) : onError(error)) },
+    );
+  }
+}

@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The one remedy for a member that lacks something. See ADR 182.
+ *
+ *     ask the others ─▶ copy a set of snapshots ─▶ create an empty log that begins there ─▶ switch to them
+ *
+ * The switch is one change of the record. Before it, a restart begins again. After it, the member starts as usual, and
+ * gets the rest of the log from the leader. The old recordings stay until then.
+ */
+
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import type { Subscription } from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
+import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { type DiskReport, type MemberMessage, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
+import type { Lack } from '../../consensus/plan-recovery.ts';
+import {
+  chooseHistory,
+  historyText,
+  NO_HISTORY,
+  planRejoin,
+  type RejoinPlan,
+  type Survey,
+} from '../../consensus/plan-rejoin.ts';
+import type { LogEnd } from '../../consensus/quorum.ts';
+import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
+import { copySnapshots } from '../../recordings/copy-snapshots.ts';
+import { Recording } from '../../recordings/recording.ts';
+import { memberSource } from '../../recordings/replicate.ts';
+import { restartRequest } from '../../restart-request.ts';
+import { consensusSettings } from '../consensus-settings.ts';
+import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
+import { MemberInbox } from '../members/member-inbox.ts';
+import type { MemberLinks } from '../members/member-links.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+import { DiskSurvey, ofHistory } from './disk-survey.ts';
+
+/** The topic of `Readiness` from the discovery of a lack until the member has caught up. */
+export const REPAIR_TOPIC = 'repair';
+
+/** The default of the containers. If the setting is given, it applies to module and services alike. */
+const SERVICE_SNAPSHOT_STREAM_ID = 106;
+const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
+
+type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+/** Local copies of snapshots, and the empty log that begins at them. */
+interface NewStart {
+  readonly snapshots: readonly ReportedSnapshot[];
+  readonly logRecordingId?: number;
+}
+
+export function canRepair({ members, rejoinEnabled }: ConsensusModuleConfig): boolean {
+  return rejoinEnabled && members.length > 1;
+}
+
+/** A running service can't load a snapshot, so this is left to the next start. @returns the error to throw. */
+export function requestInstall({ config, memberFiles }: ModuleDependencies, lack: Lack): AgentTerminationError {
+  if (canRepair(config)) {
+    memberFiles.change({ lack });
+  }
+  return restartRequest(lack.reason);
+}
+
+/** Stores the id that `chooseHistory` has given. */
+export function joinHistory({ config, memberFiles, notice }: ModuleDependencies, historyId: number): void {
+  if (historyId !== memberFiles.record.historyId) {
+    memberFiles.change({ historyId, isRestored: undefined });
+    if (historyId !== NO_HISTORY) {
+      notice(`member ${config.clusterMemberId} belongs to the cluster with historyId=${historyText(historyId)}`);
+    }
+  }
+}
+
+/** The dealings of a starting member with the others. It neither votes nor follows meanwhile. */
+export class Installer {
+  /** Whether the member has waited for others in vain. */
+  hasAwaitedMembers = false;
+  readonly #disk: Disk;
+  readonly #links: MemberLinks;
+  readonly #inbox: MemberInbox;
+  readonly #survey: DiskSurvey;
+  /** What the member tells the others about itself. */
+  #ownFacts: Partial<DiskReport> = {};
+  #leadershipTermId = NULL_VALUE;
+  #lastText = '';
+
+  constructor(disk: Disk, links: MemberLinks, subscription: Subscription) {
+    this.#disk = disk;
+    this.#links = links;
+    this.#inbox = new MemberInbox(subscription, disk, (message) => this.#onMessage(message));
+    this.#survey = new DiskSurvey(disk, links);
+  }
+
+  /** Call it between the steps of its tasks. */
+  poll(): void {
+    const { archive, platform } = this.#disk;
+    archive.poll();
+    if (archive.state !== 'CONNECTED') {
+      throw new AeronError('CLUSTER', 'the archive of this member is gone');
+    }
+    this.#links.poll(platform.clock.nanoTime());
+    this.#inbox.poll();
+  }
+
+  /** Ends when a member that has data, but no history id, knows to which history it belongs. */
+  *findHistory(): Task<void> {
+    const { config, memberFiles } = this.#disk;
+    this.#ownFacts = { isFounding: true };
+    const nextSurvey = this.#surveys(undefined);
+    while (memberFiles.record.historyId === undefined) {
+      const historyId = chooseHistory(memberFiles.record, config.members.length, yield* nextSurvey());
+      if (historyId !== undefined) {
+        joinHistory(this.#disk, historyId);
+      }
+    }
+  }
+
+  /**
+   * @param logEnd covers all that the member has confirmed. Undefined if that is unknown.
+   * @returns false if an outdated disk is to be used after all. Any other lack is waited out.
+   */
+  *install(lack: Lack, logEnd: LogEnd | undefined): Task<boolean> {
+    const { config, memberFiles } = this.#disk;
+    const settings = consensusSettings(config, ANY_FORMAT, () => 0);
+    const own = { kind: lack.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
+    this.#ownFacts = { hasLostData: lack.kind !== 'EMPTY' || memberFiles.record.isRejoining };
+    const nextSurvey = this.#surveys(lack);
+    for (;;) {
+      this.#checkDirectory(lack);
+      const survey = yield* nextSurvey();
+      const historyId = chooseHistory(memberFiles.record, config.members.length, survey);
+      const disks = ofHistory(survey.disks, historyId);
+      // A member that is still founding has data, but does not offer it yet.
+      if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
+        const plan = planRejoin(settings, { ...survey, disks }, own);
+        if (plan !== undefined && (yield* this.#carryOut(lack, plan, disks, historyId))) {
+          return true;
+        }
+      }
+      // The first survey may end before the streams to the others are connected.
+      if (lack.kind === 'OUTDATED' && survey.waitedMs >= settings.electionTimeoutMs) {
+        return false;
+      }
+    }
+  }
+
+  /** @returns a task that runs the next survey, one in each election timeout. It explains a long wait. */
+  #surveys(lack: Lack | undefined): () => Task<Survey<DiskReport>> {
+    const { config, platform } = this.#disk;
+    const startNs = platform.clock.nanoTime();
+    let askedNs = Number.NEGATIVE_INFINITY;
+    let disks: readonly DiskReport[] = [];
+    return function* (this: Installer) {
+      if (askedNs - startNs >= 2 * config.electionTimeoutNs) {
+        this.#explainWait(lack, disks);
+      }
+      yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
+      askedNs = platform.clock.nanoTime();
+      disks = yield* this.#survey.ask();
+      this.hasAwaitedMembers = disks.length + 1 < config.members.length;
+      const hasReferenceMember = this.#inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
+      const waitedMs = (askedNs - startNs) / NS_PER_MS;
+      return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
+    }.bind(this);
+  }
+
+  /** Only a new start of the archive creates its directory and its mark file again. */
+  #checkDirectory({ kind }: Lack): void {
+    const { config, platform } = this.#disk;
+    const path = config.storageDirectoryName;
+    if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
+      const text = `the directory of the archive is gone; the next start repairs the member: path=${path}`;
+      throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
+    }
+  }
+
+  #explainWait(lack: Lack | undefined, disks: readonly DiskReport[]): void {
+    const { config, notice, onError, readiness } = this.#disk;
+    const silentIds = config.members
+      .map(({ id }) => id)
+      .filter((id) => id !== config.clusterMemberId && !disks.some(({ memberId }) => memberId === id));
+    const ids = new Set(disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY));
+    const text =
+      ids.size > 1
+        ? `waits because the others belong to different clusters: historyIds=${[...ids].map(historyText)}`
+        : `waits for other members: memberIds=${silentIds}`;
+    if (text === this.#lastText) {
+      return;
+    }
+    this.#lastText = text;
+    if (lack === undefined || lack.kind === 'EMPTY') {
+      notice(
+        `member ${config.clusterMemberId} has ${lack ? 'an empty' : 'a restored or imported'} directory and ${text}`,
+      );
+    } else if (silentIds.length > 0 || ids.size > 1) {
+      readiness.report(REPAIR_TOPIC, `its repair ${text}: ${lack.reason}`);
+    } else {
+      const problem = `no member is known to have an intact copy: ${lack.reason}`;
+      readiness.report(REPAIR_TOPIC, problem);
+      onError(new AeronError('CLUSTER', `${problem}; restore the cluster from a backup`));
+    }
+  }
+
+  /** @returns false if no member has delivered the snapshots. */
+  *#carryOut(lack: Lack, plan: RejoinPlan, disks: readonly DiskReport[], historyId: number): Task<boolean> {
+    const { memberFiles, platform, recordingLog } = this.#disk;
+    if (lack.kind !== 'EMPTY') {
+      memberFiles.change({ lack }); // an archive that has lost recordings may give their ids to the copies
+    }
+    const retiredRecordingIds = yield* ofCluster(this.#disk, [
+      ...memberFiles.record.retiredRecordingIds,
+      ...namedRecordings(this.#disk),
+    ]);
+    const start = yield* this.#fetch(disks, plan.logPosition);
+    if (start === undefined) {
+      return false;
+    }
+    const candidateTermId = Math.max(plan.candidateTermId, memberFiles.candidateTermId);
+    const vote = { candidateTermId, logPosition: 0, timestamp: Math.floor(platform.clock.epochMs()) };
+    const isRejoining = plan.isRejoining || memberFiles.record.isRejoining;
+    const cleared = { lack: undefined, lostSnapshotPosition: undefined, commitPosition: 0 };
+    memberFiles.change({ ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
+      const { snapshots, logRecordingId: recordingId } = start;
+      recordingLog.truncate(NULL_VALUE, 0);
+      for (const snapshot of snapshots) {
+        recordingLog.appendSnapshot(snapshot);
+      }
+      if (snapshots[0] !== undefined && recordingId !== undefined) {
+        const { leadershipTermId, termBaseLogPosition, timestamp } = snapshots[0];
+        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
+      }
+    });
+    joinHistory(this.#disk, historyId);
+    return true;
+  }
+
+  /** Position 0 has snapshots only if the log was seeded with them. */
+  *#fetch(disks: readonly DiskReport[], logPosition: number): Task<NewStart | undefined> {
+    const { archive, config, notice, onError } = this.#disk;
+    const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
+    for (const source of sources) {
+      const { memberId } = source;
+      const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
+      let snapshots: ReportedSnapshot[];
+      try {
+        snapshots = yield* copySnapshots(archive, memberSource(config, archive, memberId), set, this.#disk.memberFiles);
+      } catch (cause) {
+        const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
+        onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+        continue;
+      }
+      const logRecordingId = yield* createLog(this.#disk, logPosition, source);
+      notice(
+        `member ${config.clusterMemberId} has copied the snapshots of member ${memberId}: logPosition=${logPosition}`,
+      );
+      return { snapshots, logRecordingId };
+    }
+    return sources.length === 0 ? { snapshots: [] } : undefined;
+  }
+
+  #onMessage(message: MemberMessage): void {
+    if (message.type === 'DiskQuery') {
+      this.#survey.answer(message, this.#ownFacts);
+    } else if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
+      this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
+    } else {
+      this.#survey.onMessage(message);
+    }
+  }
+}
+
+/** Records a publication of the same kind as that of a leader, on which nothing is published. @returns the recording. */
+export function* createLog({ aeron, archive, config, platform }: Disk, position = 0, format?: LogFormat): Task<number> {
+  const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
+  const pending = addPublication(aeron, publicationChannel(config, tags, position, format), config.logStreamId);
+  try {
+    const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));
+    const channel = localLogChannel(config, tags[0], sessionId);
+    return yield* new Recording(archive, { channel, streamId, sourceLocation: 'LOCAL' }).started();
+  } finally {
+    pending.cancel();
+  }
+}
+
+/** Deletes the recordings that an installation has replaced. Call it when the new log has caught up, and is durable. */
+export function* purgeRetired(disk: Disk): Task<void> {
+  const { retiredRecordingIds } = disk.memberFiles.record;
+  for (const id of yield* ofCluster(disk, retiredRecordingIds)) {
+    if (!namedRecordings(disk).includes(id)) {
+      yield* purgeRecording(disk.archive, id);
+    }
+  }
+  disk.memberFiles.change({ retiredRecordingIds: [] });
+  disk.notice(`the repair is complete, and the old recordings are deleted: recordingIds=${retiredRecordingIds}`);
+}
+
+function namedRecordings({ recordingLog }: Disk): number[] {
+  return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
+}
+
+/** An id from a damaged file may name a recording of the application, or one that the archive will create later. */
+function* ofCluster({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
+  const streamIds = [config.logStreamId, config.snapshotStreamId, SERVICE_SNAPSHOT_STREAM_ID];
+  const ids: number[] = [];
+  for (const id of new Set(recordingIds)) {
+    const descriptor = yield* describeRecording(archive, id);
+    if (descriptor !== undefined && streamIds.includes(descriptor.streamId)) {
+      ids.push(id);
+    }
+  }
+  return ids;
+}

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * While a member runs, it keeps its record up to date, and watches for what it lacks: data that the archive has found
+ * damaged, or log that the others have deleted. The next start then installs a snapshot. See ADR 182.
+ */
+
+import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
+import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
+import { canLeaveForRepair, chooseHistory, isOutOfReach, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
+import { restartRequest } from '../../restart-request.ts';
+import { ControlToggle } from '../control-toggle.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
+import { TaskQueue } from '../operating/task-queue.ts';
+import type { DiskSurvey } from './disk-survey.ts';
+import { damageText } from './inspect-disk.ts';
+import { canRepair, joinHistory, purgeRetired, REPAIR_TOPIC, requestInstall } from './install-snapshot.ts';
+
+const CHECK_INTERVAL_NS = 1_000_000_000;
+const SCRUB_INTERVAL_NS = 10_000_000_000;
+
+/** Afterwards the member neither loads these snapshots nor offers them to others. */
+export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskFacts['unusable']): void {
+  const { memberFiles, onError, recordingLog } = dependencies;
+  for (const { logPosition, reason } of unusable) {
+    const lostSnapshotPosition = Math.max(logPosition, memberFiles.record.lostSnapshotPosition ?? 0);
+    memberFiles.change({ lostSnapshotPosition }, () => {
+      for (const entry of recordingLog.entries) {
+        if (entry.type === 'SNAPSHOT' && entry.logPosition === logPosition) {
+          recordingLog.invalidate(entry);
+        }
+      }
+    });
+    const text = `the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
+    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+  }
+}
+
+/** Tells our own services which messages they may use, and the history id. */
+export function greetServices({ config, memberFiles, serviceLink }: Greeter): void {
+  const { historyId = NO_HISTORY } = memberFiles.record;
+  serviceLink.post('ModuleGreeting', { memberId: config.clusterMemberId, historyId });
+}
+
+type Greeter = Pick<LogDependencies, 'config' | 'memberFiles' | 'serviceLink'>;
+
+export class RecoveryWatch {
+  /** The leader lacks entries that this member knows to be committed. No snapshot may replace them. */
+  hasRefusedLeader = false;
+  readonly #dependencies: LogDependencies;
+  readonly #view: ConsensusView;
+  readonly #survey: DiskSurvey;
+  readonly #isGreeted: boolean;
+  readonly #tasks = new TaskQueue();
+  #checkAtNs = 0;
+  #scrubAtNs = 0;
+  /** End of the log when the member had caught up. */
+  #joinedPosition = 0;
+  /** End of the log at the last check, if the member was in an election. */
+  #electionPosition: number | undefined;
+  #lastReason = '';
+
+  /** @param isGreeted whether the services understand `greetServices`. */
+  constructor(dependencies: LogDependencies, view: ConsensusView, survey: DiskSurvey, isGreeted: boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#survey = survey;
+    this.#isGreeted = isGreeted;
+  }
+
+  /** Call it every few milliseconds. @throws a `restartRequest`. */
+  poll(nowNs: number): void {
+    if (this.#tasks.isEmpty && nowNs >= this.#checkAtNs) {
+      this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+      this.#tasks.add(this.#check(nowNs), {
+        resolve: () => undefined,
+        reject: (error) =>
+          isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#dependencies.onError(error),
+      });
+    }
+    this.#tasks.poll();
+  }
+
+  onElectionCompleted(): void {
+    const { memberFiles, readiness, recording } = this.#dependencies;
+    if (memberFiles.record.isRejoining) {
+      memberFiles.change({ isRejoining: false });
+    }
+    readiness.clear(REPAIR_TOPIC);
+    this.hasRefusedLeader = false;
+    this.#joinedPosition = recording.position;
+    this.#electionPosition = undefined;
+    this.#scrubAtNs = 0;
+  }
+
+  close(): void {
+    this.#tasks.close();
+  }
+
+  *#check(nowNs: number): Task<void> {
+    const { archive, memberFiles } = this.#dependencies;
+    memberFiles.syncCommit();
+    const damages = yield* listDamage(archive);
+    if (damages.length > 0) {
+      yield* this.#onDamage(damages);
+    }
+    const isScrubDue = nowNs >= this.#scrubAtNs;
+    if (isScrubDue) {
+      this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
+      memberFiles.scrub();
+    }
+    if (this.#view.electionState !== 'CLOSED') {
+      yield* this.#checkReach();
+    } else if (isScrubDue || memberFiles.record.retiredRecordingIds.length > 0) {
+      yield* this.#checkDurable();
+    }
+    if (isScrubDue && memberFiles.record.historyId === NO_HISTORY) {
+      yield* this.#findHistory();
+    }
+  }
+
+  *#checkDurable(): Task<void> {
+    const { archive, memberFiles, recording } = this.#dependencies;
+    const { commitPosition } = this.#view;
+    const position = yield* durablePosition(archive, recording.recordingId);
+    memberFiles.noteCommit(Math.min(commitPosition, position ?? 0));
+    const isDurable = position === undefined || position >= this.#joinedPosition;
+    if (isDurable && memberFiles.record.retiredRecordingIds.length > 0) {
+      yield* purgeRetired(this.#dependencies);
+    }
+  }
+
+  /** An election in which the log does not grow may mean that the others have deleted what this member needs. */
+  *#checkReach(): Task<void> {
+    const { config, onError, recording, recordingLog } = this.#dependencies;
+    const logPosition = recording.position;
+    const hasStalled = logPosition === this.#electionPosition;
+    this.#electionPosition = logPosition;
+    const disks = hasStalled ? yield* this.#survey.ask() : [];
+    const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
+    const other = disks.find((disk) => isOutOfReach(disk, end));
+    if (other === undefined || recording.position !== this.#electionPosition || this.hasRefusedLeader) {
+      return;
+    }
+    const facts = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
+    const reason = `member ${other.memberId} has deleted a part of the log that this member needs: ${facts}`;
+    if (canRepair(config) && other.snapshots.length > 0) {
+      throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason });
+    }
+    if (reason !== this.#lastReason) {
+      this.#lastReason = reason;
+      onError(new AeronError('CLUSTER', `${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`));
+    }
+  }
+
+  /** A cluster gets its id when its last member of the reference has been replaced. */
+  *#findHistory(): Task<void> {
+    const { config, memberFiles } = this.#dependencies;
+    const survey = { disks: yield* this.#survey.ask(), hasReferenceMember: false };
+    const historyId = chooseHistory(memberFiles.record, config.members.length, survey) ?? NO_HISTORY;
+    joinHistory(this.#dependencies, historyId);
+    if (historyId !== NO_HISTORY && this.#isGreeted) {
+      greetServices(this.#dependencies);
+    }
+  }
+
+  *#onDamage(damages: readonly RecordingDamage[]): Task<void> {
+    const { archive, config, recording, recordingLog } = this.#dependencies;
+    const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
+    const bases = () =>
+      recoveryBases(recordingLog.entries, { startPosition, stopPosition: recording.position }, config.serviceCount);
+    const unusable = bases().flatMap(({ logPosition, recordingIds }) => {
+      const damage = damages.find(({ recordingId }) => recordingIds.includes(recordingId));
+      return damage === undefined ? [] : [{ logPosition, reason: damageText('a snapshot', damage) }];
+    });
+    invalidateSnapshots(this.#dependencies, unusable);
+    const [base] = bases();
+    const damage = damages.find(({ recordingId }) => recordingId === recording.recordingId);
+    if (base === undefined) {
+      yield* this.#repair('no intact set of snapshots is left', true);
+    } else if (damage !== undefined) {
+      yield* this.#repair(damageText('the log', damage), damage.intactPosition >= base.logPosition);
+    }
+  }
+
+  /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
+  *#repair(reason: string, isNeeded: boolean): Task<void> {
+    const { config, counters, onError, readiness } = this.#dependencies;
+    const isNew = reason !== this.#lastReason;
+    this.#lastReason = reason;
+    if (isNew) {
+      onError(new AeronError('CLUSTER', reason));
+    }
+    if (!isNeeded) {
+      if (isNew) {
+        yield* this.#transferLeadership();
+      }
+      if (canRepair(config) && canLeaveForRepair(config.members.length, yield* this.#survey.ask())) {
+        throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
+      }
+    } else if (config.members.length === 1 && this.#view.electionState === 'CLOSED') {
+      // The services have the only intact copy of the state.
+      new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
+    } else {
+      readiness.report(REPAIR_TOPIC, reason);
+      yield* this.#transferLeadership();
+      throw restartRequest(reason); // the start finds the damage again
+    }
+  }
+
+  /** A leadership transfer saves the others from waiting for a timeout. */
+  *#transferLeadership(): Task<void> {
+    const { config, platform, streams, submit } = this.#dependencies;
+    const { leadershipTermId, role } = this.#view;
+    if (role === 'LEADER' && config.members.length > 1) {
+      const deadlineNs = platform.clock.nanoTime() + config.electionTimeoutNs;
+      submit({ type: 'transferLeadership', transfereeId: -1, logPosition: streams.publication?.position ?? 0 });
+      yield* until(
+        'TRANSFER_LEADERSHIP',
+        () => this.#view.leadershipTermId > leadershipTermId || platform.clock.nanoTime() >= deadlineNs || undefined,
+      );
+    }
+  }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Disks in the wrong place or from the wrong time. No member gives up what it knows to be committed. */
+import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
+
+type Counter = ReturnType<typeof createCounter>;
+type Cluster = SimulatedCluster<Counter>;
+type Node = SimulatedNode<Counter>;
+
+/** Longer than a restarted quorum waits for silent members. */
+const ELECTION_MS = 6000;
+
+function run(seed: number, script: (cluster: Cluster, roles: [Node, Node, Node]) => Promise<void>): Promise<unknown> {
+  return simulate({ service: createCounter, seed, stepMs: 8, allowsNodeFailures: true }, (cluster) => {
+    const leader = cluster.leader as Node;
+    return script(cluster, [leader, ...(cluster.nodes.filter((node) => node !== leader) as [Node, Node])]);
+  });
+}
+
+function copyOf({ disk }: Node, directory = '/data/'): FileCopy[] {
+  return disk.files().flatMap((path) => (path.startsWith(directory) ? disk.copy(path) : []));
+}
+
+function mount({ disk }: Node, volume: readonly FileCopy[], directory = '/data/'): void {
+  for (const path of disk.files().filter((each) => each.startsWith(directory))) {
+    disk.delete(path);
+  }
+  for (const file of volume) {
+    disk.restore(file);
+  }
+}
+
+it('refuses the volume of an earlier cluster, and that of another member, and names both ids', async () => {
+  let [volume, oldId]: [FileCopy[], unknown] = [[], undefined];
+  await run(1001, async (cluster, [leader]) => {
+    await count(await cluster.connect());
+    await leader.stop(); // one more term than the next cluster has
+    await cluster.awaitLeader();
+    await expectCount(cluster, 1);
+    const [node] = cluster.nodes as [Node];
+    oldId = node.service.cluster?.historyId;
+    await node.stop();
+    volume = copyOf(node);
+  });
+  await run(1, async (cluster) => {
+    const client = await cluster.connect();
+    await count(client);
+    await expectCount(cluster, await count(client));
+    const ids = new Set(cluster.nodes.map(({ service }) => service.cluster?.historyId));
+    expect([...ids]).toEqual([expect.stringMatching(/^[\da-f]{12}$/)]);
+    const [node, second, third] = cluster.nodes as [Node, Node, Node];
+    cluster.nodes.map((each) => each.kill());
+    mount(node, volume);
+    cluster.nodes.map((each) => each.start());
+    await cluster.until(() => [second, third].every(({ isReady, service }) => isReady && service.count === 2));
+    expect(node.isReady).toBe(false);
+    expect(hasReported(second, `foundHistoryId=${oldId} ownHistoryId=${[...ids]}`)).toBe(true);
+    expect(hasReported(node, `foundHistoryId=${[...ids]} ownHistoryId=${oldId}`)).toBe(true);
+
+    await node.stop();
+    mount(node, copyOf(second));
+    node.start();
+    await cluster.until(() => !node.isRunning);
+    expect(node.failure?.message).toContain('belongs to another member: foundMemberId=1 memberId=0');
+
+    node.wipeDisk();
+    await expectCount(cluster, 2);
+  });
+});
+
+/** The leader is killed. The only other member with the last answers has gone back to before them. */
+async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [Node, Node, Node], directory: string) {
+  const client = await cluster.connect();
+  await count(client);
+  lagging.kill();
+  await cluster.advance(200);
+  const older = copyOf(witness, directory);
+  await count(client);
+  const answered = await count(client);
+  await cluster.advance(50);
+  leader.kill();
+  witness.kill();
+  mount(witness, older, directory);
+  witness.start();
+  lagging.start();
+  return answered;
+}
+
+it('a member whose archive has gone back by a moment elects nobody', () =>
+  run(1, async (cluster, roles) => {
+    const answered = await goBack(cluster, roles, '/data/archive/');
+    await cluster.until(() => hasReported(roles[1], 'the log has lost committed entries'));
+    await cluster.advance(ELECTION_MS);
+    expect(cluster.leader).toBeUndefined();
+    await expectCount(cluster, answered);
+  }));
+
+it('a killed leader keeps its answered entries if the others have lost them unnoticed', () =>
+  run(1, async (cluster, roles) => {
+    const [leader] = roles;
+    await goBack(cluster, roles, '/data/');
+    cluster.permitLoss();
+    await cluster.awaitLeader();
+    const log = (): string => Buffer.from(leader.disk.copy('/data/archive/0-0.rec').data).toString('base64');
+    const before = log();
+    for (let restart = 0; restart < 2; restart++) {
+      leader.errors.length = 0;
+      leader.start();
+      await cluster.until(() => hasReported(leader, 'the leader lacks committed entries'));
+      leader.kill();
+    }
+    expect(log() === before).toBe(true);
+  }));
