@@ -18,16 +18,16 @@ import {
   DistinctErrorLog,
   DutyCycleTracker,
   type IdleStrategy,
+  isRemoved,
   ManyToOneRingBuffer,
   type MappedFile,
   NS_PER_MS,
+  type OpenFile,
   type Platform,
   type SocketBufferLimits,
-  toError,
   WakeFile,
 } from '@aeron/core/internal';
 import { createCncFile, signalReady, signalShutdown } from './cnc/create-cnc-file.ts';
-import { deleteDirectory } from './cnc/prepare-directory.ts';
 import type { DriverConfig } from './config/driver-config.ts';
 import { threadIdleStrategy } from './config/idle-strategies.ts';
 import { hasAgentThreads } from './config/thread-settings.ts';
@@ -60,21 +60,21 @@ export class AssembledDriver {
   readonly resources: DriverResources;
   readonly #files: DriverFiles;
   readonly #errorHandler: CountedErrorHandler;
-  readonly #hooks: DriverHooks;
   readonly #servedDirectory: ServedDirectory;
+  #endPauseRequest: (() => void) | undefined;
   #isClosed = false;
 
   /**
    * Clients wait until `open`. The directory must exist and be empty: see prepare-directory.ts.
    *
    * @param createAgent creates the agent of this thread.
-   * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING. Created files are deleted.
+   * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING.
    */
   constructor(
     { platform, config, hooks, socketBufferLimits, suppliers }: DriverSetup,
     createAgent: (resources: DriverResources) => Agent = createSharedAgent,
   ) {
-    const files = createDriverFiles(platform, config, hooks);
+    const files = createDriverFiles(platform, config);
     try {
       const { cnc, lossReport } = files;
       const counters = newCountersManager(cnc, platform, config);
@@ -82,7 +82,6 @@ export class AssembledDriver {
       systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
       this.#files = files;
-      this.#hooks = hooks;
       this.#servedDirectory = new ServedDirectory(platform);
       const target = config.fallbackLogger;
       this.#errorHandler = new CountedErrorHandler({
@@ -108,12 +107,13 @@ export class AssembledDriver {
         events: findDriverEvents(platform),
         onError: this.#errorHandler.onError,
         conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
+        isDirectoryRemoved: () => isRemoved(platform.files, files.openCnc),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,
         onTerminationRequested: hooks.onTerminationRequested,
       });
       this.agent = createAgent(this.resources);
     } catch (error) {
-      discardDriverFiles(platform, config, hooks, files);
+      closeDriverFiles(files);
       throw error;
     }
   }
@@ -123,6 +123,7 @@ export class AssembledDriver {
     const { config, events, toDriver, platform } = this.resources;
     signalReady(this.#files.cnc, toDriver, platform.clock);
     this.#servedDirectory.open(config.aeronDirectoryName);
+    this.#endPauseRequest = platform.clock.leaveOutPauses?.();
     logStart(events);
   }
 
@@ -133,12 +134,11 @@ export class AssembledDriver {
     return threadIdleStrategy(thread, config, systemCounters.get('CONTROLLABLE_IDLE_STRATEGY'));
   }
 
-  /** Deletes the files. Replaces `open` if an agent could not be started. */
+  /** Releases the files. Replaces `open` if an agent could not be started. */
   discard(): void {
-    const { platform, config } = this.resources;
     this.#isClosed = true;
     this.#errorHandler.close();
-    discardDriverFiles(platform, config, this.#hooks, this.#files);
+    closeDriverFiles(this.#files);
   }
 
   /** Tells clients that the driver has ended, and releases the files. Call it after all agents have closed. Idempotent. */
@@ -147,20 +147,12 @@ export class AssembledDriver {
       return;
     }
     this.#isClosed = true;
-    const { config, platform, toDriver } = this.resources;
+    const { toDriver } = this.resources;
     this.#servedDirectory.close();
     this.#errorHandler.close();
-    signalShutdown(this.#files.cnc, toDriver);
-    this.#files.lossReport.unmap();
-    this.#files.wakeFile?.close();
-    if (config.dirDeleteOnShutdown) {
-      try {
-        deleteDirectory(platform, config.aeronDirectoryName);
-      } catch (error) {
-        // Windows keeps a file while a client maps it. The driver has ended all the same.
-        this.#hooks.notice('stderr', `WARNING: ${toError(error).message}`);
-      }
-    }
+    this.#endPauseRequest?.();
+    signalShutdown(this.#files.cnc, toDriver, this.resources.isDirectoryRemoved?.());
+    closeDriverFiles(this.#files);
   }
 }
 
@@ -171,35 +163,34 @@ function createSharedAgent(resources: DriverResources): Agent {
 
 interface DriverFiles {
   readonly cnc: CncFile;
+  /** Tells whether the file still has its name. */
+  readonly openCnc: OpenFile;
   readonly lossReport: MappedFile;
   readonly wakeFile: WakeFile | undefined;
 }
 
-function createDriverFiles(platform: Platform, config: DriverConfig, hooks: DriverHooks): DriverFiles {
+function createDriverFiles(platform: Platform, config: DriverConfig): DriverFiles {
   let cnc: CncFile | undefined;
+  let openCnc: OpenFile | undefined;
   let lossReport: MappedFile | undefined;
   try {
     cnc = createCncFile(platform, config);
+    openCnc = platform.files.open(cnc.path, 'read');
     lossReport = createLossReportFile(platform.mapper, config);
-    return { cnc, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
+    return { cnc, openCnc, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
   } catch (error) {
-    discardDriverFiles(platform, config, hooks, { cnc, lossReport });
+    closeDriverFiles({ cnc, openCnc, lossReport });
     throw error;
   }
 }
 
 type DiscardedFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
 
-/** A CnC file without version would make the next driver wait for this one to finish it. */
-function discardDriverFiles(platform: Platform, config: DriverConfig, hooks: DriverHooks, files: DiscardedFiles): void {
+function closeDriverFiles(files: DiscardedFiles): void {
   files.lossReport?.unmap();
   files.cnc?.close();
+  files.openCnc?.close();
   files.wakeFile?.close();
-  try {
-    deleteDirectory(platform, config.aeronDirectoryName);
-  } catch (error) {
-    hooks.notice('stderr', `WARNING: ${toError(error).message}`); // the error that led here is thrown, not this one
-  }
 }
 
 function newCountersManager(cnc: CncFile, { clock }: Platform, config: DriverConfig): CountersManager {

@@ -60,5 +60,7 @@ export interface DriverResources extends AgentResources {
   readonly conductorDutyCycle: DutyCycleTracker;
   readonly validateTermination: TerminationValidator;
   /** Called for each allowed termination request. Returns at once; the driver closes later. */
+  /** Whether the CnC file is no longer where clients look for it. The path may belong to another driver then. */
+  readonly isDirectoryRemoved?: () => boolean;
   readonly onTerminationRequested: () => void;
 }

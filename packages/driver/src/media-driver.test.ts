@@ -51,6 +51,7 @@ describe('a driver in INVOKER mode', () => {
     expect(counters.getCounterValue(35)).toBe(48_238_592 + 1024 * 1024);
     expect(platform.files.list(driver.aeronDirectoryName)).toEqual([
       'cnc.dat',
+      'driver.lock',
       'images',
       'loss-report.dat',
       'publications',

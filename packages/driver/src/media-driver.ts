@@ -12,8 +12,9 @@
  * @source aeron-driver/MediaDriver
  */
 import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
-import { type AgentInvoker, ConfigurationError, describeSettings, toError } from '@aeron/core/internal';
+import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse, toError } from '@aeron/core/internal';
 import type { DriverSetup } from './assembled-driver.ts';
+import type { OwnedDirectory } from './cnc/owned-directory.ts';
 import { prepareDirectory } from './cnc/prepare-directory.ts';
 import { type DriverConfig, driverSettings } from './config/driver-config.ts';
 import { probeSocketBuffers } from './config/socket-buffer-limits.ts';
@@ -75,10 +76,10 @@ export class MediaDriver implements AsyncDisposable {
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
     // Only after all settings were checked: invalid settings must neither delete a directory nor create one.
-    await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
+    const directory = await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
-    driver = new MediaDriver(setup, await startDriver(setup, plan.dependencies.callingThread));
+    driver = new MediaDriver(setup, await startIn(directory, setup, plan.dependencies.callingThread));
     await closeIfAborted(driver, signal);
     diagnostics.onLaunch(driver.closed);
     if (plan.config.printConfiguration) {
@@ -92,8 +93,8 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes, unless options,
-   * environment or properties set a directory.
+   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes or the program exits,
+   * unless options, environment or properties set a directory. After a signal, the next driver that starts deletes it.
    *
    * @throws AeronError as `launch`.
    */
@@ -141,7 +142,7 @@ export class MediaDriver implements AsyncDisposable {
     return this;
   }
 
-  /** Lets the process exit while the driver is open. Close the driver before that; otherwise its directory stays. */
+  /** Lets the process exit while the driver is open. The driver then ends with it. */
   unref(): this {
     this.#running.server.holdProcess(false);
     return this;
@@ -197,6 +198,35 @@ export class MediaDriver implements AsyncDisposable {
   /** As `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+}
+
+/** Starts a driver that releases its directory when it has closed, or when this thread exits. */
+async function startIn(
+  directory: OwnedDirectory,
+  setup: DriverSetup,
+  callingThread: ThreadUse | undefined,
+): Promise<RunningDriver> {
+  const release = (hasStarted: boolean): void => {
+    try {
+      cancelOnExit();
+      directory.release(hasStarted);
+    } catch (error) {
+      // Windows keeps a file while a client maps it. The driver has ended all the same.
+      const facts = `aeron.dir=${setup.config.aeronDirectoryName}`;
+      setup.hooks.notice('stderr', `WARNING: can't delete: ${facts}: ${toError(error).message}`);
+    }
+  };
+  const cancelOnExit = setup.platform.host.onExit(() => release(true));
+  try {
+    const running = await startDriver(setup, callingThread);
+    // The first reaction to `closed`, so it runs before those of the application.
+    const onEnd = (): void => release(true);
+    running.server.closed.then(onEnd, onEnd);
+    return running;
+  } catch (error) {
+    release(false);
+    throw error;
   }
 }
 

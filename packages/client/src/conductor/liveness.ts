@@ -59,7 +59,7 @@ export class Liveness {
   /** @throws ConductorServiceTimeoutError when the driver may have removed this client since the last call. */
   onService(nowNs: number): void {
     const intervalNs = nowNs - this.#lastServiceNs;
-    if (intervalNs > this.#livenessTimeoutNs) {
+    if (intervalNs > this.#livenessTimeoutNs && !this.#isInDriverProcess()) {
       throw new ConductorServiceTimeoutError(
         `service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)} ` +
           `interval=${formatDurationNs(Math.round(intervalNs / NS_PER_MS) * NS_PER_MS)}: ${BLOCKED_ADVICE}`,
@@ -103,6 +103,12 @@ export class Liveness {
     if (this.#heartbeat === undefined) {
       this.#writeHeartbeat(this.#config.platform.clock.epochMs());
     }
+  }
+
+  /** A driver waits for the clients of its own process as long as their threads exist. Before the first resource it has nothing to remove. */
+  #isInDriverProcess(): boolean {
+    const { pid, pidNamespace, threadId } = this.#config.platform.host;
+    return this.#cnc.pid === pid && this.#cnc.pidNamespace === pidNamespace && threadId !== 0;
   }
 
   /** The heartbeat is a wall-clock time, so its age says nothing after the clock was set. What counts is that it changes. */

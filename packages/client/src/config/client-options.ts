@@ -118,6 +118,7 @@ export function resolveClientOptions(options: AeronOptions): ClientConfig {
   const settings = resolveSettings(clientSettings, {
     options: data,
     environment: platform.host.environment,
+    host: platform.host,
     ...(dependencies.properties === undefined ? {} : { properties: dependencies.properties }),
   });
   if (dependencies.driverAgentInvoker !== undefined && dependencies.useConductorAgentInvoker !== true) {

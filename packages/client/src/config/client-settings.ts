@@ -5,7 +5,16 @@
  *
  * @source aeron-client/Aeron.Context
  */
-import { boolean, choice, duration, integer, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import {
+  boolean,
+  choice,
+  debugTimeoutSetting,
+  duration,
+  integer,
+  type SettingsConfig,
+  settingsTable,
+  text,
+} from '@aeron/core/internal';
 
 export const MAX_CLIENT_NAME_LENGTH = 100;
 
@@ -18,10 +27,12 @@ export const clientSettings = settingsTable(
     }),
     driverTimeoutMs: integer({
       property: 'aeron.driver.timeout',
+      debugFactor: 1e-6,
       default: 10_000,
       min: 1,
       doc: 'How long to wait for the driver: for its start, for its answers, and for its next heartbeat. A plain number of milliseconds.',
     }),
+    debugTimeoutNs: debugTimeoutSetting('the driver timeout'),
     clientName: text({
       property: 'aeron.client.name',
       default: '',

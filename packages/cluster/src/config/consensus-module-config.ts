@@ -115,7 +115,11 @@ export function resolveConsensusModuleConfig(
   if (termLength !== undefined) {
     properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;
   }
-  const { clusterMembers, ...settings } = resolveSettings(consensusModuleSettings, { ...sources, properties }, RULES);
+  const { clusterMembers, ...settings } = resolveSettings(
+    consensusModuleSettings,
+    { ...sources, properties, host },
+    RULES,
+  );
   if (clusterMembers === undefined) {
     throw new ConfigurationError('clusterMembers is not set: list all members in aeron.cluster.members');
   }

@@ -47,6 +47,7 @@ export const electionSettings = settingsTable(
     }),
     serviceStallTimeoutNs: duration({
       property: 'aeron.cluster.service.stall.timeout',
+      debugFactor: 1,
       default: '30s',
       doc: 'How long a service of the leader may leave committed entries unread, except during a snapshot. Then the member ends, so that another one leads. 0 for no limit.',
     }),

@@ -2,6 +2,7 @@
 /** Settings rows of a member: sessions of clients, timers, and the duty cycle. */
 import {
   choice,
+  debugTimeoutSetting,
   duration,
   idleStrategyArgsSetting,
   idleStrategySetting,
@@ -20,10 +21,12 @@ export const sessionSettings = settingsTable(
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
+      debugFactor: 1,
       default: '10s',
       min: '1ms',
       doc: 'How long a client may be silent before its session is closed.',
     }),
+    debugTimeoutNs: debugTimeoutSetting('the session timeout and the service stall timeout'),
     ingressFragmentLimit: integer({
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 50,

@@ -12,6 +12,7 @@ import {
   startServerThread,
   threadModule,
 } from '@aeron/core/internal';
+import { OwnedDirectory } from '@aeron/driver/internal';
 import { launchNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
@@ -30,11 +31,19 @@ export async function startNodeThread(
     );
   }
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));
-  return await startServerThread(
-    nodePlatform(),
+  const platform = nodePlatform();
+  const node = await startServerThread(
+    platform,
     { name: 'cluster-node', module, data: sources },
     { onError, onFailure, onCall: beforeModuleStart },
   );
+  const directory = sources.properties['aeron.dir'];
+  if (directory !== undefined) {
+    const path = platform.files.canonical(directory);
+    const cancel = platform.host.onExit(() => OwnedDirectory.releaseForThread(platform.files, path));
+    node.closed.then(cancel, cancel);
+  }
+  return node;
 }
 
 /** The main function of the thread. */

@@ -33,8 +33,26 @@ export function hasClientThreadEnded(
   heartbeatCounterId: number,
   host: Pick<Host, 'pidNamespace' | 'isProcessAlive'>,
 ): boolean {
+  const threadId = clientThread(counters, heartbeatCounterId, host);
+  return threadId !== 0 && !host.isProcessAlive(threadId);
+}
+
+/**
+ * Whether a client runs in the process of its driver. It then needs no heartbeat: the driver sees when its thread ends.
+ *
+ * @param host of the driver.
+ */
+export function isClientInProcess(
+  counters: CountersReader,
+  heartbeatCounterId: number,
+  host: Pick<Host, 'pidNamespace' | 'isOwnThread'>,
+): boolean {
+  const threadId = clientThread(counters, heartbeatCounterId, host);
+  return threadId !== 0 && host.isOwnThread(threadId);
+}
+
+/** @returns 0 if the thread is unknown, or in another PID namespace. */
+function clientThread(counters: CountersReader, heartbeatCounterId: number, host: Pick<Host, 'pidNamespace'>): number {
   const referenceId = counters.getCounterReferenceIdBigInt(heartbeatCounterId);
-  const threadId = Number(referenceId & LOW_WORD);
-  const pidNamespace = Number((referenceId >> 32n) & LOW_WORD);
-  return threadId !== 0 && pidNamespace === host.pidNamespace && !host.isProcessAlive(threadId);
+  return Number((referenceId >> 32n) & LOW_WORD) === host.pidNamespace ? Number(referenceId & LOW_WORD) : 0;
 }

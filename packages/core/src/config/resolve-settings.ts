@@ -4,6 +4,7 @@
  * default. All invalid settings are reported together.
  */
 import { ConfigurationError } from '../errors/aeron-error.ts';
+import { duration } from './setting-kinds.ts';
 import {
   environmentName,
   type Parsed,
@@ -22,6 +23,17 @@ export interface SettingsSources<T> {
   readonly optionNames?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly properties?: Readonly<Record<string, string | undefined>>;
+  /** Tells whether `debugTimeoutNs` applies. Default: it does not. */
+  readonly host?: { isDebugged(): boolean };
+}
+
+/** The row `debugTimeoutNs` of tables whose rows have a `debugFactor`. @param replaced the properties of those rows, as text. */
+export function debugTimeoutSetting(replaced: string) {
+  return duration({
+    property: 'aeron.debug.timeout',
+    min: '1ms',
+    doc: `Replaces ${replaced} if this process accepts a debugger, as with node --inspect.`,
+  });
 }
 
 /** A value that resets a setting to its default, whatever the other sources have. An empty text does the same. */
@@ -49,6 +61,12 @@ export function resolveSettings<T extends SettingsTable>(
       defineUnknown(values, key);
     } else {
       values[key] = parsed === undefined ? row.defaultValue : parsed.value;
+    }
+  }
+  const debugTimeoutNs = problems.length === 0 ? (values['debugTimeoutNs'] as number | undefined) : undefined;
+  if (debugTimeoutNs !== undefined && sources.host?.isDebugged()) {
+    for (const [key, { debugFactor }] of Object.entries(table.rows)) {
+      values[key] = debugFactor === undefined ? values[key] : Math.round(debugTimeoutNs * debugFactor);
     }
   }
   const config = Object.freeze(values) as SettingsConfig<T>;

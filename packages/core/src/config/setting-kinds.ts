@@ -257,7 +257,7 @@ interface Behaviour<V> {
 }
 
 function define<const S extends Facts<unknown>, V, I>(facts: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
-  const { property, environment, uriParameter, doc } = facts;
+  const { property, environment, uriParameter, debugFactor, doc } = facts;
   const given: unknown = facts.default;
   const initial = given === undefined ? undefined : fromEither(behaviour, given);
   if (initial?.problem !== undefined) {
@@ -268,6 +268,7 @@ function define<const S extends Facts<unknown>, V, I>(facts: S, behaviour: Behav
     ...(property === undefined ? {} : { property }),
     ...(environment === undefined ? {} : { environment }),
     ...(uriParameter === undefined ? {} : { uriParameter }),
+    ...(debugFactor === undefined ? {} : { debugFactor }),
     kind: behaviour.kind,
     bounds: behaviour.bounds,
     defaultValue: initial?.value,

@@ -12,6 +12,8 @@ export interface SettingFacts {
   readonly environment?: string;
   /** The channel URI parameter that overrides the setting for one channel. */
   readonly uriParameter?: string;
+  /** While the process is debugged, `aeron.debug.timeout` in ns times this factor replaces the value. */
+  readonly debugFactor?: number;
   /** One or two sentences for help and documentation. */
   readonly doc: string;
 }

@@ -5,6 +5,8 @@
  * @source agrona/MarkFile
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { AgentTerminationError } from '../errors/aeron-error.ts';
+import { isRemoved } from '../platform/durable-files.ts';
 import type { Files, MappedFile, OpenFile, Platform } from '../platform/ports.ts';
 import type { MarkFileHeader } from './mark-file-header.ts';
 
@@ -47,12 +49,21 @@ export class MarkFile {
     mapped.sync();
   }
 
-  /** Call it every second, also during a start that takes long. */
+  /**
+   * Call it every second, also during a start that takes long.
+   *
+   * @throws AgentTerminationError if the file was removed. Nothing keeps a second owner out then, and what is written there is lost.
+   */
   updateActivity(nowMs: number): void {
     if (this.#isClosed) {
       return;
     }
-    const { header } = this.#claimed;
+    const { header, ports, file } = this.#claimed;
+    if (isRemoved(ports.files, file)) {
+      throw new AgentTerminationError(
+        `the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and start again`,
+      );
+    }
     if (this.#isReady) {
       header.putActive(nowMs);
     } else {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of whole files that survive a power failure. */
-import type { FileSync, Files } from './ports.ts';
+import type { FileSync, Files, OpenFile } from './ports.ts';
 
 /** Windows reports a missing permission as EPERM. */
 const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
@@ -67,4 +67,9 @@ export function syncNamesAbove(files: Files, directory: string): void {
 export function directoryOf(path: string): string {
   const end = path.lastIndexOf('/');
   return end < 0 ? '.' : path.slice(0, end) || '/';
+}
+
+/** Whether an open file was deleted, replaced or moved away, also with its directory. */
+export function isRemoved(files: Pick<Files, 'kind'>, file: OpenFile): boolean {
+  return file.linkCount() === 0 || files.kind(file.path) === 'none';
 }

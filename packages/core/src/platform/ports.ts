@@ -18,6 +18,13 @@ export interface Clock {
   epochMs(): number;
   /** Monotonic time in ns. Its zero is arbitrary and the same for all threads of a process. Exact for 104 days. */
   nanoTime(): number;
+  /**
+   * Makes `nanoTime` leave out the pauses of the whole process, in all of its threads. The caller must read it at least once a second.
+   * Absent if the clock has no such pauses.
+   *
+   * @returns a function that ends the request.
+   */
+  leaveOutPauses?(): () => void;
 }
 
 /** What a path names. */
@@ -99,6 +106,8 @@ export interface Files {
   modifiedMs(path: string): number;
   /** The mode bits, such as 0o600. Undefined where the operating system has none. */
   permissions(path: string): number | undefined;
+  /** Whether it belongs to neither this user nor root. Absent where files have no owners. */
+  isOfOtherUser?(path: string): boolean;
   /** Creates the directory and its missing parents. A no-op if it exists. */
   createDirectories(path: string): void;
   /** Names in the directory, sorted. */
@@ -396,6 +405,10 @@ export interface Host {
   readonly bootId: string | undefined;
   /** Whether a process or thread with this id exists. */
   isProcessAlive(id: number): boolean;
+  /** Whether this is the `threadId` of a running thread of this process. */
+  isOwnThread(id: number): boolean;
+  /** Whether the process accepts a debugger. */
+  isDebugged(): boolean;
   /**
    * Calls `callback` when this thread exits: normally, by `process.exit`, or after an uncaught exception. The callback can't wait for anything. It is not
    * called if the process is killed by a signal, or if this thread is terminated by another one.

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Cleans up after a crashed driver thread: records the error in the driver's error log, notifies the clients, and deletes the directory if the
- * settings say so. Runs in the thread that has launched the driver.
+ * Cleans up after a crashed driver thread: records the error in the driver's error log, and notifies the clients.
+ * Runs in the thread that has launched the driver.
  */
 import { cncFilePath, mapCncFile, SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter, DistinctErrorLog, ManyToOneRingBuffer, type Platform } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { signalShutdown } from './create-cnc-file.ts';
-import { deleteDirectory } from './prepare-directory.ts';
 
 /** Does nothing if the directory does not exist. @throws AeronError if its files can't be used. */
 export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, failure: Error): void {
@@ -19,7 +18,4 @@ export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, f
   new DistinctErrorLog(cnc.errorLog, platform.clock).record(failure);
   new AtomicCounter(cnc.countersValues, SystemCounterId.ERRORS).increment();
   signalShutdown(cnc, new ManyToOneRingBuffer(cnc.toDriver));
-  if (config.dirDeleteOnShutdown) {
-    deleteDirectory(platform, config.aeronDirectoryName);
-  }
 }

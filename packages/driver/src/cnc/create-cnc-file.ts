@@ -64,9 +64,11 @@ export function signalReady(cnc: CncFile, toDriver: ManyToOneRingBuffer, clock: 
   cnc.sync();
 }
 
-/** Notifies the clients that the driver has stopped, and unmaps the file. */
-export function signalShutdown(cnc: CncFile, toDriver: ManyToOneRingBuffer): void {
+/** Notifies the clients that the driver has stopped, and unmaps the file. @param isRemoved a file without a name can't be synced. */
+export function signalShutdown(cnc: CncFile, toDriver: ManyToOneRingBuffer, isRemoved = false): void {
   toDriver.putConsumerHeartbeatTimeMs(NO_HEARTBEAT);
-  cnc.sync();
+  if (!isRemoved) {
+    cnc.sync();
+  }
   cnc.close();
 }

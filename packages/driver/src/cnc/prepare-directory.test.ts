@@ -24,10 +24,10 @@ function prepare(ports: SimulatedPlatform, options: DriverOptions = {}, notices:
   return prepareDirectory(ports, configOf(ports, options), { notice: (text) => notices.push(text) });
 }
 
-/** A directory as another driver has left it, or holds it. */
+/** A directory as a driver without locks has left it, or holds it. */
 async function startDriver(ports: SimulatedPlatform) {
   const config = configOf(ports);
-  await prepare(ports);
+  ports.files.createDirectories(DIRECTORY);
   const cnc = createCncFile(ports, config);
   const ring = new ManyToOneRingBuffer(cnc.toDriver);
   signalReady(cnc, ring, ports.clock);
@@ -78,7 +78,7 @@ describe('preparing the directory', () => {
     ports.crash();
     const next = world.platform('host');
     await prepare(next);
-    expect(next.files.list(DIRECTORY)).toEqual([]);
+    expect(next.files.list(DIRECTORY)).toEqual(['driver.lock']);
   });
 
   it('succeeds after the heartbeat has expired if the driver was killed in another container', async () => {
@@ -90,7 +90,7 @@ describe('preparing the directory', () => {
     world.step((HEARTBEAT_LIMIT_MS + 1) * 1e6);
     const next = world.platform('host');
     await prepare(next);
-    expect(next.files.list(DIRECTORY)).toEqual([]);
+    expect(next.files.list(DIRECTORY)).toEqual(['driver.lock']);
   });
 
   it('succeeds immediately after a driver was killed during its start', async () => {
@@ -106,7 +106,7 @@ describe('preparing the directory', () => {
     ['before it wrote its id', ({ files }: SimulatedPlatform) => files.write(CNC_PATH, new Uint8Array(4096))],
   ])('succeeds after the driver timeout if a starting driver was killed %s', async (_, createFile) => {
     const { world, ports } = newWorld();
-    await prepare(ports);
+    ports.files.createDirectories(DIRECTORY);
     createFile(ports);
     ports.crash();
     expect(await prepareAndWait(world)).toEqual({ outcome: 'nothing was thrown', waitedS: 11 });
@@ -114,7 +114,7 @@ describe('preparing the directory', () => {
 
   it('is refused while the process of a starting driver lives', async () => {
     const { world, ports } = newWorld();
-    await prepare(ports);
+    ports.files.createDirectories(DIRECTORY);
     createCncFile(ports, configOf(ports));
     expect((await prepareAndWait(world)).outcome).toMatch(/^DRIVER_TIMEOUT .*not initialised: .* pid=\d+/);
     expect(ports.files.kind(CNC_PATH)).toBe('file');
@@ -122,7 +122,7 @@ describe('preparing the directory', () => {
 
   it('gives a driver that has taken over an abandoned directory its own time to start', async () => {
     const { world, ports } = newWorld();
-    await prepare(ports);
+    ports.files.createDirectories(DIRECTORY);
     createCncFile(ports, configOf(ports)).pidNamespace = 1;
     ports.crash();
     const outcome = failureOf(prepare(world.platform('host')));
@@ -133,7 +133,8 @@ describe('preparing the directory', () => {
     await pass(HEARTBEAT_LIMIT_MS - 10);
     // A driver in another container began to wait earlier, so it takes the directory over first.
     const winner = world.platform('host');
-    await prepare(winner, { dirDeleteOnStart: true });
+    winner.files.deleteTree(DIRECTORY);
+    winner.files.createDirectories(DIRECTORY);
     const cnc = createCncFile(winner, configOf(winner));
     cnc.pidNamespace = 1;
     await pass(20);
@@ -148,14 +149,14 @@ describe('preparing the directory', () => {
     const { cnc, ring } = await startDriver(ports);
     signalShutdown(cnc, ring);
     await prepare(ports);
-    expect(ports.files.list(DIRECTORY)).toEqual([]);
+    expect(ports.files.list(DIRECTORY)).toEqual(['driver.lock']);
   });
 
   it('ignores an active driver if dirDeleteOnStart is set', async () => {
     const { ports } = newWorld();
     await startDriver(ports);
     await prepare(ports, { dirDeleteOnStart: true });
-    expect(ports.files.list(DIRECTORY)).toEqual([]);
+    expect(ports.files.list(DIRECTORY)).toEqual(['driver.lock']);
   });
 
   it('prints warnings with the age of the heartbeat if dirWarnIfExists is set', async () => {
@@ -190,7 +191,7 @@ describe('preparing the directory', () => {
     ports.files.createDirectories(DIRECTORY);
     ports.files.write(cncFilePath(DIRECTORY), new Uint8Array(length));
     await prepare(ports);
-    expect(ports.files.list(DIRECTORY)).toEqual([]);
+    expect(ports.files.list(DIRECTORY)).toEqual(['driver.lock']);
   });
 
   it('reports a truncated file, with advice', async () => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Creates an empty directory for the driver. If it exists: checks that no other driver is active in it, saves the error log of the last one, and
- * deletes it. Runs in the event loop of the caller, before all threads of the driver.
+ * empties it. Runs in the event loop of the caller, before all threads of the driver.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -18,6 +18,7 @@ import {
 import {
   AeronError,
   type AeronErrorCode,
+  type Files,
   formatDurationNs,
   formatErrorLog,
   isAeronError,
@@ -26,11 +27,21 @@ import {
   WAKE_DIRECTORY,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
+import {
+  deleteDirectory,
+  type LastDriver,
+  LOCK_FILE,
+  LOST_AND_FOUND,
+  OwnedDirectory,
+  removeAbandonedDirectories,
+} from './owned-directory.ts';
 
 /** The files and directories of a driver. */
 const OWN_ENTRIES: ReadonlySet<string> = new Set([
   'cnc.dat',
   'loss-report.dat',
+  LOCK_FILE,
+  LOST_AND_FOUND,
   WAKE_DIRECTORY,
   PUBLICATIONS_DIRECTORY,
   IMAGES_DIRECTORY,
@@ -56,6 +67,7 @@ export interface Preparation {
 }
 
 /**
+ * @returns the directory, empty except for its lock. The caller must release it.
  * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the directory belongs to another
  * version or is damaged; FILE_ACCESS; STORAGE_SPACE. The reason of the signal if it was aborted.
  */
@@ -63,61 +75,78 @@ export async function prepareDirectory(
   ports: DriverActivityPorts,
   config: DriverConfig,
   preparation: Preparation,
-): Promise<void> {
-  const directory = config.aeronDirectoryName;
-  const kind = ports.files.kind(directory);
+): Promise<OwnedDirectory> {
+  const { files } = ports;
+  const path = config.aeronDirectoryName;
+  const kind = files.kind(path);
+  if (kind !== 'directory' && kind !== 'none') {
+    throw new AeronError('FILE_ACCESS', `aeron.dir must be a directory: aeron.dir=${path}`);
+  }
+  removeAbandonedDirectories(ports);
   if (kind === 'directory') {
     if (config.dirWarnIfExists) {
-      preparation.notice(`WARNING: ${directory} exists`);
+      preparation.notice(`WARNING: ${path} exists`);
     }
-    if (!config.dirDeleteOnStart) {
-      await refuseIfActive(ports, config, preparation);
+    onFiles(path, 'delete', () => refuseOtherFiles(files, path));
+    // Whoever owns a directory can replace the files in it.
+    const isForeign = files.isOfOtherUser?.(path) === true;
+    if (isForeign && !config.dirDeleteOnStart) {
+      await inspectOldDriver(ports, config, preparation, 'unknown');
     }
-    deleteDirectory(ports, directory);
-  } else if (kind !== 'none') {
-    throw new AeronError('FILE_ACCESS', `aeron.dir must be a directory: aeron.dir=${directory}`);
+    if (isForeign || config.dirDeleteOnStart) {
+      onFiles(path, 'delete', () => deleteDirectory(files, path));
+    }
   }
-  onFiles(directory, 'create', () => ports.files.createDirectories(directory));
+  const directory = onFiles(path, 'create', () => OwnedDirectory.lock(files, path));
+  try {
+    if (kind === 'directory' || directory.lastDriver === 'active') {
+      await inspectOldDriver(ports, config, preparation, directory.lastDriver);
+    }
+    onFiles(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
+    return directory;
+  } catch (error) {
+    directory.leave();
+    throw error;
+  }
 }
 
-/**
- * Does nothing if the directory does not exist.
- *
- * @throws AeronError FILE_ACCESS if it can't be deleted, or does not look like the directory of a driver.
- */
-export function deleteDirectory(ports: Pick<DriverActivityPorts, 'files'>, directory: string): void {
-  onFiles(directory, 'delete', () => {
-    if (ports.files.kind(directory) === 'none') {
-      return;
-    }
-    const others = ports.files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
-    // Protects the user's files from a wrong aeron.dir.
-    if (others.length > 0 && ports.files.kind(cncFilePath(directory)) === 'none') {
-      const text = `refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
-      throw new AeronError('FILE_ACCESS', text);
-    }
-    ports.files.deleteTree(directory);
-  });
+/** Protects the user's files from a wrong aeron.dir. */
+function refuseOtherFiles(files: Files, directory: string): void {
+  const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
+  if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
+    const text = `refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
+    throw new AeronError('FILE_ACCESS', text);
+  }
 }
 
-async function refuseIfActive(
+/** Refuses a driver that is active, and saves the errors of one that is not. Only where the lock tells nothing, the heartbeat decides. */
+async function inspectOldDriver(
   ports: DriverActivityPorts,
   config: DriverConfig,
   { notice, signal }: Preparation,
+  lastDriver: LastDriver,
 ): Promise<void> {
   const log = config.dirWarnIfExists ? notice : undefined;
-  const cnc = await mapOldCncFile(ports, config, { log, signal });
-  if (cnc === undefined) {
-    return;
-  }
-  try {
-    if (isDriverRunning(ports, cnc, config.driverTimeoutMs, log)) {
-      const hint = ports.host.isProcessAlive(cnc.pid) ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
-      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: pid=${cnc.pid} path=${cnc.path}: ${hint}`);
+  const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
+  const cnc = await mapOldCncFile(ports, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
+    if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
+      throw error;
     }
-    saveErrors(ports, config.aeronDirectoryName, cnc, notice);
+    return undefined;
+  });
+  try {
+    const hasHeartbeat = cnc !== undefined && isDriverRunning(ports, cnc, config.driverTimeoutMs, log);
+    if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
+      const isSeen = lastDriver === 'active' || ports.host.isProcessAlive(cnc?.pid ?? 0);
+      const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
+      const facts = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
+      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${facts}: ${hint}`);
+    }
+    if (cnc !== undefined) {
+      saveErrors(ports, config.aeronDirectoryName, cnc, notice);
+    }
   } finally {
-    cnc.close();
+    cnc?.close();
   }
 }
 
@@ -141,8 +170,13 @@ function saveErrors(ports: DriverActivityPorts, directory: string, cnc: CncFile,
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0) {
     const path = savedErrorsPath(directory, ports.clock.epochMs());
-    notice(`WARNING: Existing errors saved to: ${path}`);
-    onFiles(path, 'write', () => ports.files.write(path, Buffer.from(report.text)));
+    try {
+      ports.files.write(path, Buffer.from(report.text));
+      notice(`WARNING: Existing errors saved to: ${path}`);
+    } catch {
+      // Around a mount point, the file system is often read-only.
+      notice(`WARNING: Existing errors can't be saved to: ${path}\n${report.text}`);
+    }
   }
 }
 

@@ -47,6 +47,8 @@ export class BaseDependencies {
   nextTickNs = 0;
   /** Whether `tickWithin` has moved that tick forward. */
   isTickEarly = false;
+  /** The last tick at which a client in this process was past its liveness timeout. */
+  clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(resources: DriverResources, queues: DriverQueues) {
     const { config, stateMemory, onError } = resources;
@@ -69,6 +71,11 @@ export class BaseDependencies {
     return (
       this.natives.isApplyingBackPressure || this.sender.isApplyingBackPressure || this.receiver.isApplyingBackPressure
     );
+  }
+
+  /** A paused client may be in the middle of a message, and will finish it. Until it has had time for that, nothing may be unblocked. */
+  isClientPaused(nowNs: number): boolean {
+    return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
   }
 
   /** Limits the time until the next timer tick, for a timeout that is shorter than the timer interval. */

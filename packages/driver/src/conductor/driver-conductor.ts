@@ -7,6 +7,7 @@
  */
 import {
   type Agent,
+  AgentTerminationError,
   type Clock,
   type CycleTime,
   isAeronError,
@@ -223,6 +224,13 @@ export class DriverConductor implements Agent {
   }
 
   #onTick(nowNs: number): void {
+    const { resources, config } = this.#dependencies;
+    if (resources.isDirectoryRemoved?.()) {
+      throw new AgentTerminationError(
+        `the directory of the media driver was removed, so no client can reach it: aeron.dir=${config.aeronDirectoryName}: ` +
+          'start the driver again. If systemd has removed it at a logout, set RemoveIPC=no or use a system user',
+      );
+    }
     const nowMs = this.#dependencies.clock.epochMs();
     this.#dependencies.resources.toDriver.putConsumerHeartbeatTimeMs(nowMs);
     for (const stage of this.#tickStages) {
@@ -235,7 +243,7 @@ export class DriverConductor implements Agent {
   }
 
   #checkBlockedCommands(nowNs: number): void {
-    if (this.#blockedCommands.unblockIfStuck(nowNs)) {
+    if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommands.unblockIfStuck(nowNs)) {
       this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
   }

@@ -116,7 +116,7 @@ export function resolveDriverConfig(
     properties[settingName(fitted.key)] ??= valueText(fitted);
   }
   return Object.freeze({
-    ...resolveSettings(driverSettings, { ...sources, properties }, DRIVER_RULES),
+    ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),
     aeronDirectoryName,
   });
 }

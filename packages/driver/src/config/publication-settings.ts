@@ -64,6 +64,7 @@ export const publicationSettings = settingsTable(
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
+      debugFactor: 1.5,
       default: '15s',
       doc: 'Time after which the driver skips an unfinished message of a dead publisher. Must be longer than the client liveness timeout.',
     }),

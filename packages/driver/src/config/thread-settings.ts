@@ -2,6 +2,7 @@
 /** Settings for threads, idling and timing. */
 import {
   choice,
+  debugTimeoutSetting,
   duration,
   idleStrategyArgsSetting,
   idleStrategySetting,
@@ -66,9 +67,11 @@ export const threadSettings = settingsTable(
     }),
     clientLivenessTimeoutNs: duration({
       property: 'aeron.client.liveness.timeout',
+      debugFactor: 1,
       default: '10s',
       doc: 'Time without heartbeats after which the driver releases the resources of a client.',
     }),
+    debugTimeoutNs: debugTimeoutSetting('the client liveness timeout, and times 1.5 the unblock timeout,'),
     resourceFreeLimit: integer({
       property: 'aeron.driver.resource.free.limit',
       default: 1,

@@ -12,7 +12,10 @@ import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './nativ
 
 const ANSWER_LIMIT = 16;
 
-type ProxyResources = Pick<DriverResources, 'config' | 'platform' | 'systemCounters' | 'onError'>;
+type ProxyResources = Pick<
+  DriverResources,
+  'isDirectoryRemoved' | 'config' | 'platform' | 'systemCounters' | 'onError'
+>;
 
 /** A request to the agent. Poll it until there is a result, or cancel it. */
 export interface NativeRequest<Result> {
@@ -196,10 +199,10 @@ export class NativeResourceProxy {
   }
 
   #freeFile(log: LogId): void {
-    if (this.#isClosed) {
-      this.#store.delete(log);
-    } else {
+    if (!this.#isClosed) {
       this.#outbox.send({ kind: 'free-log', log });
+    } else if (!this.#resources.isDirectoryRemoved?.()) {
+      this.#store.delete(log);
     }
   }
 

@@ -11,7 +11,7 @@ import { agentThreadPlans } from './agent-thread.ts';
 /**
  * Resolves when all other agents run and clients can connect.
  *
- * @throws AeronError if the driver's files can't be created or an agent can't start. Created files are deleted.
+ * @throws AeronError if the driver's files can't be created or an agent can't start.
  */
 export async function assembleDriverServer(setup: DriverSetup): Promise<Server> {
   if (!hasAgentThreads(setup.config)) {

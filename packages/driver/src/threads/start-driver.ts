@@ -41,7 +41,7 @@ export type DriverThreadMessage =
 const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
 const CONDUCTOR_NAMES = { classic: 'driver-conductor', new: 'aeron-md-cnd' } as const;
 
-/** @throws AeronError if the driver can't start. Created files are deleted. */
+/** @throws AeronError if the driver can't start. */
 export async function startDriver(setup: DriverSetup, callingThread: ThreadUse | undefined): Promise<RunningDriver> {
   const datagramTransport = setup.platform.datagrams.name;
   if (setup.config.threadingMode === 'INVOKER') {

@@ -39,6 +39,7 @@ export function resolveArchiveClientOptions(options: ArchiveClientOptions): Arch
   const settings = resolveSettings(archiveClientSettings, {
     options: data as SettingsOptions<typeof archiveClientSettings>,
     environment: platform.host.environment,
+    host: platform.host,
     properties,
   });
   return Object.freeze({

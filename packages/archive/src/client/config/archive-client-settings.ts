@@ -7,7 +7,16 @@
 
 import { clientSettings } from '@aeron/client';
 import { MAX_CLIENT_NAME_LENGTH } from '@aeron/client/internal';
-import { boolean, duration, integer, type SettingsConfig, settingsTable, size, text } from '@aeron/core/internal';
+import {
+  boolean,
+  debugTimeoutSetting,
+  duration,
+  integer,
+  type SettingsConfig,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
 
 /** The settings of an archive client, one row each. */
 export const archiveClientSettings = settingsTable(
@@ -55,10 +64,12 @@ export const archiveClientSettings = settingsTable(
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
+      debugFactor: 1,
       default: '10s',
       min: '1ms',
       doc: 'How long to wait for a response of the archive, and for the whole connect.',
     }),
+    debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     messageRetryAttempts: integer({
       property: 'aeron.archive.message.retry.attempts',
       min: 1,

@@ -39,6 +39,7 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
   const settings = resolveSettings(clusterClientSettings, {
     options: data as SettingsOptions<typeof clusterClientSettings>,
     environment: platform.host.environment,
+    host: platform.host,
     properties,
   });
   return Object.freeze({

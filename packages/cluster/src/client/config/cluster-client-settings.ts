@@ -7,7 +7,15 @@
 
 import { clientSettings } from '@aeron/client';
 import { MAX_CLIENT_NAME_LENGTH } from '@aeron/client/internal';
-import { boolean, duration, integer, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import {
+  boolean,
+  debugTimeoutSetting,
+  duration,
+  integer,
+  type SettingsConfig,
+  settingsTable,
+  text,
+} from '@aeron/core/internal';
 import { endpointsProblem } from './ingress-endpoints.ts';
 
 /** The settings of a cluster client, one row each. */
@@ -46,10 +54,12 @@ export const clusterClientSettings = settingsTable(
     }),
     messageTimeoutNs: duration({
       property: 'aeron.cluster.message.timeout',
+      debugFactor: 1,
       default: '5s',
       min: '1ms',
       doc: 'How long to wait for a response of the cluster, and for the whole connect.',
     }),
+    debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({
       min: '1ms',
       doc: 'How long the session outlives its leader without hearing of a new one. Unset: twice the heartbeat timeout of the cluster.',

@@ -50,6 +50,11 @@ export class NodeFiles implements Files {
     return process.platform === 'win32' ? undefined : mode & 0o777;
   }
 
+  isOfOtherUser(name: string): boolean {
+    const { uid } = fs.statSync(name);
+    return uid !== 0 && uid !== (process.geteuid?.() ?? uid);
+  }
+
   // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);

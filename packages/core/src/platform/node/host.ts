@@ -6,6 +6,7 @@ import * as os from 'node:os';
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
 import type { Host } from '../ports.ts';
 import { pageSize } from './mapping/native-memory.ts';
+import { loadOptionalModule } from './optional-module.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
@@ -46,6 +47,14 @@ export class NodeHost implements Host {
     }
   }
 
+  isOwnThread(id: number): boolean {
+    return id === this.pid || (process.platform === 'linux' && fs.existsSync(`/proc/self/task/${id}`));
+  }
+
+  isDebugged(): boolean {
+    return isDebugged();
+  }
+
   onExit(callback: () => void): () => void {
     if (exitCallbacks.size === 0) {
       process.on('exit', runExitCallbacks);
@@ -83,6 +92,20 @@ export class NodeHost implements Host {
   offerSharedMemory(name: string, memory: SharedArrayBuffer): void {
     setEnvironmentData(name, memory as unknown as string); // accepts any cloneable value, although its type does not say so
   }
+}
+
+const DEBUGGED_KEY = 'aeron.debugged';
+
+/** Only the main thread knows. It passes the answer on to the threads that it starts afterwards. */
+export function isDebugged(): boolean {
+  if (isMainThread) {
+    const inspector = loadOptionalModule('node:inspector').module as { url?(): string | undefined } | undefined;
+    setEnvironmentData(
+      DEBUGGED_KEY,
+      !('deno' in process.versions || 'bun' in process.versions) && inspector?.url?.() !== undefined,
+    );
+  }
+  return getEnvironmentData(DEBUGGED_KEY) === true;
 }
 
 // One listener for all callbacks of this thread: Node warns if an emitter has more than ten.

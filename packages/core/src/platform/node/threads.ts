@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Worker threads. */
 
+import { pathToFileURL } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import type { ThreadContext, ThreadHandle, Threads } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
+import { isDebugged } from './host.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -12,9 +14,10 @@ class NodeThread implements ThreadHandle {
   readonly #early: Error[] = [];
   #onError: ((error: Error) => void) | undefined;
 
-  constructor(name: string, module: string | URL, data: unknown) {
+  constructor(name: string, module: string, data: unknown) {
     this.name = name;
-    this.#worker = new Worker(module, { name, workerData: data, execArgv: execArgv() });
+    isDebugged(); // the new thread inherits the answer
+    this.#worker = new Worker(entryOf(module), { name, workerData: data });
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
     });
@@ -59,13 +62,17 @@ class NodeThread implements ThreadHandle {
 }
 
 /**
- * The options of this thread, without --input-type: with it Node rejects a module given by path.
- *
- * @returns undefined to inherit them all. Node rejects options of the whole process, such as --max-old-space-size, if they are listed.
+ * A thread inherits all options of Node. They can't be listed without some, because Node rejects those of the whole process in a list, and
+ * reads NODE_OPTIONS anyway. With --input-type Node refuses a file as the first module, so a module without a file imports it.
  */
-function execArgv(): string[] | undefined {
-  const options = process.execArgv.filter((option) => !option.startsWith('--input-type'));
-  return options.length === process.execArgv.length ? undefined : options;
+function entryOf(module: string): URL {
+  const url = module.startsWith('file:') ? new URL(module) : pathToFileURL(module);
+  const hasInputType = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
+    /--input[-_]type/.test(text),
+  );
+  return hasInputType
+    ? new URL(`data:text/javascript,${encodeURIComponent(`import ${JSON.stringify(url.href)}`)}`)
+    : url;
 }
 
 /** The context of the calling worker thread. @throws Error on the main thread. */
@@ -99,7 +106,7 @@ export class NodeThreads implements Threads {
   readonly #word = new Int32Array(new SharedArrayBuffer(4));
 
   spawn(name: string, module: string, data: unknown): ThreadHandle {
-    return new NodeThread(name, module.startsWith('file:') ? new URL(module) : module, data);
+    return new NodeThread(name, module, data);
   }
 
   park(durationNs: number): void {

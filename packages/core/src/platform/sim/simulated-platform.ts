@@ -98,6 +98,8 @@ export class SimulatedPlatform implements Platform {
       pidNamespace: 0,
       bootId: `${owner.host.name}-boot-${owner.host.bootCount}`,
       isProcessAlive: (id) => owner.host.isProcessAlive(id),
+      isOwnThread: (id) => id === owner.pid,
+      isDebugged: () => false,
       onExit: (callback) => owner.onExit(callback),
       randomInt32: () => random.nextInt32(),
       sharedMemory: (name) => offered.get(name),

@@ -41,6 +41,7 @@ class Environment {
         onPublicationError: ({ message }: { readonly message: string }) => note(`rejected ${message}`)(),
       },
       increment: (name: string) => note(name)(),
+      isClientPaused: () => false,
       tickWithin: () => undefined,
       onError: (error: Error) => {
         this.errors.push(error);

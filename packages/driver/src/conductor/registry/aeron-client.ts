@@ -2,9 +2,9 @@
 /**
  * A client of the driver. The client writes the time to its heartbeat counter. If the counter is too old, or the client's thread has ended,
  * the client is gone, and its resources are released in the same timer tick. The heartbeat is a wall-clock time, which may jump. So the
- * silence of a client is measured by the monotonic clock. Conductor only.
+ * silence of a client is measured by the monotonic clock. A client in the driver's own process may be silent for any time. Conductor only.
  */
-import { hasClientThreadEnded } from '@aeron/codecs/internal';
+import { hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
 import { type AtomicCounter, type ManagedResource, NO_TOPIC, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { BaseDependencies } from '../base-dependencies.ts';
 
@@ -74,7 +74,11 @@ export class AeronClient implements ManagedResource {
     if (!isGone && nowNs - this.#aliveAtNs <= this.#livenessTimeoutNs) {
       return;
     }
-    const { clientProxy } = this.#dependencies;
+    const { clientProxy, counters, resources } = this.#dependencies;
+    if (!isGone && isClientInProcess(counters, this.#heartbeat.id, resources.platform.host)) {
+      this.#dependencies.clientPausedAtNs = nowNs;
+      return;
+    }
     this.#hasTimedOut = true;
     if (!this.#isClosedByCommand) {
       this.#dependencies.increment('CLIENT_TIMEOUTS');

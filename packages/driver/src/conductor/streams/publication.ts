@@ -255,7 +255,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.setConnected(this.hasConsumers);
     const published = this.flow.samplePublisherPosition();
     // An exclusive publication has one publisher, which never leaves a claim behind that blocks others.
-    if (!this.isExclusive && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
+    const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
+    if (mayUnblock && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
       this.onUnblocked();
     }
   }

@@ -8,6 +8,7 @@
 import { AeronError } from '../../../errors/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import { unmapAtThreadEnd } from '../thread-end.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 import type { NativeMemory } from './memory-calls.ts';
@@ -20,9 +21,12 @@ interface Region {
 }
 
 // Views refer to their ArrayBuffer. Once that was collected, no view of the pages is left.
-const collected = new FinalizationRegistry<Region>(({ native, address, length }) => {
-  native.unmap(address, length);
-});
+const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
+
+/** Not a method, because its closure must not refer to the mapping. */
+function unmapperOf({ native, address, length }: Region): () => void {
+  return unmapAtThreadEnd(address, length) ?? (() => void native.unmap(address, length));
+}
 
 /**
  * Can be created in any thread. Its mappings can be used in that thread only.
@@ -73,6 +77,7 @@ class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
   readonly memoryOffset = 0;
+  readonly #unmapMemory: () => void;
   #memory: ArrayBuffer;
   #region: Region | undefined;
 
@@ -81,7 +86,8 @@ class KoffiMappedFile implements MappedFile {
     this.length = region.length;
     this.#memory = region.native.view(region.address, region.length);
     this.#region = region;
-    collected.register(this.#memory, region, this);
+    this.#unmapMemory = unmapperOf(region);
+    collected.register(this.#memory, this.#unmapMemory, this);
   }
 
   get memory(): ArrayBuffer {
@@ -118,7 +124,7 @@ class KoffiMappedFile implements MappedFile {
     this.#region = undefined;
     if (detach(this.#memory)) {
       collected.unregister(this);
-      region.native.unmap(region.address, region.length);
+      this.#unmapMemory();
     } else {
       region.native.release(region.address, region.length); // the empty pages are unmapped when the last view was collected
     }

@@ -5,6 +5,7 @@
  */
 import { getSystemErrorName } from 'node:util';
 import { bindKoffi } from '../../bind-koffi.ts';
+import { cancelCloseAtThreadEnd, closeAtThreadEnd } from '../../thread-end.ts';
 
 /** Results are those of the C library: -1 means a failure. Call `errno` directly afterwards. */
 export interface NativeSockets {
@@ -65,12 +66,26 @@ function load(): NativeSockets | Error {
   return bindKoffi(bind);
 }
 
+/** Lets a new descriptor end with its thread, as those of Node do. */
+function owned(descriptor: number): number {
+  if (descriptor >= 0) {
+    closeAtThreadEnd(descriptor);
+  }
+  return descriptor;
+}
+
 function bind(koffi: Koffi): NativeSockets {
   const library = koffi.load(null);
   const call = <F>(definition: string): F => library.func(definition) as unknown as F;
+  const socket = call<NativeSockets['socket']>('int socket(int, int, int)');
+  const close = call<NativeSockets['close']>('int close(int)');
+  const epollCreate = call<NativeSockets['epollCreate']>('int epoll_create1(int)');
   return {
-    socket: call('int socket(int, int, int)'),
-    close: call('int close(int)'),
+    socket: (family, type, protocol) => owned(socket(family, type, protocol)),
+    close: (descriptor) => {
+      cancelCloseAtThreadEnd(descriptor);
+      return close(descriptor);
+    },
     bind: call('int bind(int, uintptr_t, uint32_t)'),
     connect: call('int connect(int, uintptr_t, uint32_t)'),
     getsockname: call('int getsockname(int, uintptr_t, uintptr_t)'),
@@ -78,7 +93,7 @@ function bind(koffi: Koffi): NativeSockets {
     getsockopt: call('int getsockopt(int, int, int, uintptr_t, uintptr_t)'),
     sendmmsg: call('int sendmmsg(int, void *, uint32_t, int)'),
     recvmmsg: call('int recvmmsg(int, void *, uint32_t, int, void *)'),
-    epollCreate: call('int epoll_create1(int)'),
+    epollCreate: (flags) => owned(epollCreate(flags)),
     epollControl: call('int epoll_ctl(int, int, int, uintptr_t)'),
     epollWait: call('int epoll_wait(int, void *, int, int)'),
     yieldProcessor: call('int sched_yield()'),

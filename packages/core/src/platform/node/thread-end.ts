@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Releases descriptors and mappings when a worker thread ends. They belong to the process, and a terminated thread runs no JavaScript any
+ * more. But Node still calls native cleanup hooks, each with one argument. See ADR 178.
+ */
+import { isMainThread } from 'node:worker_threads';
+import { bindKoffi } from './bind-koffi.ts';
+
+type Call = (...values: unknown[]) => unknown;
+
+interface Koffi {
+  load(path: null): { func(...definition: unknown[]): Call; symbol(name: string): unknown };
+  struct(members: Readonly<Record<string, string>>): unknown;
+  readonly node: { readonly env: unknown };
+}
+
+interface Hooks {
+  addClose(descriptor: number): void;
+  removeClose(descriptor: number): void;
+  /** @returns a function that unmaps now instead. */
+  addUnmap(address: bigint, length: number): () => void;
+}
+
+/** `v8::ArrayBuffer::NewBackingStore(data, length, deleter, deleterData)` and `v8::BackingStore::~BackingStore()`, of V8's API for add-ons. */
+const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
+const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
+
+let loaded: Hooks | Error | undefined;
+
+/** Closes the descriptor when this thread ends. Call `cancelCloseAtThreadEnd` before closing it yourself. */
+export function closeAtThreadEnd(descriptor: number): void {
+  hooks()?.addClose(descriptor);
+}
+
+export function cancelCloseAtThreadEnd(descriptor: number): void {
+  hooks()?.removeClose(descriptor);
+}
+
+/**
+ * Unmaps the memory when this thread ends.
+ *
+ * @returns the only function that may unmap it earlier; undefined if nothing was arranged.
+ */
+export function unmapAtThreadEnd(address: bigint, length: number): (() => void) | undefined {
+  return hooks()?.addUnmap(address, length);
+}
+
+/** @returns undefined on the main thread, which ends with the process, and where the hooks are not known to work. */
+function hooks(): Hooks | undefined {
+  const { platform, arch, versions } = process;
+  const isNode = !('deno' in versions || 'bun' in versions || 'electron' in versions);
+  if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
+    return undefined;
+  }
+  loaded ??= bindKoffi(bind);
+  return loaded instanceof Error ? undefined : loaded;
+}
+
+function bind(koffi: Koffi): Hooks {
+  const library = koffi.load(null);
+  const { env } = koffi.node;
+  const add = library.func('int napi_add_env_cleanup_hook(void *, void *, uintptr_t)');
+  const remove = library.func('int napi_remove_env_cleanup_hook(void *, void *, uintptr_t)');
+  const [close, munmap, destructor] = ['close', 'munmap', DESTROY_BACKING_STORE].map((name) => library.symbol(name));
+  // A unique_ptr is returned through a hidden pointer, as a struct is that does not fit into two registers.
+  const result = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
+  const newStore = library.func(NEW_BACKING_STORE, result, ['void *', 'size_t', 'void *', 'void *']);
+  const destroy = library.func(DESTROY_BACKING_STORE, 'void', ['uintptr_t']);
+  const deleteObject = library.func('_ZdlPv', 'void', ['uintptr_t']);
+  return {
+    addClose: (descriptor) => void add(env, close, descriptor),
+    removeClose: (descriptor) => void remove(env, close, descriptor),
+    // munmap needs two arguments. A backing store keeps both, and its destructor passes them to its deleter.
+    addUnmap: (address, length) => {
+      const { store } = newStore(address, length, munmap, null) as { readonly store: unknown };
+      add(env, destructor, store);
+      return () => {
+        remove(env, destructor, store);
+        destroy(store);
+        deleteObject(store);
+      };
+    },
+  };
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Who owns the directory of a driver. The owner locks a file in it. The operating system releases that lock however the thread ends, and all
+ * containers see it. The file says whether the directory is to be deleted after its driver. See ADR 178.
+ */
+import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
+import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
+
+export const LOCK_FILE = 'driver.lock';
+/** Belongs to the file system, if the directory is a mount point. */
+export const LOST_AND_FOUND = 'lost+found';
+
+/** Contents of the lock file. It is empty until its driver has taken over the directory. */
+const KEPT = Buffer.from('kept\n');
+const TEMPORARY = Buffer.from('temporary\n');
+/** The names of `randomAeronDirectory`. No later driver is started in such a directory. */
+const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+/** Why an empty directory can't be deleted although nothing is wrong: it is a mount point, or its parent is not ours. */
+const FIXED_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
+
+/** `unknown`: there was none, it was of another implementation, or the file system has no locks. */
+export type LastDriver = 'active' | 'ended' | 'unknown';
+
+export class OwnedDirectory {
+  readonly lastDriver: LastDriver;
+  readonly #files: Files;
+  readonly #path: string;
+  readonly #lock: OpenFile;
+  #isTemporary = false;
+  #isReleased = false;
+
+  private constructor(files: Files, path: string, lock: OpenFile, lastDriver: LastDriver) {
+    this.#files = files;
+    this.#path = path;
+    this.#lock = lock;
+    this.lastDriver = lastDriver;
+  }
+
+  /** Creates the directory if necessary, and tries to lock it. Then call `takeOver` or `leave`. */
+  static lock(files: Files, path: string): OwnedDirectory {
+    for (;;) {
+      files.createDirectories(path);
+      const lock = files.open(`${path}/${LOCK_FILE}`, 'open-or-create');
+      const result = lock.tryLock();
+      if (result === 'busy') {
+        return new OwnedDirectory(files, path, lock, 'active');
+      }
+      if (!isRemoved(files, lock)) {
+        return new OwnedDirectory(files, path, lock, result === 'locked' && lock.length() > 0 ? 'ended' : 'unknown');
+      }
+      lock.close(); // its last owner has just deleted it
+    }
+  }
+
+  /** Does `release` for a driver in another thread of this process, which gets no chance to when the process exits. */
+  static releaseForThread(files: Files, path: string): void {
+    ignoringErrors(() => {
+      const lock = files.open(`${path}/${LOCK_FILE}`, 'read');
+      const directory = new OwnedDirectory(files, path, lock, 'active');
+      directory.#isTemporary = lock.length() === TEMPORARY.length;
+      directory.release();
+    });
+  }
+
+  /** Deletes what the last driver has left. The directory itself stays, with its permissions. */
+  takeOver(isTemporary: boolean): void {
+    deleteContent(this.#files, this.#path);
+    const content = isTemporary ? TEMPORARY : KEPT;
+    this.#lock.write(0, content, 0, content.length);
+    this.#lock.truncate(content.length);
+    this.#isTemporary = isTemporary;
+  }
+
+  /** Leaves the directory to another driver. */
+  leave(): void {
+    try {
+      if (this.lastDriver === 'unknown' && this.#lock.length() === 0 && !isRemoved(this.#files, this.#lock)) {
+        this.#files.deleteFile(this.#lock.path);
+      }
+    } finally {
+      this.#lock.close();
+    }
+  }
+
+  /**
+   * Deletes the directory if it is temporary, else only the logs. A directory that was removed may be that of another driver now, and stays.
+   * Idempotent.
+   *
+   * @param hasStarted false deletes the directory in any case: a CnC file without version would make other drivers wait.
+   */
+  release(hasStarted = true): void {
+    if (this.#isReleased) {
+      return;
+    }
+    this.#isReleased = true;
+    const files = this.#files;
+    try {
+      if (isRemoved(files, this.#lock)) {
+        return;
+      }
+      if (this.#isTemporary || !hasStarted) {
+        deleteDirectory(files, this.#path, this.#lock);
+        return;
+      }
+      for (const folder of [PUBLICATIONS_DIRECTORY, IMAGES_DIRECTORY].map((name) => `${this.#path}/${name}`)) {
+        if (files.kind(folder) === 'directory') {
+          deleteContent(files, folder);
+        }
+      }
+    } finally {
+      this.#lock.close();
+    }
+  }
+}
+
+/** Deletes a directory, or empties it if it can't be deleted. The lock file goes last, so that an interrupted deletion is completed later. */
+export function deleteDirectory(files: Files, path: string, lock?: OpenFile): void {
+  deleteContent(files, path);
+  files.deleteTree(`${path}/${LOCK_FILE}`);
+  lock?.close(); // Windows keeps the name of an open file
+  try {
+    if (files.list(path).length === 0) {
+      files.deleteTree(path);
+    }
+  } catch (error) {
+    if (!FIXED_DIRECTORY_CODES.has((error as { code?: unknown }).code)) {
+      throw error;
+    }
+  }
+}
+
+/** Deletes the temporary directories of this user's embedded drivers that have ended without closing. */
+export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'files' | 'host'>): void {
+  ignoringErrors(() => {
+    const prefix = files.canonical(defaultAeronDirectory(host));
+    const parent = prefix.slice(0, prefix.lastIndexOf('/'));
+    for (const path of files.list(parent).map((name) => `${parent}/${name}`)) {
+      if (path.startsWith(prefix) && RANDOM_SUFFIX.test(path.slice(prefix.length))) {
+        ignoringErrors(() => removeIfAbandoned(files, path));
+      }
+    }
+  });
+}
+
+function removeIfAbandoned(files: Files, path: string): void {
+  const lockPath = `${path}/${LOCK_FILE}`;
+  // The length is checked first, because a driver that is just starting must find its lock free.
+  const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
+  if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
+    return;
+  }
+  const lock = files.open(lockPath, 'read-write');
+  try {
+    if (lock.tryLock() === 'locked' && !isRemoved(files, lock)) {
+      deleteDirectory(files, path, lock);
+    }
+  } finally {
+    lock.close();
+  }
+}
+
+function deleteContent(files: Files, path: string): void {
+  for (const name of files.list(path).filter((each) => each !== LOCK_FILE && each !== LOST_AND_FOUND)) {
+    files.deleteTree(`${path}/${name}`);
+  }
+}
+
+function ignoringErrors(work: () => void): void {
+  try {
+    work();
+  } catch {
+    // The directory has no lock file, or another process is deleting it. Neither is a reason to fail.
+  }
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+/** As pauses.test.ts, with default settings and a pause that is longer than all of their timeouts. */
+import { onStage } from '../support/stage.ts';
+import { describeOnLinux, expectToSurvivePauses, STARTS } from '../support/starts.ts';
+
+describeOnLinux('a pause of 35 s', () => {
+  it.concurrent.each(STARTS)(
+    'does not end %s',
+    (start) => onStage((stage) => expectToSurvivePauses(stage, start, 35_000)),
+    200_000,
+  );
+});

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expectToSurviveRestarts, itWithMounts } from '../support/own-mounts.ts';
+import { onStage } from '../support/stage.ts';
+
+itWithMounts(
+  'an embedded driver survives 50 restarts by node --watch in 64 MiB',
+  () => onStage((stage) => expectToSurviveRestarts(stage, 50)),
+  400_000,
+);

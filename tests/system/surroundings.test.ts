@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What surrounds a program in practice: containers, directories that are removed, and options of Node. */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { servingPid } from '../support/driver-view.ts';
+import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/own-mounts.ts';
+import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
+import { describeOnLinux, freePorts, type Start } from '../support/starts.ts';
+import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
+
+jest.setTimeout(120_000);
+
+const ENDING = join(PROGRAMS, 'ending.mjs');
+
+/** Starts a program that stays. */
+async function started(stage: Stage, start: Start, folder: string, command: string[] = []) {
+  const program = stage.start(ENDING, [start, 'stay', folder, String(await freePorts())], { command });
+  await until(
+    () => program.stdout.includes('\n') || !program.isRunning,
+    () => `the start: ${program.stderr}`,
+  );
+  return program;
+}
+
+describeOnLinux('a directory that is removed', () => {
+  it('ends aeronmd with an error, which spares the files of a driver that has replaced it', async () => {
+    await onStage(async (stage) => {
+      const directory = stage.newDirectory();
+      const first = await stage.startDriver(directory);
+      first.signal('SIGSTOP');
+      const second = await stage.startDriver(directory, { 'aeron.dir.delete.on.start': 'true' });
+      first.signal('SIGCONT');
+      expect(await first.ended).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(`removed, so no client can reach it: aeron.dir=${directory}`),
+      });
+      expect(servingPid(directory)).toBe(second.pid);
+      rmSync(directory, { recursive: true });
+      expect(await second.ended).toMatchObject({ code: 1 });
+    });
+  });
+
+  it.each(['archive', 'cluster'])('ends a member with an error: %s', async (name) => {
+    await onStage(async (stage) => {
+      const folder = stage.newFolder();
+      const program = await started(stage, 'serve', folder);
+      rmSync(join(folder, name), { recursive: true, maxRetries: 3 });
+      expect(await program.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('removed while in use') });
+    });
+  });
+});
+
+describe('in a container', () => {
+  itWithMounts('the directories of driver, archive and cluster can be mount points, also after a kill', async () => {
+    await onStage(async (stage) => {
+      const folder = stage.newFolder();
+      const paths = ['driver', 'archive', 'cluster'].map((name) => join(folder, name));
+      const env = { ...process.env, START_PROPERTIES: JSON.stringify({ 'aeron.dir': paths[0] }) };
+      const command = [
+        ...withMounts('4g', ...paths),
+        'sh',
+        '-c',
+        `mkdir ${paths.map((path) => `${path}/lost+found`).join(' ')}; ENDING=kill "$@"; exec "$@"`,
+        'sh',
+      ];
+      const { code, stdout, stderr } = await stage.start(ENDING, ['serve', 'exit', folder, String(await freePorts())], {
+        command,
+        env,
+      }).ended;
+      expect({ code, starts: stdout.trim().split('\n').length, stderr }).toEqual({
+        code: 3,
+        starts: 2,
+        stderr: expect.not.stringMatching(/can't|error/i),
+      });
+    });
+  });
+
+  itWithMounts(
+    'a start leaves alone what a stopped process of another container uses, and takes it at once after a kill',
+    async () => {
+      await onStage(async (stage) => {
+        const folder = stage.newFolder();
+        const container = ['unshare', '-rpf', '--kill-child', '--mount-proc'];
+        const embedded = await started(stage, 'MediaDriver.launchEmbedded', folder);
+        const named = await started(stage, 'MediaDriver.launch', folder);
+        const cnc = /[^"]*cnc\.dat/.exec(embedded.stdout)?.[0] ?? '';
+        embedded.signal('SIGSTOP');
+        named.signal('SIGSTOP');
+        const refused = await started(stage, 'MediaDriver.launch', folder, container);
+        expect((await refused.ended).stderr).toContain('active media driver detected');
+        expect(existsSync(cnc)).toBe(true);
+        await Promise.all([embedded.kill(), named.kill()]);
+        expect((await started(stage, 'MediaDriver.launch', folder, container)).stderr).toBe('');
+        expect(existsSync(cnc)).toBe(false);
+      });
+    },
+  );
+
+  itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB', () =>
+    onStage((stage) => expectToSurviveRestarts(stage, 4)),
+  );
+});
+
+describe('options of Node', () => {
+  const MODULE = '--input-type=module';
+  const CASES = [
+    [[MODULE, '--max-old-space-size=500', '--stack-size=900', '--title=aeron-test', '--expose-gc'], ''],
+    [[], `${MODULE} --max-old-space-size=500`],
+    [['--input-type', 'commonjs'], ''],
+    [['--disable-proto=throw', '--disallow-code-generation-from-strings', '--unhandled-rejections=strict'], ''],
+    [['--frozen-intrinsics'], ''],
+    [['--jitless'], ''],
+    [['--enable-source-maps', '--preserve-symlinks-main', '--throw-deprecation', '--pending-deprecation'], ''],
+  ] as const;
+
+  it.each(variants(CASES, (row) => CASES.indexOf(row) < 2))(
+    'do not keep a driver from starting: %j %s',
+    async (execArgv, options) => {
+      await onStage(async (stage) => {
+        const launch = `MediaDriver.launch({ aeronDirectoryName: ${JSON.stringify(stage.newDirectory())}, dirDeleteOnShutdown: true, threadingMode: 'DEDICATED' })`;
+        const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then((driver) => driver.close())`;
+        const ended = await stage.start('-e', [code], { execArgv, env: { ...process.env, NODE_OPTIONS: options } })
+          .ended;
+        expect(ended).toMatchObject({ code: 0 });
+        expect(readdirSync(stage.folder)).toEqual([]);
+      });
+    },
+  );
+
+  it('--inspect lets aeron.debug.timeout replace the timeouts', async () => {
+    await onStage(async (stage) => {
+      const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
+      const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then(({ config }) => {
+        console.log(config.clientLivenessTimeoutNs / 1e9 + ' ' + config.publicationUnblockTimeoutNs / 1e9);
+        process.exit();
+      })`;
+      const ends = [[], ['--inspect=127.0.0.1:0']].map((execArgv) => stage.start('-e', [code], { execArgv }).ended);
+      expect((await Promise.all(ends)).map(({ stdout }) => stdout)).toEqual(['10 15\n', '600 900\n']);
+    });
+  });
+});
