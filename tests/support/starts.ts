@@ -38,7 +38,11 @@ export async function expectToSurvivePauses(
   expect(await program.ended).toMatchObject({ code: 0, stderr: expect.not.stringMatching(/error/i) });
 }
 
+/** Searches take turns, because two at once would never find ports in a row. */
+let search: Promise<string> = Promise.resolve('');
+
 /** @returns a port that suits every start, also a member. */
 export async function freePorts(): Promise<number> {
-  return Number((await freeAddress()).split(':')[1]) + 1;
+  search = search.then(freeAddress);
+  return Number((await search).split(':')[1]) + 1;
 }

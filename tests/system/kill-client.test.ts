@@ -205,7 +205,7 @@ describe('a killed client with many resources', () => {
         () => `log files: ${logFiles(directory)}`,
       );
       await until(
-        () => view.counters().length === 4,
+        () => view.counters().length === 5,
         () => JSON.stringify(view.counters()),
       );
       expect(

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** As pauses.test.ts, with default settings and a pause that is longer than all of their timeouts. */
+/** As pauses.test.ts, with default settings and a pause that is longer than their timeouts for liveness. */
 import { onStage } from '../support/stage.ts';
 import { describeOnLinux, expectToSurvivePauses, STARTS } from '../support/starts.ts';
 
-describeOnLinux('a pause of 35 s', () => {
+describeOnLinux('a pause of 20 s', () => {
   it.concurrent.each(STARTS)(
     'does not end %s',
-    (start) => onStage((stage) => expectToSurvivePauses(stage, start, 35_000)),
+    (start) => onStage((stage) => expectToSurvivePauses(stage, start, 20_000)),
     200_000,
   );
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What surrounds a program in practice: containers, directories that are removed, and options of Node. */
+/** Programs in containers, with directories that are removed, and with options of Node. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { servingPid } from '../support/driver-view.ts';
