@@ -21,7 +21,7 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
 
 /**
  * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with `endOnDisconnect`,
- * when the publishers have ended. An abort signal destroys the stream with the signal's reason.
+ * when the publishers have ended. An abort signal destroys the stream with the signal's reason, and a failure of the client with that error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
   const { objectMode = false, highWaterMark, autoClose = false } = options;
