@@ -14,4 +14,3 @@ export { MessageReader, type ReadMode } from './streams/message-reader.ts';
 export { DeadlineTimer } from './waiting/deadline-timer.ts';
 export { type PendingCall, PendingCalls } from './waiting/pending-calls.ts';
 export { hasInvokedAgents, Pump, pollUntil, RETRY_SOON, untilConnected, type WaitLimits } from './waiting/pump.ts';
-export type { Turns } from './waiting/turns.ts';

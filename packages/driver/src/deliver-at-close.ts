@@ -3,7 +3,6 @@
  * What a driver waits for before an orderly close: that its receivers have what was published, and that its own subscribers have
  * read it. It looks at the driver's files from outside, so it works in every threading mode. See ADR 176.
  */
-import { join } from 'node:path';
 import {
   cncFilePath,
   DRIVER_COUNTERS,
@@ -44,7 +43,7 @@ export async function deliverAtClose(
   const cnc = mapCncFile(platform, cncFilePath(config.aeronDirectoryName));
   const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
   const wakeFile = WakeFile.open(platform, config.aeronDirectoryName);
-  const streams = openStreams(platform, join(config.aeronDirectoryName, PUBLICATIONS_DIRECTORY));
+  const streams = openStreams(platform, `${config.aeronDirectoryName}/${PUBLICATIONS_DIRECTORY}`);
   try {
     for (const { log, receipts } of streams) {
       receipts.request();
@@ -82,7 +81,7 @@ function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
   for (const name of files.list(directory)) {
     let log: LogBuffers;
     try {
-      log = LogBuffers.map(mapper, join(directory, name));
+      log = LogBuffers.map(mapper, `${directory}/${name}`);
     } catch {
       continue; // the driver is creating or deleting it, so it has nothing to deliver
     }

@@ -271,7 +271,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
 };
 
 /** The functions of a typed client are made from its service, so no report names them. */
-export const TYPED_CALLS: Readonly<Record<string, Row>> = {
+const TYPED_CALLS: Readonly<Record<string, Row>> = {
   'a typed command': call(
     ({ typed }) =>
       () =>

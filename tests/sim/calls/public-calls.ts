@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the public calls that wait: those that return a promise, an iterator or a stream. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 
-const REPORTS = ['client', 'driver', 'archive', 'cluster', 'cluster-typed'];
+const API = join(__dirname, '..', '..', '..', 'api');
+/** Mechanism, tools and the classes of the reference are not in the table. The report of a new entry point is. */
+const LEFT_OUT = /^(core|codecs|sbe|view|agent)\b|-(low-level|tool|testing|metrics)\./;
 const WAITS =
   /(?:\)|^(?:readonly )?\w+): (?:Promise<|Async\w+<|MessageIterator;|Polling;|Consumer;|Readable;|Writable;|\w+Stream_2<)/;
 /** The application implements these. */
@@ -14,8 +16,8 @@ const CALLBACKS = ['CheckpointStore', 'ClusteredService', 'Schema', 'WritablePub
 export function publicCalls(): string[] {
   const inherited = Object.getOwnPropertyNames(Object.getPrototypeOf(ArchiveClient.prototype)); // their class has no report
   const names = inherited.filter((name) => name !== 'constructor').map((name) => `ArchiveClient.${name}`);
-  for (const report of REPORTS) {
-    const text = readFileSync(join(__dirname, '..', '..', '..', 'api', `${report}.api.md`), 'utf8');
+  for (const report of readdirSync(API).filter((name) => !LEFT_OUT.test(name))) {
+    const text = readFileSync(join(API, report), 'utf8');
     for (const [declaration] of text.replaceAll('\r', '').matchAll(/^export .*(?:\n[ }].*)*/gm)) {
       names.push(...callsOf(declaration));
     }

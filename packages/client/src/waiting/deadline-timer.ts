@@ -5,20 +5,20 @@ import { type Clock, NS_PER_MS, type Scheduler } from '@aeron/core/internal';
 /** Node's timers overflow beyond this. */
 const MAX_DELAY_MS = 0x7fffffff;
 
-interface TimerPorts {
+interface TimerDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly scheduler: Scheduler;
 }
 
 /** It does not keep the process alive. */
 export class DeadlineTimer {
-  readonly #ports: TimerPorts;
+  readonly #ports: TimerDependencies;
   readonly #onDue: () => void;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #handle: unknown;
 
   /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
-  constructor(ports: TimerPorts, expire: (nowNs: number) => void) {
+  constructor(ports: TimerDependencies, expire: (nowNs: number) => void) {
     this.#ports = ports;
     this.#onDue = () => {
       this.clear();
