@@ -72,8 +72,11 @@ describe('cluster-tool', () => {
         volume.map((file) => survivor.disk.restore(file));
         survivor.start();
         await cluster.until(() => [first, survivor].every((node) => hasReported(node, 'belongs to another cluster')));
+        await cluster.until(() => first.isReady && second.isReady);
+        expect(survivor.isReady).toBe(false);
+        survivor.wipeDisk();
+        await cluster.recover();
         expect(await stage.send(1)).toBe(3);
-        expect([first.isReady, second.isReady, survivor.isReady]).toEqual([true, true, false]);
       }),
     LIMIT_MS,
   );
