@@ -2,6 +2,7 @@
 // Sends `count` messages on each of `streamCount` streams, checks that all arrive, prints `done`, and stays. It does so again on SIGUSR2.
 import { Aeron } from '@aeron/client';
 
+const AT_ONCE = 50;
 const [aeronDirectoryName, channel, streamCount, count] = process.argv.slice(2);
 const aeron = (await Aeron.connect({ aeronDirectoryName })).ref();
 const streams = [];
@@ -30,8 +31,8 @@ async function transfer([subscription, publication]) {
 }
 
 async function round() {
-  for (const stream of streams) {
-    await transfer(stream);
+  for (let first = 0; first < streams.length; first += AT_ONCE) {
+    await Promise.all(streams.slice(first, first + AT_ONCE).map(transfer));
   }
   console.log('done');
 }
