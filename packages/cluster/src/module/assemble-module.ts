@@ -31,10 +31,10 @@ import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
 import { MemberInbox } from './members/member-inbox.ts';
-import { MemberProgresses } from './members/member-progress.ts';
 import { canRepair } from './recovery/install-snapshot.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
+import { MemberProgresses } from './services/service-requests.ts';
 
 /** Offset of the module's response stream among those of a cluster. */
 const RESPONSE_STREAM_BASE = 120;

@@ -10,7 +10,7 @@ import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
-import { Operator } from './operating/operator.ts';
+import { Operator } from './operating/maintenance.ts';
 import { type StartedMember, startMember } from './recovery/start-member.ts';
 import { pauseAfterDivergence } from './services/divergence-guard.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';

@@ -10,8 +10,8 @@ import type { RecordingLog } from '../files/recording-log.ts';
 import type { ClusterClock } from '../state/cluster-clock.ts';
 import type { ModuleCounters } from '../status/module-counters.ts';
 import type { Readiness } from '../status/readiness.ts';
-import type { ClusterEvents } from './events/member-events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
+import type { ClusterEvents } from './member-events.ts';
 
 export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;

@@ -13,10 +13,10 @@ import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { snapshotsForQuery } from '../../files/snapshot-sets.ts';
-import { ConnectingClient } from '../sessions/connecting-client.ts';
+import { ConnectingClient } from '../sessions/connecting-clients.ts';
 import { ResponseStream } from '../sessions/response-stream.ts';
 import { type SessionDependencies, sessionEvent } from '../sessions/session-dependencies.ts';
-import { StandbyNotifications } from './standby-notifications.ts';
+import { StandbyNotifications } from './standby-snapshots.ts';
 
 /**
  * Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again.

@@ -3,6 +3,7 @@
 
 import type { AeronArchive } from '@aeron/archive/low-level';
 import type { Aeron, AuthorisationService, Header } from '@aeron/client';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { SessionCloseReason } from '../../service/clustered-service.ts';
@@ -87,4 +88,10 @@ export interface ConsensusModuleControl {
   principalOf(clusterSessionId: number): Uint8Array | undefined;
   /** Closes a session. `onSessionClosed` follows, through the log. */
   closeSession(clusterSessionId: number): void;
+}
+
+/** Whether a message has an SBE header of another schema than the cluster's. */
+export function isForeignMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const { header, id } = CLUSTER_SCHEMA;
+  return length >= header.length && header.schemaId(buffer, offset) !== id;
 }

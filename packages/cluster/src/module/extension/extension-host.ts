@@ -35,9 +35,9 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
 import { enumNames } from '../../enum-names.ts';
-import type { ServiceLog } from '../log/service-log.ts';
+import type { ServiceLog } from '../services/service-link.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
-import { isForeignMessage } from './foreign-message.ts';
+import { isForeignMessage } from './consensus-module-extension.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 const closeReasonName = enumNames(CloseReason);

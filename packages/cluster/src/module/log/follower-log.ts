@@ -7,7 +7,7 @@ import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { JoinLogAsFollower, ReplicateLog } from '../../consensus/effects.ts';
 import type { LogJoined, ReplicationEnded } from '../../consensus/inputs.ts';
 import { memberSource, replicate } from '../../recordings/replicate.ts';
-import { logEvent } from '../events/member-events.ts';
+import { logEvent } from '../member-events.ts';
 import { joinServices, NO_LIMIT } from './join-services.ts';
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';

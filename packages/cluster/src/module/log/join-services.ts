@@ -3,8 +3,8 @@
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
+import type { ServiceLog } from '../services/service-link.ts';
 import type { LogDependencies } from './log-dependencies.ts';
-import type { ServiceLog } from './service-log.ts';
 
 /** The limit for a log whose end is unknown. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;

@@ -7,7 +7,7 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import type { CatchupReplays } from './catchup-replays.ts';
-import type { LogDestinations } from './log-destinations.ts';
+import type { LogDestinations } from './log-channels.ts';
 import type { LogPublisher } from './log-publisher.ts';
 import type { LogRecording } from './log-recording.ts';
 import type { ModuleLogReader } from './module-log-reader.ts';

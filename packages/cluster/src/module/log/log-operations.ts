@@ -11,14 +11,16 @@
  * | joinLogAsLeader, joinLogAsFollower | logJoined |
  * | appendTermEvent | termEventAppended |
  */
-import { AgentTerminationError, type Task, toError } from '@aeron/core/internal';
-import type { Effect } from '../../consensus/effects.ts';
-import type { Input } from '../../consensus/inputs.ts';
-import { closeLog } from './close-log.ts';
+
+import { openReplay } from '@aeron/archive/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, AgentTerminationError, type Task, toError, until } from '@aeron/core/internal';
+import type { CloseLog, Effect, ReplayLog } from '../../consensus/effects.ts';
+import type { Input, LogClosed, ReplayEnded } from '../../consensus/inputs.ts';
 import { joinLogAsFollower, replicateLog } from './follower-log.ts';
+import { joinServices } from './join-services.ts';
 import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-log.ts';
 import type { LogDependencies } from './log-dependencies.ts';
-import { replayLog } from './replay-log.ts';
 
 const OPERATIONS = {
   closeLog,
@@ -84,5 +86,62 @@ export class LogOperations {
       this.#dependencies.onError(toError(error));
       return { type: 'logFailed', reason: toError(error).message, isEndOfStream: false };
     }
+  }
+}
+
+/** Stops all writes to the recording, and truncates what the next leader lacks. */
+function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClosed> {
+  const { catchupReplays, publisher, reader, recording, recordingLog, rollBack, streams } = dependencies;
+  const { commitPosition, truncatePosition, truncateTermId } = effect;
+  rollBack(commitPosition);
+  catchupReplays.stopAll();
+  publisher.publication = undefined;
+  reader.image = undefined;
+  streams.publication?.close();
+  streams.destinations.closeAll();
+  streams.subscription?.close();
+  streams.publication = undefined;
+  streams.subscription = undefined;
+  yield* recording.stop();
+  if (truncatePosition >= 0) {
+    yield* recording.truncate(truncatePosition);
+    recordingLog.truncate(truncateTermId, truncatePosition);
+  }
+  return { type: 'logClosed', appendPosition: recording.position };
+}
+
+/** Module and services read the same replay. The agent polls the reader as it does with the log of a leader. */
+function* replayLog(dependencies: LogDependencies, { position, stopPosition }: ReplayLog): Task<ReplayEnded> {
+  const { archive, config, reader, recording } = dependencies;
+  const { replayChannel, replayStreamId } = config;
+  const replay = yield* openReplay(archive, {
+    recordingId: recording.recordingId,
+    replayChannel,
+    replayStreamId,
+    params: { position, length: stopPosition - position },
+  });
+  try {
+    const { image } = replay;
+    yield* joinServices(dependencies, {
+      channel: ChannelUri.addSessionId(replayChannel, image.sessionId),
+      streamId: replayStreamId,
+      sessionId: image.sessionId,
+      position,
+      maxPosition: stopPosition,
+      isStartup: true,
+      role: 'FOLLOWER',
+    });
+    reader.image = image;
+    yield* until('REPLAY_LOG', () => {
+      if (image.isClosed && image.position < stopPosition) {
+        const facts = `position=${image.position} stopPosition=${stopPosition}`;
+        throw new AeronError('CLUSTER', `the replay of the log has ended too early: ${facts}`);
+      }
+      return image.position >= stopPosition || undefined;
+    });
+    return { type: 'replayEnded', position: stopPosition };
+  } finally {
+    reader.image = undefined;
+    replay.close();
   }
 }

@@ -21,8 +21,8 @@ import type { ClusterClock } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { checkCompatible } from '../compatibility.ts';
-import { type EventOrigin, logEvent } from '../events/member-events.ts';
-import { isForeignMessage } from '../extension/foreign-message.ts';
+import { isForeignMessage } from '../extension/consensus-module-extension.ts';
+import { type EventOrigin, logEvent } from '../member-events.ts';
 
 /** Called for each entry, with the position at which it ends. The reader stops after a handler that returns BREAK. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most handlers return nothing

@@ -4,9 +4,9 @@ import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
-import { ClusterStamp } from './cluster-stamp.ts';
 import { MemberInbox } from './member-inbox.ts';
 import type { PeerSettings } from './peer-gate.ts';
+import { ClusterStamp } from './peer-gate.ts';
 
 const members = planMembers(['a', 'b', 'c']);
 const OWN: PeerSettings = {

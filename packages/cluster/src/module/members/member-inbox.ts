@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Receives the messages of other members. Messages from non-members are dropped. */
+
 import { type Aeron, FragmentAssembler, type Header, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
+import { type ErrorHandler, isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
-import { reportInvalid } from '../report-invalid.ts';
-import { hasStamp, stampedWallMs } from './cluster-stamp.ts';
-import { type GateDependencies, PeerGate } from './peer-gate.ts';
+import { type GateDependencies, hasStamp, PeerGate, stampedWallMs } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -95,5 +95,23 @@ export class MemberInbox {
   /** @returns the number of fragments read. */
   poll(): number {
     return this.#subscription.poll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+  }
+}
+
+/**
+ * Handles a message from outside. An invalid one is reported and skipped: it must not end the duty cycle, or whoever
+ * sends many of them could keep a leader from sending its heartbeats.
+ *
+ * @returns what `handle` returns; undefined after an invalid message.
+ */
+function reportInvalid<Result>(onError: ErrorHandler, handle: () => Result): Result | undefined {
+  try {
+    return handle();
+  } catch (error) {
+    if (!isAeronError(error, 'INVALID_MESSAGE')) {
+      throw error;
+    }
+    onError(error);
+    return undefined;
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
+/** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
+
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
@@ -8,6 +9,7 @@ import { type ClockFinding, WallClocks } from '../../state/cluster-clock.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { PeerClock } from './member-inbox.ts';
 
+/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
 export class TimeKeeper {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
@@ -61,5 +63,28 @@ export class TimeKeeper {
     } else {
       notice(`the wall clock of member ${memberId} agrees with cluster time again`);
     }
+  }
+}
+
+/**
+ * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
+ * processor can't receive, so it must not conclude that the others were silent. No rule depends on time for its safety.
+ */
+export class AwakeClock {
+  readonly #longestStepNs: number;
+  #lastNs: number;
+  #stalledNs = 0;
+
+  /** @param longestStepNs the most that the clock advances between two readings. */
+  constructor(nowNs: number, longestStepNs: number) {
+    this.#lastNs = nowNs;
+    this.#longestStepNs = longestStepNs;
+  }
+
+  /** @param nowNs the time of the monotonic clock. */
+  read(nowNs: number): number {
+    this.#stalledNs += Math.max(0, nowNs - this.#lastNs - this.#longestStepNs);
+    this.#lastNs = nowNs;
+    return nowNs - this.#stalledNs;
   }
 }

@@ -3,6 +3,7 @@
  * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers
  * disk queries.
  */
+
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -10,6 +11,7 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 import { DiskSurvey } from '../recovery/disk-survey.ts';
 import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
+import type { ServiceLink, ToolRequestHandlers } from '../services/service-link.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 import { type Outcome, TaskQueue } from './task-queue.ts';
 
@@ -143,4 +145,56 @@ export class Maintenance {
       this.#dependencies.onError(error);
     }
   };
+}
+
+/** Takes requests to transfer leadership or to purge, from the application and from tools. */
+export class Operator {
+  readonly #maintenance: () => Maintenance | undefined;
+
+  /** @param maintenance returns undefined while the member starts. */
+  constructor(maintenance: () => Maintenance | undefined) {
+    this.#maintenance = maintenance;
+  }
+
+  get isLeader(): boolean {
+    return this.#maintenance()?.isLeader === true;
+  }
+
+  transferLeadership(transfereeId: number): Promise<number> {
+    return new Promise((resolve, reject) =>
+      this.#started(reject)?.transferLeadership(transfereeId, { resolve, reject }),
+    );
+  }
+
+  purge(options: PurgeOptions): Promise<PurgeResult> {
+    return new Promise((resolve, reject) => this.#started(reject)?.purge(options, { resolve, reject }));
+  }
+
+  /** The handlers use no promises, because the module's thread may block its event loop. */
+  toolHandlers(link: ServiceLink): ToolRequestHandlers {
+    return {
+      TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {
+        const outcome = answer(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
+        this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
+      },
+      PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
+        const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
+        this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
+      },
+    };
+  }
+
+  #started(reject: (error: Error) => void): Maintenance | undefined {
+    const maintenance = this.#maintenance();
+    if (maintenance === undefined) {
+      reject(new AeronError('CLUSTER', 'the member has not started yet'));
+    }
+    return maintenance;
+  }
+}
+
+function answer<Result>(link: ServiceLink, correlationId: number, textOf: (result: Result) => string): Outcome<Result> {
+  const post = (isDone: boolean, text: string): void =>
+    link.post('OperatorResponse', { correlationId, isDone, text: text.replace(/\P{ASCII}/gu, '?') });
+  return { resolve: (result) => post(true, textOf(result)), reject: ({ message }) => post(false, message) };
 }

@@ -21,7 +21,7 @@ const VOTE_TIMEOUT_NS = 30e9;
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** A member that keeps diverging must not keep the others busy with snapshots. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
-/** Failures in quick announcedTransfer must leave room for heartbeats on the channel. */
+/** Failures in quick succession must leave room for heartbeats on the channel. */
 const SEND_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 

@@ -16,6 +16,7 @@ import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { Role } from '../../consensus/states.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 
@@ -143,4 +144,16 @@ function asControlled(
       },
     ]),
   );
+}
+
+/** The log as the consensus module describes it to its services. */
+export interface ServiceLog {
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  /** The position at which the services begin. They have applied everything before it. */
+  readonly position: number;
+  readonly maxPosition: number;
+  readonly isStartup: boolean;
+  readonly role: Role;
 }

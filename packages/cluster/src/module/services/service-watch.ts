@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Notices when a service dies: its media driver then removes its client. */
+/** Notices a service that has died or hangs. */
+
 import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client';
-import { AgentTerminationError, type CountersReader } from '@aeron/core';
+import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
+import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
+import { NS_PER_MS } from '@aeron/core/internal';
+
+const CHECKS_PER_TIMEOUT = 20;
 
 interface ServiceClient {
   readonly serviceId: number;
@@ -9,6 +14,7 @@ interface ServiceClient {
   readonly counterId: number;
 }
 
+/** Notices when a service dies: its media driver then removes its client. */
 export class ServiceWatch {
   readonly #counters: CountersReader;
   readonly #clients: readonly ServiceClient[];
@@ -36,5 +42,67 @@ export class ServiceWatch {
         );
       }
     }
+  }
+}
+
+interface LogStream {
+  readonly sessionId: number;
+  readonly streamId: number;
+}
+
+/**
+ * Notices a service of the leader that is alive but does not read the log any more. It holds back the log publication,
+ * and with that the whole cluster. Its position comes from the counters of the media driver, so this also works for
+ * services of the reference.
+ */
+export class ServiceProgress {
+  readonly #counters: CountersReader;
+  readonly #clientIds: readonly number[];
+  readonly #timeoutNs: number;
+  readonly #onWarning: ErrorHandler;
+  #checkAtNs = 0;
+  #position = -1;
+  /** Checks are counted instead of time, so that a pause of the whole process counts once. */
+  #stalledChecks = 0;
+
+  /** @param clientIds by service id. @param timeoutNs 0 for no limit. */
+  constructor(counters: CountersReader, clientIds: readonly number[], timeoutNs: number, onWarning: ErrorHandler) {
+    this.#counters = counters;
+    this.#clientIds = clientIds;
+    this.#timeoutNs = timeoutNs;
+    this.#onWarning = onWarning;
+  }
+
+  /** Warns after half of the timeout. @throws AgentTerminationError after all of it. */
+  check(nowNs: number, log: LogStream, commitPosition: number): void {
+    if (this.#timeoutNs === 0 || nowNs < this.#checkAtNs || this.#position >= commitPosition) {
+      return;
+    }
+    this.#checkAtNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
+    const { serviceId, position } = this.#slowest(log, commitPosition);
+    this.#stalledChecks = position === this.#position ? this.#stalledChecks + 1 : 0;
+    this.#position = position;
+    const facts = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
+    if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
+      this.#onWarning(new AeronError('CLUSTER', `a service does not read the log: ${facts}`, { category: 'WARN' }));
+    } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
+      throw new AgentTerminationError(`a service hangs, so this member ends and another one will lead: ${facts}`);
+    }
+  }
+
+  #slowest(log: LogStream, commitPosition: number): { readonly serviceId: number; readonly position: number } {
+    const counters = this.#counters;
+    let slowest = { serviceId: -1, position: commitPosition };
+    for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
+      const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));
+      if (serviceId >= 0 && counters.getCounterTypeId(id) === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId) {
+        const stream = readStreamCounterKey(counters.getCounterKey(id));
+        const position = counters.getCounterValue(id);
+        if (stream?.sessionId === log.sessionId && stream.streamId === log.streamId && position < slowest.position) {
+          slowest = { serviceId, position };
+        }
+      }
+    }
+    return slowest;
   }
 }

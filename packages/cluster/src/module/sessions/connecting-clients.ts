@@ -5,14 +5,15 @@
  * @source aeron-cluster/SessionManager
  */
 
+import type { SessionProxy } from '@aeron/client';
+import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { replacedSession } from '../../state/replaced-session.ts';
-import { logEvent, logSessionState, type SessionState } from '../events/member-events.ts';
-import { ConnectingClient, type ConnectRequest, type Refusal } from './connecting-client.ts';
+import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
 import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
 
@@ -21,6 +22,8 @@ const NO_SESSION = -1;
 const REFUSED_CLIENTS_MAX = 64;
 const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
+/** Longest principal that fits into the log and the snapshots of both implementations. */
+const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
   readonly #dependencies: SessionDependencies;
@@ -205,5 +208,89 @@ export class ConnectingClients {
     }
     const pendingCount = this.#clients.filter(({ refusal }) => refusal === undefined).length;
     return state.sessions.hasRoom(pendingCount, replacedId) ? undefined : SESSION_LIMIT;
+  }
+}
+
+/** The final event for a client that gets no session. */
+export interface Refusal {
+  readonly code: EventCode;
+  readonly detail: string;
+}
+
+export interface ConnectRequest {
+  readonly clusterSessionId: number;
+  readonly correlationId: number | bigint;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  /** Correlation id of the image on which the request arrived. It distinguishes this client's messages from others. */
+  readonly imageId: number;
+  /**
+   * Session id of that image. It does not identify the sender: a publication may choose it, and UDP and IPC may have
+   * the same.
+   */
+  readonly ingressSessionId?: number;
+  readonly clientInfo: string;
+  /** The address from which the client sends. */
+  readonly sourceIdentity?: string;
+}
+
+/** A client that asks for a session. It is authenticated, and then gets a session or a refusal. */
+export class ConnectingClient implements SessionProxy {
+  readonly request: ConnectRequest;
+  readonly authentication: Authentication;
+  readonly stream: ResponseStream;
+  readonly deadlineMs: number;
+  /** Changes with each challenge. */
+  correlationId: number | bigint;
+  refusal: Refusal | undefined;
+  /** The client's principal, once it is authenticated. */
+  principal: Uint8Array | undefined;
+  isChallenged = false;
+  /** The state for the event log. */
+  loggedState: SessionState = 'CONNECTING';
+
+  constructor(
+    dependencies: AuthenticationDependencies,
+    request: ConnectRequest,
+    stream: ResponseStream,
+    deadlineMs: number,
+  ) {
+    this.request = request;
+    this.authentication = new Authentication(dependencies, this);
+    this.stream = stream;
+    this.deadlineMs = deadlineMs;
+    this.correlationId = request.correlationId;
+  }
+
+  get sessionId(): number {
+    return this.request.clusterSessionId;
+  }
+
+  /** Only the publication that has sent the request may answer. */
+  onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array, imageId: number): void {
+    if (imageId === this.request.imageId && this.authentication.onChallengeResponse(encodedCredentials)) {
+      this.correlationId = correlationId;
+    }
+  }
+
+  challenge(encodedChallenge: Uint8Array): boolean {
+    const { correlationId, sessionId: clusterSessionId } = this;
+    const isSent = this.stream.send('Challenge', { correlationId, clusterSessionId, encodedChallenge });
+    this.isChallenged ||= isSent;
+    return isSent;
+  }
+
+  authenticate(encodedPrincipal: Uint8Array): boolean {
+    if (encodedPrincipal.length > MAX_PRINCIPAL_LENGTH) {
+      const facts = `length=${encodedPrincipal.length} max=${MAX_PRINCIPAL_LENGTH}`;
+      this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${facts}` };
+      return false;
+    }
+    this.principal = encodedPrincipal;
+    return true;
+  }
+
+  reject(): void {
+    this.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: 'session failed authentication' };
   }
 }

@@ -30,7 +30,7 @@ import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isSessionSecret } from '../../state/session-secret.ts';
-import { isForeignMessage } from '../extension/foreign-message.ts';
+import { isForeignMessage } from '../extension/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';

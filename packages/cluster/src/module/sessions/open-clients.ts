@@ -6,19 +6,24 @@
  * @source aeron-cluster/SessionManager
  */
 
+import type { Aeron } from '@aeron/client';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
+import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { openEventDetail } from '../../state/replaced-session.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
-import { logEvent, logSessionState } from '../events/member-events.ts';
-import type { ConnectingClient } from './connecting-client.ts';
+import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
+import { logEvent, logSessionState } from '../member-events.ts';
+import type { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
-import { SessionCounter } from './session-counter.ts';
 import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
 
 /** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;
+const KEY_LENGTH = 12;
+const SESSION_ID_OFFSET = 4;
+const MAX_LABEL_LENGTH = 380;
 
 /** Bounds the memory for clients that ask and never read. */
 const MAX_UNSENT_RESPONSES = 1024;
@@ -272,5 +277,50 @@ export class OpenClients {
       }
       return !isDone;
     });
+  }
+}
+
+export interface SessionCounterFacts {
+  readonly clusterId: number;
+  readonly clusterSessionId: number;
+  /** Name and version of the client; empty if an earlier leader has opened the session. */
+  readonly clientInfo: string;
+  /** Session id of the client's ingress. */
+  readonly ingressSessionId: number | undefined;
+}
+
+/** The counter that shows an open session of a client, as long as this member leads. */
+export class SessionCounter {
+  readonly #aeron: Aeron;
+  readonly #registrationId: number;
+  readonly #clusterSessionId: number;
+  #isLinked = false;
+
+  constructor(aeron: Aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId }: SessionCounterFacts) {
+    const key = AtomicBuffer.allocate(KEY_LENGTH);
+    key.putInt32(0, clusterId);
+    key.putInt64Unaligned(SESSION_ID_OFFSET, clusterSessionId);
+    const { typeId, label } = CLUSTER_COUNTERS.CLUSTER_SESSION;
+    const source = ingressSessionId === undefined ? '' : ` sessionId=${ingressSessionId}`;
+    this.#aeron = aeron;
+    this.#clusterSessionId = clusterSessionId;
+    this.#registrationId = aeron.asyncAddCounter(typeId, {
+      label: `${label} ${clientInfo}${source} - clusterId=${clusterId}`.slice(0, MAX_LABEL_LENGTH),
+      key,
+    });
+  }
+
+  /** Links the counter to the client's publication, as soon as both exist. */
+  link(publicationId: number | undefined): void {
+    const counter = this.#isLinked || publicationId === undefined ? null : this.#aeron.getCounter(this.#registrationId);
+    if (counter !== null && publicationId !== undefined) {
+      counter.set(this.#clusterSessionId);
+      counter.setReferenceId(publicationId);
+      this.#isLinked = true;
+    }
+  }
+
+  close(): void {
+    this.#aeron.asyncRemoveCounter(this.#registrationId);
   }
 }

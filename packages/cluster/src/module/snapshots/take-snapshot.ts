@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
+/** When a member takes a set of snapshots, and the steps by which the set comes to count. */
 
-import { AeronError, assert, type Task, until } from '@aeron/core/internal';
+import { AeronError, assert, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
 import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
+import { UNITS_PER_MS } from '../../state/cluster-clock.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { DivergenceGuard } from '../services/divergence-guard.ts';
-import { repairServiceMessages } from '../services/repair-service-messages.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
+import { repairServiceMessages } from '../services/service-requests.ts';
 import { writeModuleSnapshot } from './module-snapshot.ts';
 import { readBack } from './read-back.ts';
 import { recordSnapshot, type WriteMessage } from './record-snapshot.ts';
+
+const CHECK_INTERVAL_NS = 100_000_000;
 
 type Contents = (write: WriteMessage) => Task<void>;
 
@@ -96,5 +102,41 @@ function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: reado
   }
   if (serviceId !== -1) {
     throw new AeronError('SNAPSHOT_FAILED', `a service has failed to write its snapshot: serviceId=${serviceId}`);
+  }
+}
+
+/** Lets the leader take snapshots by the length of the log and by time. */
+export class SnapshotSchedule {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #trySnapshot: () => boolean;
+  #checkAtNs = Number.NEGATIVE_INFINITY;
+  /** A snapshot that has failed is tried again only after another full period. */
+  #lastAttempt = { logPosition: 0, timestamp: 0 };
+
+  /** @param trySnapshot returns false if the member is busy. */
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, trySnapshot: () => boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#trySnapshot = trySnapshot;
+  }
+
+  poll(nowNs: number): void {
+    const { clusterClock, config, recordingLog } = this.#dependencies;
+    const { snapshotLogLength, snapshotIntervalNs } = config;
+    if ((snapshotLogLength === 0 && snapshotIntervalNs === 0) || nowNs < this.#checkAtNs || !this.#view.isAppending) {
+      return;
+    }
+    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    // Read from the recording log, so that elections and restarts do not postpone a snapshot.
+    const last = recordingLog.entries.findLast(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
+    const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
+    const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);
+    const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
+    const isLong = snapshotLogLength > 0 && length >= snapshotLogLength;
+    const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
+    if ((isLong || (isOld && length > 0)) && this.#trySnapshot()) {
+      this.#lastAttempt = now;
+    }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
-import { CommitPacer } from './commit-pacer.ts';
+import { CommitPacer } from './member-links.ts';
 
 /** A pacer that has sent position 64 of term 1 at the time 0. */
 function pacerAfterFirstCommit() {
