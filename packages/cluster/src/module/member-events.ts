@@ -46,7 +46,7 @@ export function logEvent<Name extends keyof Rows>(
 }
 
 /** Logs a message of another member. Allocates nothing if its event is off. */
-export function logReceived(origin: EventOrigin, message: MemberMessage): void {
+function logReceived(origin: EventOrigin, message: MemberMessage): void {
   const name = MESSAGE_EVENTS[message.type];
   if (name !== undefined && origin.events.isOn[name]) {
     logEvent(origin, name, { ...message, ...renamedFields(message) });

@@ -65,7 +65,7 @@ export class NodeControl {
  *
  * @source aeron-cluster/RecordingLogValidator
  */
-export function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
+function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
   const { notice, recordingLog } = dependencies;
   const isCandidate = ({ type, isValid }: (typeof recordingLog.entries)[number]): boolean =>
     type === 'SNAPSHOT' && isValid;

@@ -280,7 +280,7 @@ export class OpenClients {
   }
 }
 
-export interface SessionCounterFacts {
+interface SessionCounterFacts {
   readonly clusterId: number;
   readonly clusterSessionId: number;
   /** Name and version of the client; empty if an earlier leader has opened the session. */
@@ -290,7 +290,7 @@ export interface SessionCounterFacts {
 }
 
 /** The counter that shows an open session of a client, as long as this member leads. */
-export class SessionCounter {
+class SessionCounter {
   readonly #aeron: Aeron;
   readonly #registrationId: number;
   readonly #clusterSessionId: number;
