@@ -42,9 +42,9 @@ async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
 }
 
 it.each([
-  ['commit file and catalog', [COMMIT_FILE, CATALOG]],
-  ['commit file, catalog and log', [COMMIT_FILE, CATALOG, SEGMENT]],
-])('a member notices an entry of a dead term after its %s went back', (_, paths) =>
+  ['commit file and catalog', [COMMIT_FILE, CATALOG], 'the log is damaged'],
+  ['commit file, catalog and log', [COMMIT_FILE, CATALOG, SEGMENT], 'the log does not begin the leadership term'],
+])('a member notices an entry of a dead term after its %s went back', (_, paths, text) =>
   simulate({ service: createCounter, stepMs: 2 }, async (cluster) => {
     const node = cluster.leader as Node;
     for (const copy of await depose(cluster, node, paths)) {
@@ -53,7 +53,7 @@ it.each([
     await cluster.recover();
     await count(await cluster.connect());
     await cluster.until(() => cluster.nodes.every(({ isReady, service }) => isReady && service.count === 2));
-    expect(hasReported(node, 'the log does not begin the leadership term')).toBe(true);
+    expect(hasReported(node, text)).toBe(true);
     await cluster.until(() => !hasDeadEntry(node));
   }),
 );

@@ -13,10 +13,8 @@ const APPOINTED_LEADER = 'aeron.cluster.appointed.leader.id';
 const NODE_STATE = '/data/cluster/node-state.dat';
 const STATE_COPIES = ['/data/cluster/member-state-0.dat', '/data/cluster/member-state-1.dat'];
 const COMMIT_FILE = '/data/archive/0.commit';
-/** The commit file keeps a copy of a short commit, in one of two slots. */
-const SHORT = 'one more';
-const COPY_OFFSETS = [512 + 20, 4096 + 20];
-const LONG = 'x'.repeat(4000);
+/** After this time the confirmation of a commit is on the disk. */
+const CONFIRMATION_MS = 120;
 /** Longer than a restarted quorum waits for silent members. */
 const ELECTION_MS = 6000;
 /** After a shorter one, a start waits until its mark files are stale. */
@@ -45,7 +43,6 @@ async function loseCommitFileTwice(node: Node, cluster: Cluster): Promise<void> 
 async function loseLastCommit(
   cluster: Cluster,
   [leader, witness, lagging]: [Node, Node, Node],
-  message: string,
   damage: Damage,
 ): Promise<number> {
   const client = await cluster.connect();
@@ -54,8 +51,9 @@ async function loseLastCommit(
   await cluster.advance(500);
   await count(client);
   const older = witness.disk.copy(SEGMENT);
-  const answered = Number((await client.request(message, () => true)).text());
+  const answered = await count(client);
   leader.kill();
+  await cluster.advance(CONFIRMATION_MS);
   witness.losePower('lost');
   witness.disk.restore(older);
   await damage(witness, cluster);
@@ -66,32 +64,19 @@ async function loseLastCommit(
   return answered;
 }
 
-it.each<[string, string, Damage]>([
-  ['nothing else', LONG, () => undefined],
-  ['a flipped bit in its commit file', LONG, ({ disk }) => disk.flip(COMMIT_FILE, 20)],
-  ['a damaged copy of it', SHORT, ({ disk }) => COPY_OFFSETS.map((offset) => disk.flip(COMMIT_FILE, offset))],
-  [
-    'a block of noise in its commit file',
-    SHORT,
-    ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7)),
-  ],
-  ['neither segment nor commit file', SHORT, ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
-  ['a commit file that is lost again during the repair', SHORT, loseCommitFileTwice],
-])('a member notices the loss of its very last commit, with a power cut and %s', (_, message, damage) =>
+it.each<[string, Damage]>([
+  ['nothing else', () => undefined],
+  ['a flipped bit in its commit file', ({ disk }) => disk.flip(COMMIT_FILE, 20)],
+  ['a block of noise in its commit file', ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7))],
+  ['neither segment nor commit file', ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
+  ['a commit file that is lost again during the repair', loseCommitFileTwice],
+])('a member notices the loss of its last commit, with a power cut and %s', (_, damage) =>
   run(async (cluster, roles) => {
-    const answered = await loseLastCommit(cluster, roles, message, damage);
+    const answered = await loseLastCommit(cluster, roles, damage);
     expect(cluster.leader).toBeUndefined();
     await expectCount(cluster, answered);
   }),
 );
-
-it('a member restores a short last commit from its commit file, and needs no repair', () =>
-  run(async (cluster, roles) => {
-    const answered = await loseLastCommit(cluster, roles, SHORT, () => undefined);
-    await cluster.until(() => roles[2].service.count === answered);
-    expect(hasReported(roles[1], 'needs a repair')).toBe(false);
-    await expectCount(cluster, answered);
-  }));
 
 it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart', () =>
   run(

@@ -2,24 +2,30 @@
 /**
  * Group commit: forces one recording to disk in the background, while the recorder goes on writing. One sync covers
  * all that was written to a segment before it. At sync level 1 or 2 the next sync follows at once. At level 0 it waits
- * for the interval, a request or the end of the recording. A protected recording then syncs its confirmation, while
- * the next data is synced already. A short group is confirmed with a copy of it, and both syncs run at the same time.
+ * for the interval, a request or the end of the recording.
+ *
+ * A protected recording writes each synced position to its commit file before any client learns it. That confirmation
+ * is synced a little later, so a commit waits for one sync (ADR 133).
  *
  * ```
- *   durablePosition        syncedPosition          syncEnd              writtenPosition
- *   |--- being confirmed --->|---- being synced ---->|---- next time ---->|
+ *   storedPosition   ≤   durablePosition   ≤   syncedPosition   ≤   writtenPosition
+ *   confirmation         confirmation          frames               frames
+ *   on the disk          written               on the disk          written
  * ```
  */
-import type { FileSync, OpenFile } from '@aeron/core/internal';
+import { assert, type FileSync, type OpenFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { commitFilePath } from '../storage/commit-file.ts';
+import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';
-import { ConfirmationWriter } from './confirmation-writer.ts';
 import type { SyncedRecording, SyncPolicy } from './recorder-commands.ts';
 
 /** The shortest interval between two updates of the catalog while commits follow each other. */
 const CHECKPOINT_INTERVAL_NS = 50_000_000;
+/** The time from the write of a confirmation to its sync. One sync covers all commits of that time. */
+const CONFIRMATION_DELAY_NS = 100_000_000;
+
+const sector = new Uint8Array(SECTOR_LENGTH);
 
 export interface SyncDependencies {
   readonly store: SegmentStore;
@@ -38,9 +44,15 @@ export class RecordingSync {
   isStopped = true;
   readonly #dependencies: SyncDependencies;
   #syncLevel = 0;
-  #confirmation: ConfirmationWriter | undefined;
+  #protection: SyncPolicy['protection'];
+  /** The highest position that the commit file may have. */
+  #notedPosition = 0;
+  #storedPosition: number;
   #confirmationSync: FileSync | undefined;
   #confirmationEnd = 0;
+  #confirmationDueNs = Number.POSITIVE_INFINITY;
+  /** Positions up to here become durable only when their confirmation is on the disk. */
+  #awaitedEnd = 0;
   #syncedPosition: number;
   /** Syncs go on without delay up to here. */
   #target = 0;
@@ -48,8 +60,6 @@ export class RecordingSync {
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
   #syncs: readonly FileSync[] | undefined;
   #syncEnd = 0;
-  /** Whether `#syncs` includes that of the confirmation. */
-  #isConfirming = false;
   /** The directory entries of all segments before this position are on the disk. */
   #namedEnd = 0;
 
@@ -57,6 +67,7 @@ export class RecordingSync {
     this.#dependencies = dependencies;
     this.recording = recording;
     this.durablePosition = recording.durablePosition;
+    this.#storedPosition = recording.durablePosition;
     this.#syncedPosition = recording.durablePosition;
     this.writtenPosition = recording.durablePosition;
     this.checkpointPosition = recording.durablePosition;
@@ -67,6 +78,7 @@ export class RecordingSync {
     return (
       this.isStopped &&
       this.#syncs === undefined &&
+      this.#storedPosition >= this.#syncedPosition &&
       this.checkpointPosition >= Math.max(this.#target, this.#syncedPosition)
     );
   }
@@ -77,6 +89,7 @@ export class RecordingSync {
     return Math.min(
       hasUnsynced ? this.#nextStartNs : Number.POSITIVE_INFINITY,
       this.checkpointPosition < this.durablePosition ? this.#nextCheckpointNs : Number.POSITIVE_INFINITY,
+      this.#confirmationSync === undefined ? this.#confirmationDueNs : Number.POSITIVE_INFINITY,
     );
   }
 
@@ -85,16 +98,17 @@ export class RecordingSync {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
       this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition = durablePosition;
-      this.#confirmationEnd = this.#syncEnd = this.#target = this.#namedEnd = 0;
+      this.#storedPosition = durablePosition;
+      this.#confirmationDueNs = Number.POSITIVE_INFINITY;
+      this.#notedPosition = this.#confirmationEnd = this.#awaitedEnd = 0;
+      this.#syncEnd = this.#target = this.#namedEnd = 0;
     }
     this.recording = recording;
     this.writtenPosition = Math.max(this.writtenPosition, position);
   }
 
   onStarted({ syncLevel, protection }: SyncPolicy, nowNs: number): void {
-    const { files, directory } = this.#dependencies.store;
-    this.#confirmation =
-      protection && new ConfirmationWriter(files, commitFilePath(directory, this.recording.recordingId), protection);
+    this.#protection = protection;
     this.#syncLevel = syncLevel;
     this.#namedEnd = 0;
     this.isStopped = false;
@@ -104,7 +118,7 @@ export class RecordingSync {
   onStopped(): void {
     this.isStopped = true;
     if (this.#syncLevel === 0) {
-      this.#confirmation = undefined; // the recording may be purged before its last sync ends
+      this.#protection = undefined; // the recording may be purged before its last sync ends
     }
     if (this.#syncLevel > 0 || this.#dependencies.config.fileSyncIntervalNs > 0) {
       this.request();
@@ -126,7 +140,7 @@ export class RecordingSync {
       this.#finishSync();
       workCount++;
     }
-    workCount += this.#confirm();
+    workCount += this.#confirm(nowNs);
     if (this.#syncs === undefined && this.#isDue(nowNs)) {
       workCount += this.#startSync();
     }
@@ -137,8 +151,8 @@ export class RecordingSync {
   /** Blocks until all is durable. Nobody will learn whether a running sync fails, so its data is written again. */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
-    this.#confirmationEnd = this.writtenPosition;
-    this.#confirmation?.store(this.writtenPosition);
+    this.#note(this.writtenPosition, (file) => file.syncData());
+    this.#storedPosition = this.writtenPosition;
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
@@ -148,8 +162,8 @@ export class RecordingSync {
    */
   retractConfirmation(): void {
     try {
-      if (this.#confirmationEnd > this.durablePosition) {
-        this.#confirmation?.store(this.durablePosition);
+      if (this.#notedPosition > this.durablePosition) {
+        this.#note(this.durablePosition, (file) => file.syncData());
       }
     } catch {
       // The caller reports the first failure. The stop of the recording overrules the confirmation too.
@@ -184,25 +198,11 @@ export class RecordingSync {
     try {
       const sync = segment.startSync(this.#syncLevel > 1);
       const isNamed = this.#syncEnd <= this.#namedEnd;
-      const other = isNamed
-        ? this.#confirmAhead(segment, basePosition)
-        : store.files.startDirectorySync(store.directory);
-      this.#isConfirming = isNamed && other !== undefined;
-      this.#syncs = other === undefined ? [sync] : [sync, other];
+      this.#syncs = isNamed ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
     } finally {
       segment.close();
     }
     return 1;
-  }
-
-  /** @returns undefined if the confirmation has to follow the sync of the segment. */
-  #confirmAhead(segment: OpenFile, basePosition: number): FileSync | undefined {
-    const from = this.#syncedPosition;
-    if (this.#syncLevel === 0 || this.#confirmationSync !== undefined || this.durablePosition < from) {
-      return undefined;
-    }
-    this.#confirmationEnd = this.#syncEnd; // before the write, which may fail halfway
-    return this.#confirmation?.startWithCopy(from, this.#syncEnd, segment, from - basePosition);
   }
 
   #skipMissingSegment(error: unknown): number {
@@ -222,28 +222,57 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      if (this.#isConfirming) {
-        this.durablePosition = position;
+      // Without the first confirmation in a segment, the loss of that whole file would look like an unfinished write.
+      if (position > this.#namedEnd || this.#syncLevel === 0) {
+        this.#awaitedEnd = position;
       }
       this.#namedEnd = segmentBasePosition(this.recording, position - 1) + this.recording.segmentFileLength;
     }
   }
 
   /** @returns the work count. */
-  #confirm(): number {
-    const before = this.durablePosition;
+  #confirm(nowNs: number): number {
+    const { durablePosition } = this;
+    const storedPosition = this.#storedPosition;
+    const position = this.#syncedPosition;
     if (this.#confirmationSync !== undefined && isDone(this.#confirmationSync)) {
       this.#confirmationSync = undefined;
-      this.durablePosition = Math.max(before, this.#confirmationEnd);
+      this.#storedPosition = Math.max(this.#storedPosition, this.#confirmationEnd);
     }
-    if (this.#confirmationSync === undefined && this.durablePosition < this.#syncedPosition) {
-      this.#confirmationEnd = this.#syncedPosition;
-      this.#confirmationSync = this.#confirmation?.start(this.#syncedPosition);
-      if (this.#confirmationSync === undefined) {
-        this.durablePosition = this.#syncedPosition;
-      }
+    if (this.#protection === undefined) {
+      this.#storedPosition = position;
     }
-    return this.durablePosition > before ? 1 : 0;
+    this.durablePosition = Math.max(this.durablePosition, this.#storedPosition);
+    const isAwaited = this.#storedPosition < this.#awaitedEnd;
+    if (this.durablePosition < position && !isAwaited) {
+      this.#note(position);
+      this.durablePosition = position;
+      this.#confirmationDueNs = Math.min(this.#confirmationDueNs, nowNs + CONFIRMATION_DELAY_NS);
+    }
+    const isDue = isAwaited || this.isStopped || nowNs >= this.#confirmationDueNs;
+    if (this.#storedPosition < position && this.#confirmationSync === undefined && isDue) {
+      this.#confirmationDueNs = Number.POSITIVE_INFINITY;
+      this.#confirmationEnd = position;
+      this.#confirmationSync = this.#note(position, (file) => file.startSync());
+    }
+    assert(this.durablePosition <= position && position <= this.writtenPosition, 'the positions must be in order');
+    return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
+  }
+
+  /** Writes the confirmation of a protected recording. It opens the file each time, in case it was replaced. */
+  #note<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
+    if (this.#protection === undefined) {
+      return undefined;
+    }
+    const { files, directory } = this.#dependencies.store;
+    const file = files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
+    try {
+      this.#notedPosition = Math.max(this.#notedPosition, position); // before the write, which may fail halfway
+      file.write(0, putConfirmation(sector, { ...this.#protection, position }), 0, SECTOR_LENGTH);
+      return sync?.(file);
+    } finally {
+      file.close();
+    }
   }
 
   #checkpoint(nowNs: number): void {

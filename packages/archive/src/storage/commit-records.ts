@@ -7,6 +7,7 @@ import {
   type CommitRecord,
   commitFilePath,
   encodeCommitRecord,
+  putConfirmation,
   readCommitFile,
 } from './commit-file.ts';
 
@@ -88,16 +89,16 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /** Writes the record again if its file has lost it. @returns whether it had. */
+  /** Writes the record if its file lacks it. @returns whether that is damage, and not a write that had failed. */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
-    const isLost =
-      record !== undefined &&
-      readCommitFile(this.#files, this.#directory, recordingId).record?.generation !== record.generation;
-    if (isLost) {
-      this.store(record);
+    const found = record && readCommitFile(this.#files, this.#directory, recordingId).record;
+    if (record === undefined || found?.generation === record.generation) {
+      return false;
     }
-    return isLost;
+    const wasWritten = this.#written.has(record) || this.#durable.has(record);
+    this.store(record);
+    return wasWritten;
   }
 
   #startSyncs(record: CommitRecord): readonly FileSync[] {
@@ -116,7 +117,9 @@ export class CommitRecords {
     try {
       const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
       if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
-        replaceFile(this.#files, file.path, Buffer.concat([Buffer.alloc(COMMIT_RECORDS_OFFSET), line]));
+        replaceFile(this.#files, file.path, newFile(line));
+      } else if (file.length() === 0) {
+        file.write(0, newFile(line), 0, COMMIT_RECORDS_OFFSET + line.length);
       } else {
         file.write(offset, line, 0, line.length);
       }
@@ -125,4 +128,10 @@ export class CommitRecords {
       file.close();
     }
   }
+}
+
+/** A file has a confirmation from its beginning, so that a start notices when it is gone. */
+function newFile(line: Uint8Array): Uint8Array {
+  const head = putConfirmation(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
+  return Buffer.concat([head, line]);
 }

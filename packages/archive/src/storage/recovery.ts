@@ -7,7 +7,7 @@
  *   incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
- * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see protected-end.ts.
+ * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see recording-end.ts.
  *
  * @source aeron-archive/Catalog
  */
@@ -18,11 +18,9 @@ import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
-import { completeTail } from './complete-tail.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
-import { findIntactEnd, type IntactEnd } from './intact-end.ts';
-import { findProtectedEnd, LATER_EPOCHS, type ProtectedEnd } from './protected-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { findIntactEnd, findProtectedEnd, type IntactEnd, LATER_EPOCHS, type ProtectedEnd } from './recording-end.ts';
 import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
 import {
@@ -33,7 +31,7 @@ import {
   segmentBasePosition,
 } from './segment-files.ts';
 import { SegmentStore } from './segment-store.ts';
-import { verifyFrames } from './verify-frames.ts';
+import { isShortage, verifyFrames } from './verify-frames.ts';
 
 /** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
@@ -124,6 +122,9 @@ class Recovery {
       if (attemptCount > 1) {
         return this.repair(descriptor, segments, attemptCount - 1);
       }
+      if (isShortage(error)) {
+        throw error; // a member of a cluster would take a hidden log for a lost one
+      }
       const { recordingId, stopPosition } = descriptor;
       const { message } = toError(error);
       this.#catalog.exclude(recordingId, message);
@@ -177,12 +178,11 @@ class Recovery {
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
     const found = this.#dependencies.commitFiles?.get(recordingId);
     const current = { ...record, durablePosition };
-    completeTail(this.#store, descriptor, found);
     const { stopPosition, damage } = findProtectedEnd(this.#store, current, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
-      isConfirmationLost: found?.isConfirmationLost ?? false,
+      confirmation: found?.confirmation ? 'intact' : found?.isBlank === false ? 'damaged' : 'blank',
       commitFileGeneration: found?.record?.generation ?? 0,
       overruled: found?.overruled,
     });

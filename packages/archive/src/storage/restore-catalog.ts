@@ -3,15 +3,23 @@
  * Checks the catalog and the commit files against each other, and restores each from the other one. Both hold the entry
  * of a protected recording, with a checksum and a generation. The intact copy with the higher generation counts.
  */
+
 import { RecordingState } from '@aeron/codecs/archive';
-import { spanOf } from '../checksum/epoch-spans.ts';
+import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/epoch-spans.ts';
 import type { Catalog } from './catalog.ts';
+import { remainingDamage } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
-import { withForeignChanges } from './foreign-changes.ts';
-import { learnEpochs } from './learn-epochs.ts';
-import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { FrameCursor } from './frame-cursor.ts';
+import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import { findIntactEnd } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
+import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
+import { isShortage, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
+
+/** An extension sets all of them. One alone may be a flipped bit. */
+const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
+const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
 /** A commit file as it was found, before it was restored. */
 export interface FoundCommitFile extends CommitFileContent {
@@ -35,22 +43,13 @@ export function restoreCatalog(
   for (const recordingId of new Set([...listCommitFiles(files, directory), ...marked])) {
     const content = readCommitFile(files, directory, recordingId);
     const overruled = overruledCopy(catalog, recordingId, content.record);
-    found.set(recordingId, { ...withoutStaleFrames(catalog, recordingId, content), overruled });
+    found.set(recordingId, { ...content, overruled });
     const outcome = restoreEntry(catalog, store, recordingId, confirmedRecord(content));
     if (outcome !== undefined) {
       notice(`${outcome}: recordingId=${recordingId}`);
     }
   }
   return found;
-}
-
-/** The commit file may be older than a truncation. Only an intact catalog entry of the same extension rules that out. */
-function withoutStaleFrames(catalog: Catalog, recordingId: number, content: CommitFileContent): CommitFileContent {
-  const { tail, record } = content;
-  const entry = catalog.describe(recordingId);
-  const isCurrent =
-    entry !== undefined && Boolean(catalog.recoveryMark(recordingId)?.boot) && isSameExtension(entry, record);
-  return isCurrent || tail === undefined ? content : { ...content, tail: { ...tail, frames: undefined } };
 }
 
 function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | undefined): boolean {
@@ -159,4 +158,173 @@ function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescripto
   catalog.makeDurable();
   catalog.commitRecords.remove(recordingId);
   return wasProtected ? 'a recording is not listed any more, because no intact description of it is left' : undefined;
+}
+
+/**
+ * Each extension has a new epoch, and only the commit file lists them. Without that list, truncated frames in an old
+ * copy of a segment would pass as valid. So a lost list is rebuilt from the frames. See ADR 103.
+ *
+ * A record that was restored from the catalog accepts many epochs at each position. The result accepts only the epoch
+ * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the
+ * last term is read.
+ *
+ * @param knownGeneration of the commit file as it was found; 0 if it was lost.
+ * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
+ */
+function learnEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
+  // The next start finds a current commit file and skips this step. So a read error is worth another attempt now.
+  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+    try {
+      return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
+    } catch (error) {
+      if (attempt === READ_ATTEMPTS - 1 && isShortage(error)) {
+        throw error;
+      }
+    }
+  }
+  return record;
+}
+
+function hasLaterEpoch(store: SegmentStore, record: CommitRecord, epoch: number): boolean {
+  const { descriptor, spans, durablePosition } = record;
+  const lastTermStart = termStartOf(descriptor, durablePosition - 1);
+  return verifyFrames(store, descriptor, spans, lastTermStart, endOf(record)).lastEpoch > epoch;
+}
+
+function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpan[] {
+  let { spans } = record;
+  // An old commit file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
+  // so each scan goes on where the last one has ended.
+  let position = record.descriptor.startPosition;
+  for (const [index, span] of record.spans.entries()) {
+    const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endOf(record));
+    for (const run of runsOf(store, record, Math.max(span.position, position), to)) {
+      spans = joinSpans(joinSpans(spans, run.span.position, [run.span]), run.end, record.spans);
+      position = run.end;
+    }
+  }
+  return spans;
+}
+
+function endOf({ descriptor: { stopPosition } }: CommitRecord): number {
+  return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
+}
+
+/** The ranges of frames with one epoch, up to the first frame that is damaged or has no frame checksum. */
+function* runsOf(
+  store: SegmentStore,
+  { descriptor, spans }: CommitRecord,
+  from: number,
+  to: number,
+): Generator<{ readonly span: EpochSpan; readonly end: number }> {
+  for (let position = from; position < to; ) {
+    const { lastEpoch } = verifyFrames(store, descriptor, spans, position, position + 1);
+    if (lastEpoch === NO_EPOCH) {
+      return;
+    }
+    const span = spanOf(position, lastEpoch);
+    position = verifyFrames(store, descriptor, [span], position, to).position;
+    yield { span, end: position };
+  }
+}
+
+/**
+ * A catalog entry fails its check after damage, and after the reference has changed it. A change counts only if the
+ * segment files show it too.
+ *
+ * @returns the record with those changes of the entry that count.
+ */
+function withForeignChanges(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
+  if (descriptorProblem(entry) !== undefined) {
+    return record;
+  }
+  if (isExtended(store, record, entry)) {
+    return withExtension(store, record, entry);
+  }
+  const own = record.descriptor;
+  const { startPosition, stopPosition, stopTimestamp, state, strippedChannel, originalChannel } = entry;
+  const isStartGone = !store.has(own.recordingId, segmentBasePosition(own, own.startPosition));
+  const isStartReal = startPosition === stopPosition || frameAt(store, own, startPosition).problem === undefined;
+  const isRenamed = CHANNEL_FIELDS.every((name) => entry[name] !== own[name] && /^aeron[ -~]+$/.test(entry[name]));
+  const isCut = isTruncated(store, record, entry);
+  const changes = {
+    ...((isStartGone || startPosition < own.startPosition) && isStartReal && { startPosition }),
+    ...(isCut && { stopPosition, stopTimestamp }),
+    ...((isStartGone || state === RecordingState.VALID) && { state }),
+    ...(isRenamed && { strippedChannel, originalChannel }),
+  };
+  const durablePosition = isCut ? Math.min(stopPosition, record.durablePosition) : record.durablePosition;
+  return {
+    ...record,
+    descriptor: { ...own, ...changes },
+    durablePosition,
+    damage: remainingDamage(record.damage, changes),
+  };
+}
+
+function isTruncated(
+  store: SegmentStore,
+  record: CommitRecord,
+  { startPosition, stopPosition }: RecordingDescriptor,
+): boolean {
+  const { descriptor, durablePosition, spans } = record;
+  if (stopPosition < descriptor.startPosition || stopPosition >= Math.max(durablePosition, descriptor.stopPosition)) {
+    return false;
+  }
+  const from = stopPosition === startPosition ? stopPosition : termStartOf(descriptor, stopPosition - 1);
+  const { position, isUnwritten } = verifyFrames(store, descriptor, spans, from, stopPosition + 1);
+  return position === stopPosition && isUnwritten;
+}
+
+function isExtended(
+  store: SegmentStore,
+  { descriptor: own, spans }: CommitRecord,
+  entry: RecordingDescriptor,
+): boolean {
+  const { startPosition, stopPosition } = entry;
+  const hasNewIds = EXTENSION_FIELDS.filter((name) => entry[name] !== own[name]).length > 1;
+  const isLonger = own.stopPosition !== NULL_POSITION && stopPosition > own.stopPosition;
+  if (!hasNewIds && !(isLonger && frameAt(store, own, own.stopPosition).problem === undefined)) {
+    return false;
+  }
+  const hidesFrames = stopPosition !== NULL_POSITION && frameAt(store, own, stopPosition, spans).problem === undefined;
+  return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
+}
+
+/** The reference may have truncated the recording first, so its frames may begin anywhere. */
+function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
+  const stopPosition = entry.stopPosition === NULL_POSITION ? findEnd(store, entry) : entry.stopPosition;
+  const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
+  const first = frameAt(store, entry, position);
+  const isDamage =
+    first.problem !== undefined || frameAt(store, entry, first.position, record.spans).lastEpoch !== NO_EPOCH;
+  const ownEnd = Math.max(record.durablePosition, record.descriptor.stopPosition, position);
+  const verifiedEnd = isDamage ? Math.min(ownEnd, stopPosition) : position;
+  const stopTimestamp = Math.max(entry.stopTimestamp, entry.startTimestamp);
+  return {
+    ...record,
+    descriptor: { ...entry, stopPosition, stopTimestamp },
+    durablePosition: stopPosition, // as the reference takes for granted
+    spans: joinSpans(record.spans, verifiedEnd, []),
+    damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
+  };
+}
+
+function findEnd(store: SegmentStore, entry: RecordingDescriptor): number {
+  const from = Math.max(entry.startPosition, store.list().get(entry.recordingId)?.at(-1) ?? 0);
+  const frame = new FrameCursor(store.files, store.directory, entry, from);
+  try {
+    return findIntactEnd(frame, false, undefined).position;
+  } finally {
+    frame.close();
+  }
+}
+
+function frameAt(
+  store: SegmentStore,
+  recording: RecordingDescriptor,
+  position: number,
+  spans: readonly EpochSpan[] = [],
+): VerifiedRange {
+  return verifyFrames(store, recording, spans, position, position + 1);
 }

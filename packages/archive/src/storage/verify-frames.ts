@@ -4,10 +4,10 @@ import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/cod
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/epoch-spans.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import { SECTOR_LENGTH } from './commit-file.ts';
 import type { FrameFacts } from './frame-cursor.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { SegmentStore } from './segment-store.ts';
-import { SECTOR_LENGTH } from './tail-copy.ts';
 
 /** A read that fails so many times in a row is given up. */
 export const READ_ATTEMPTS = 3;
@@ -55,6 +55,11 @@ export function verifyFrames(
   } finally {
     reader.close();
   }
+}
+
+/** Whether the process has run out of file descriptors or memory. Such an error says nothing about a file. */
+export function isShortage(error: unknown): boolean {
+  return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as { readonly code?: string }).code ?? '');
 }
 
 /** The nearest position at or before this one where a frame is sure to begin. */

@@ -12,7 +12,6 @@ import {
   readEntry,
   scanCatalog,
 } from '../storage/catalog-layout.ts';
-import { completeTail } from '../storage/complete-tail.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
@@ -74,13 +73,7 @@ export function changeCatalog<T>(
   const config = { archiveDirectoryName: call.directory, catalogCapacity, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files: call.ports.files, checksum });
   try {
-    const store = segmentsOf(call);
-    for (const [recordingId, found] of restoreCatalog(catalog, store, call.print)) {
-      const descriptor = catalog.commitRecords.get(recordingId)?.descriptor;
-      if (descriptor !== undefined) {
-        completeTail(store, descriptor, found);
-      }
-    }
+    restoreCatalog(catalog, segmentsOf(call), call.print);
     return change(catalog);
   } finally {
     catalog.close();

@@ -2,8 +2,8 @@
 /** Prints what an archive directory holds. Changes nothing, so it also works on a running archive. */
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/archive';
 import { FrameCursor } from '../storage/frame-cursor.ts';
-import { findIntactEnd } from '../storage/intact-end.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
+import { findIntactEnd } from '../storage/recording-end.ts';
 import { isArchiveRunning, readOwner } from './archive-owner.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
 import { localTime } from './local-time.ts';

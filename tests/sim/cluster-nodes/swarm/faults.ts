@@ -129,7 +129,9 @@ function whileDown(damage: Exclude<keyof Vandal, 'remember'>): Fault {
     isDamage: true,
     cutsPower: true,
     async begin({ cluster, random, vandal, node }) {
-      await cluster.inject(random.pick(['kill', 'stop', 'power'] as const), node);
+      const end = random.pick(['kill', 'stop', 'power'] as const);
+      // A disk that loses a synced write in the power cut right after it is outside of the fault model.
+      await cluster.inject(end === 'power' && ROLLBACKS.includes(damage) ? 'kill' : end, node);
       do {
         vandal[damage](node);
       } while (!ROLLBACKS.includes(damage) && random.chance(0.3));

@@ -9,6 +9,8 @@ import type { ArchiveOptions } from '../archive-options.ts';
 const FRAME_LENGTH = 64;
 const TEXTS = ['first', 'second', 'third'];
 const END = TEXTS.length * FRAME_LENGTH;
+/** After this time the confirmation of a commit is on the disk. */
+const CONFIRMATION_MS = 120;
 const SYNC_LEVELS: [string, ArchiveOptions][] = [
   ['by default', {}],
   ['at sync level 0', { fileSyncLevel: 0 }],
@@ -66,8 +68,8 @@ describe('group commit', () => {
       await stage.tick();
     }
     expect(await stage.settle(member.client.getRecordingPosition(0))).toBe(END);
-    // The running sync, one for all that came meanwhile, and that of the confirmation.
-    await stage.settle(member.client.awaitRecorded(0, publication.position), 3 * 200 + 50);
+    // The running sync, and one for all that came meanwhile.
+    await stage.settle(member.client.awaitRecorded(0, publication.position), 2 * 200 + 50);
     stage.host.disk.faults.syncMs = 1;
     await member.restart('lost');
     expect(await member.read(0)).toHaveLength(53);
@@ -97,87 +99,80 @@ describe('group commit', () => {
   });
 });
 
-describe('a short commit', () => {
-  const LONG = 'x'.repeat(1000);
-  const withSectors = (older: Uint8Array, newer: Uint8Array, isNew: (sector: number) => boolean): Uint8Array =>
-    newer.map((byte, index) => (isNew(index >> 9) ? byte : (older[index] ?? 0)));
-
-  /** Commits a text, and then one that takes three sectors. @returns the files before each commit, and after both. */
-  async function commitTwice() {
-    await open({ segmentFileLength: '64k' });
-    const publication = await record();
-    const states = [member.copyFiles()];
-    for (const text of ['before', LONG]) {
-      await stage.settle(member.client.awaitRecorded(0, publication.offer(text)));
-      states.push(member.copyFiles());
-    }
-    return (name: string) => states.map((files) => files.get(name)) as [Uint8Array, Uint8Array, Uint8Array];
+describe('a commit', () => {
+  /** @returns the paths that are synced from now on. */
+  function watchSyncs(): string[] {
+    const paths: string[] = [];
+    stage.host.disk.faults.onCall = (operation, path) => {
+      if (operation === 'sync') {
+        paths.push(path.slice(path.lastIndexOf('/') + 1));
+      }
+    };
+    return paths;
   }
 
-  it('waits for one sync, and a long one for two', async () => {
+  it('takes one sync at any length, and one later sync stores the confirmation of many', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.syncMs = 100;
-    const commit = (text: string) => stage.settle(member.client.awaitRecorded(0, publication.offer(text)), 150);
-    await commit(LONG);
-    await expect(commit(LONG.repeat(4))).rejects.toThrow();
+    await stage.advance(CONFIRMATION_MS);
+    const syncs = watchSyncs();
+    const texts = ['short', 'x'.repeat(1000), 'x'.repeat(4000), 'short'];
+    for (const text of texts) {
+      await stage.settle(member.client.awaitRecorded(0, publication.offer(text)));
+    }
+    expect(syncs.splice(0)).toEqual(texts.map(() => '0-0.rec'));
+    await stage.advance(5 * CONFIRMATION_MS);
+    expect(syncs).toEqual(['0.commit']);
   });
 
-  it.each(['.rec', '.commit'])('is not confirmed if the sync of %s fails', async (pathIncludes) => {
+  it('is not confirmed if its sync fails', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes }, 'EIO');
+    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
     await expect(stage.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow();
     await member.restart('lost');
     expect([await member.run(listDamage), await member.read(0)]).toEqual([[], TEXTS]);
   });
 
-  // Sector 0 of the commit file has the confirmed position. The copy of the last frames is in sectors 1 to 3, or 8 to 10.
-  it.each<[string, (sector: number) => boolean, (sector: number) => boolean, boolean]>([
-    ['only the commit file', () => true, () => false, true],
-    ['the commit file and a part of the segment', () => true, (sector) => sector !== 1, true],
-    ['only the segment', () => false, () => true, true],
-    ['only the confirmation', (sector) => sector === 0, () => false, false],
-    ['only the copy', (sector) => sector > 0, () => false, false],
-    ['parts of both', (sector) => sector % 7 !== 2, (sector) => sector !== 1, false],
-  ])('is no damage if %s got to the disk', async (_, isCommitFileNew, isSegmentNew, isKept) => {
-    const statesOf = await commitTwice();
-    const [[, olderCommitFile, commitFile], [, olderSegment, segment]] = [statesOf('0.commit'), statesOf('0-0.rec')];
-    await member.restart('lost', () => {
-      member.plant('0.commit', withSectors(olderCommitFile, commitFile, isCommitFileNew));
-      member.plant('0-0.rec', withSectors(olderSegment, segment, isSegmentNew));
-    });
+  it.each(['is lost in a power cut', 'fails to sync'])('stays if its confirmation %s', async (fate) => {
+    await open();
+    const publication = await record();
+    await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
+    if (fate === 'fails to sync') {
+      stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.commit' }, 'EIO');
+      await stage.advance(CONFIRMATION_MS);
+    }
     await member.restart('lost');
-    expect(await member.run(listDamage)).toEqual([]);
-    expect(await member.read(0)).toEqual([...TEXTS, 'before', ...(isKept ? [LONG] : [])]);
+    expect([await member.run(listDamage), await member.read(0)]).toEqual([[], [...TEXTS, 'last']]);
   });
 
-  it('that the segment has lost is restored while the next copy is torn', async () => {
-    const statesOf = await commitTwice();
-    const [, olderCommitFile, commitFile] = statesOf('0.commit');
-    await member.restart('lost', () => {
-      member.plant(
-        '0.commit',
-        withSectors(olderCommitFile, commitFile, (sector) => sector > 0),
-      );
-      member.plant('0-0.rec', statesOf('0-0.rec')[0]);
+  it.each<[string, 'kill' | 'lost', number, boolean]>([
+    ['at once after a kill', 'kill', 0, false],
+    ['after a power cut, once its confirmation was synced', 'lost', CONFIRMATION_MS, false],
+    ['if its confirmation is overwritten with zeros too', 'lost', CONFIRMATION_MS, true],
+  ])('that the segment has lost is noticed %s', async (_, end, restMs, isZeroed) => {
+    await open({ segmentFileLength: '64k' });
+    const publication = await record();
+    const older = member.copyFiles().get('0-0.rec');
+    await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
+    await stage.advance(restMs);
+    await member.restart(end, () => {
+      member.plant('0-0.rec', older);
+      if (isZeroed) {
+        member.plant('0.commit', member.copyFiles().get('0.commit')?.fill(0, 0, 4096));
+      }
     });
-    expect(await member.read(0)).toEqual([...TEXTS, 'before']);
+    expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END }]);
   });
 
-  it.each<[string, (commitFile: Uint8Array) => Uint8Array]>([
-    ['a flipped bit', (commitFile) => commitFile.map((byte, index) => (index % (7 * 512) === 1100 ? byte ^ 1 : byte))],
-    ['zeros', (commitFile) => commitFile.slice().fill(0, 512, 15 * 512)],
-  ])('that the segment has lost is damage if its copy has %s', async (_, damage) => {
-    const statesOf = await commitTwice();
-    await member.restart('lost', () => {
-      member.plant('0.commit', damage(statesOf('0.commit')[2]));
-      member.plant('0-0.rec', statesOf('0-0.rec')[1]);
-    });
-    expect(await member.run(listDamage)).toMatchObject([{ intactPosition: END + FRAME_LENGTH }]);
+  it('that is the first of its segment is noticed as lost if a power cut right after it takes the file', async () => {
+    await open();
+    await record(['first']);
+    await member.restart('lost', () => member.plant('0-0.rec', undefined));
+    expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
   });
 
-  it('whose archive is killed during its syncs is synced by the next start', async () => {
+  it('whose archive is killed during its sync is synced by the next start', async () => {
     await open();
     const publication = await record();
     stage.host.disk.faults.syncMs = 200;
@@ -187,6 +182,39 @@ describe('a short commit', () => {
     await member.restart('kill');
     await member.restart('lost');
     expect([await member.run(listDamage), await member.read(0)]).toEqual([[], [...TEXTS, 'last']]);
+  });
+});
+
+describe('a lack of file descriptors', () => {
+  function refuseToOpen(ending: string): void {
+    stage.host.disk.faults.onCall = (operation, path) => {
+      if (['open', 'create'].includes(operation) && path.endsWith(ending)) {
+        throw Object.assign(new Error(`EMFILE: ${path}`), { code: 'EMFILE' });
+      }
+    };
+  }
+
+  it('is not called damage by the scrub', async () => {
+    const errorHandler = jest.fn();
+    await open({ errorHandler });
+    await record();
+    await stage.advance(CONFIRMATION_MS);
+    refuseToOpen('0.commit');
+    await stage.settle(member.client.tryStopRecordingByIdentity(0));
+    await stage.advance(20);
+    stage.host.disk.faults.onCall = undefined;
+    await stage.advance(11_000, 50);
+    expect(errorHandler.mock.calls.join()).not.toContain('damage');
+  });
+
+  it('fails the start, and hides no recording', async () => {
+    await open();
+    await record();
+    await expect(member.restart('kill', () => refuseToOpen('0-0.rec'))).rejects.toThrow('EMFILE');
+    stage.host.disk.faults.onCall = undefined;
+    await stage.startArchive();
+    await member.connect();
+    expect([await member.run(listDamage), await member.read(0)]).toEqual([[], TEXTS]);
   });
 });
 
@@ -384,13 +412,14 @@ describe('damage', () => {
       await open(options);
       const publication = await record();
       stage.host.disk.faults.syncMs = syncMs;
-      const end = publication.offer('x'.repeat(4000)); // a short one would be restored from the commit file
+      const end = publication.offer('last');
       await stage.tick();
       const confirming = member.client.awaitDurable(0, end);
       for (let elapsedMs = 0; elapsedMs < delayMs; elapsedMs++) {
         await stage.tick();
       }
       await stage.settle(Promise.all([confirming, member.client.tryStopRecordingByIdentity(0)]));
+      await stage.advance(3 * syncMs); // the stop syncs the confirmation without delay
       const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
       await member.restart('lost', () => member.plant('0-0.rec', cut));
       const damage = await member.run((session) => verifyRecording(session, 0));

@@ -70,7 +70,7 @@ export function transferToFitFollower(member: Member, logPosition: number, weakn
   }
 }
 
-/** The time for the end of the log to be committed. It may have to wait for two syncs of the leader's own disk. */
+/** The time for the end of the log to be committed. It may have to wait for a running sync of the leader's disk, and then for its own. */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
 }

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Finds where a protected recording ends after a restart, and tells a torn tail from damage. It changes nothing.
- *
- * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished
- * write leaves is a torn tail. Everything else is damage too, since the commit file may be an older copy.
- */
+/** Finds where a recording ends after a restart. It only reads; recovery.ts acts on the result. */
+
+import { alignFrame } from '@aeron/codecs/internal';
+import type { Checksum } from '../checksum/checksum.ts';
 import { NO_EPOCH } from '../checksum/epoch-spans.ts';
+import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord, Damage } from './commit-file.ts';
+import type { FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
+
+/** A write can be interrupted only between pages of this many bytes. */
+const PAGE_LENGTH = 4096;
 
 /** This many epochs after the last known one are recognised. */
 export const LATER_EPOCHS = 4096;
@@ -24,8 +27,8 @@ export interface RestartFacts {
   readonly mayLackBlocks: boolean;
   /** Whether nothing beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
-  /** See `CommitFileContent`. */
-  readonly isConfirmationLost: boolean;
+  /** The state of the confirmation in the commit file. */
+  readonly confirmation: 'intact' | 'blank' | 'damaged';
   /** The generation in the commit file before it was restored. */
   readonly commitFileGeneration: number;
   /** See `FoundCommitFile`. */
@@ -37,6 +40,10 @@ export interface ProtectedEnd {
   readonly damage: Damage | undefined;
 }
 
+/**
+ * Tells a torn tail from damage. Everything before the durable position was synced, so each flaw there is damage. After
+ * it, only what an unfinished write leaves is a torn tail, because the confirmation may be older than the last commit.
+ */
 export function findProtectedEnd(store: SegmentStore, record: CommitRecord, facts: RestartFacts): ProtectedEnd {
   const find = record.descriptor.stopPosition === NULL_POSITION ? endOfActive : endOfStopped;
   const { stopPosition, damage } = find(store, record, facts);
@@ -54,11 +61,11 @@ function endOfActive(store: SegmentStore, record: CommitRecord, facts: RestartFa
   const { descriptor, spans, durablePosition } = record;
   const last = verifyFrames(store, descriptor, spans, termStartOf(descriptor, durablePosition - 1), durablePosition);
   const tail = verifyFrames(store, descriptor, spans, durablePosition, Number.POSITIVE_INFINITY);
-  // A crash can keep the commit file of a new recording from the disk, but not that of an extended one.
-  const isCommitFileMissing = facts.commitFileGeneration === 0 && record.generation > RESTORED_FIRST_GENERATION;
+  // A crash can keep the commit file of a new recording from the disk. But then no frame was written.
+  const hadCommitFile = record.generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
   const isCommitFileLost =
-    isCommitFileMissing ||
-    facts.isConfirmationLost ||
+    facts.confirmation === 'damaged' ||
+    (hadCommitFile && (facts.confirmation === 'blank' || facts.commitFileGeneration === 0)) ||
     Math.max(last.lastEpoch, tail.lastEpoch) > facts.commitFileGeneration;
   const damage = joinAll([
     damageOf(last, facts.isDurablePositionExact ? 'damaged' : 'unknown'),
@@ -130,4 +137,50 @@ function damageOf({ position, problem }: VerifiedRange, end: Damage['end']): Dam
 
 function joinAll(findings: readonly (Damage | undefined)[]): Damage | undefined {
   return findings.reduce((known, found) => (found === undefined ? known : joinDamage(known, found)), undefined);
+}
+
+export interface IntactEnd {
+  readonly position: number;
+  /** The reason why the frame at this position can't be used, if there is a frame. */
+  readonly damage: string | undefined;
+}
+
+/**
+ * Walks the frames of a recording without protection up to the first one that is not whole. The file system usually
+ * tells which blocks were never written. Where it does not, a page of zeros is doubtful, unless a checksum decides.
+ *
+ * @param mayLackBlocks after a power failure any frame may lack a part, after a kill only the last one.
+ * @param checksum that the frames were recorded with, if any.
+ */
+export function findIntactEnd(frame: FrameCursor, mayLackBlocks: boolean, checksum: Checksum | undefined): IntactEnd {
+  let doubtfulPosition: number | undefined;
+  while (frame.next() && frame.isWritten !== false) {
+    doubtfulPosition = isDoubtful(frame, checksum) ? frame.position : undefined;
+    if (mayLackBlocks && doubtfulPosition !== undefined) {
+      break;
+    }
+  }
+  const isIncomplete = doubtfulPosition !== undefined || frame.isWritten === false;
+  const damage = isIncomplete ? 'the last frame is incomplete' : frame.problem;
+  return { position: doubtfulPosition ?? frame.position, damage };
+}
+
+function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean {
+  if (frame.isPadding) {
+    return false;
+  }
+  return checksum === undefined
+    ? frame.isWritten === undefined && hasZeroPage(frame)
+    : !hasValidChecksum(checksum, frame.buffer, frame.offset, alignFrame(frame.frameLength));
+}
+
+/** Whether this frame has only zeros in a page after the one with its header. */
+function hasZeroPage({ buffer, offset, frameLength, fileOffset }: FrameCursor): boolean {
+  const end = offset + frameLength;
+  for (let start = offset + PAGE_LENGTH - (fileOffset % PAGE_LENGTH); start < end; start += PAGE_LENGTH) {
+    if (buffer.bytes.subarray(start, Math.min(start + PAGE_LENGTH, end)).every((byte) => byte === 0)) {
+      return true;
+    }
+  }
+  return false;
 }
