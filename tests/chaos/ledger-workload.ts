@@ -120,7 +120,7 @@ export class LedgerWorkload implements Workload {
 
   /** A failure ends the process. */
   async #consume(): Promise<void> {
-    for await (const event of this.#ledger.events({ from: 0 })) {
+    for await (const event of this.#ledger.events({ from: { position: 0 } })) {
       assert.equal(event.position, this.#events.length);
       this.#events.push(event);
     }

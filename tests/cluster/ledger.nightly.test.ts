@@ -117,10 +117,16 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   expect(await call(alone, '/transfers', { ...pay, to: 'nobody' })).toMatchObject([404, { code: 'NO_ACCOUNT' }]);
   expect(await call(alone, '/transfers', { ...pay, amount: '-1' })).toMatchObject([400, { code: 'INVALID_INPUT' }]);
   await call(alone, '/holds', { ...pay, id: 'short', ttlMs: 1 });
-  const events = await fetch(`${await urlOf(alone)}/events`, { headers: { 'last-event-id': '4' } });
-  const reader = events.body?.pipeThrough(new TextDecoderStream()).getReader();
-  expect((await reader?.read())?.value).toContain('"name":"expired"');
-  await reader?.cancel();
+  const firstEvents = async (query: string, headers = {}): Promise<string> => {
+    const events = await fetch(`${await urlOf(alone)}/events${query}`, { headers });
+    const reader = events.body?.pipeThrough(new TextDecoderStream()).getReader();
+    const text = (await reader?.read())?.value ?? '';
+    await reader?.cancel();
+    return text;
+  };
+  const firstId = /^id: (.*)$/m.exec(await firstEvents('?last=100'))?.[1];
+  expect(await firstEvents('', { 'last-event-id': firstId })).toMatch(/^data: {"position":1,/);
+  expect(await firstEvents('', { 'last-event-id': '1-0' })).toMatch(/^event: gap\ndata: .*HISTORY_CHANGED/);
   const firstJournal = start('samples/dist/ledger-journal.js', join(folder, 'journal'), `${peers[0]}`);
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);

@@ -29,16 +29,20 @@ export function createApi(ledger: Ledger): Hono {
     .post('/holds/:id/capture', async (c) => json(await ledger.capture(c.req.param('id'), keyOf(c))))
     .get('/events', (c) =>
       streamSSE(c, async (stream) => {
-        const lastId = c.req.header('last-event-id');
-        const from = lastId === undefined ? await firstOfLast(ledger, Number(c.req.query('last'))) : Number(lastId) + 1;
+        const from = c.req.header('last-event-id') || {
+          position: await firstOfLast(ledger, Number(c.req.query('last'))),
+        };
         const gone = new AbortController();
         stream.onAbort(() => gone.abort());
         try {
           for await (const event of ledger.events({ from, signal: gone.signal })) {
-            await stream.writeSSE({ id: String(event.position), data: toJson(event) });
+            await stream.writeSSE({ id: event.checkpoint, data: toJson(event) });
           }
         } catch (error) {
-          if (!gone.signal.aborted) {
+          if (error instanceof CallError && ['HISTORY_CHANGED', 'EVENTS_GONE'].includes(error.code)) {
+            // The browser would ask for the same checkpoint for ever, so it is told to start again.
+            await stream.writeSSE({ event: 'gap', data: toJson({ code: error.code, message: error.message }) });
+          } else if (!gone.signal.aborted) {
             throw error;
           }
         }

@@ -10,12 +10,15 @@ export function toJson(value: unknown): string {
   return JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? String(field) : field));
 }
 
-/** The file itself says where to go on. So it gets each event once, whenever this process is killed. */
+/**
+ * The file itself says where to go on. So it gets each event once, whenever this process is killed.
+ * If the ledger was restored to an earlier time, it fails with HISTORY_CHANGED. Begin a new file then.
+ */
 export async function keepJournal(ledger: Ledger, path: string): Promise<void> {
   const content = await readFile(path, { flag: 'a+' });
   await truncate(path, content.lastIndexOf('\n') + 1); // a line that a crash has cut off
   const lastLine = content.toString().split('\n').at(-2);
-  const from = lastLine === undefined ? 'oldest' : JSON.parse(lastLine).position + 1;
+  const from = lastLine === undefined ? 'oldest' : JSON.parse(lastLine).checkpoint;
   for await (const event of ledger.events({ from })) {
     await appendFile(path, `${toJson(event)}\n`);
   }

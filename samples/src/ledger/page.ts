@@ -55,6 +55,7 @@ export const PAGE = `<!doctype html>
   const events = new EventSource('/events?last=20');
   events.onerror = () => (offline.hidden = false);
   events.onopen = () => (isStale = offline.hidden = true);
+  events.addEventListener('gap', () => location.reload());
   events.onmessage = (message) => {
     const { position, name, data } = JSON.parse(message.data);
     log.prepend(element('li', [position, name, textOf(data)].join(' ')));

@@ -262,7 +262,9 @@ describe('events', () => {
       await cluster.snapshot();
       cluster.leader?.kill();
       await cluster.recover();
-      expect(await take(client.events({ from: 0 }), 1)).toMatchObject([{ name: 'reminded', data: 'kept' }]);
+      expect(await take(client.events({ from: { position: 0 } }), 1)).toMatchObject([
+        { name: 'reminded', data: 'kept' },
+      ]);
     });
   });
 

@@ -5,15 +5,19 @@
 import { CallError } from '../wire/call-error.ts';
 import {
   CURSOR,
+  checkpointText,
   type EncodedEvent,
+  type EventPlace,
+  endingWith,
   isCount,
   isName,
   NAME_RULE,
+  parseCheckpoint,
   READ_EVENTS,
   type ServiceStatus,
   STATUS,
 } from '../wire/envelope.ts';
-import { type Calls, invalid } from './calls.ts';
+import { type CallOptions, type Calls, invalid } from './calls.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 
@@ -24,21 +28,26 @@ export interface EventOptions {
    * the name goes on there. After a crash, events of the last two batches can come again.
    */
   readonly name?: string | undefined;
-  /** Default: the stored position of `name`, `oldest` for a new name, and `now` without a name. */
-  readonly from?: number | 'oldest' | 'now' | undefined;
+  /**
+   * The `checkpoint` of the last event that was handled, `oldest` or `now`. Default: the stored position of `name`,
+   * `oldest` for a new name, and `now` without a name. `{ position }` begins at that event of the present history,
+   * so it is not for a position that was stored.
+   */
+  readonly from?: string | { readonly position: number } | undefined;
   /** The loop rejects with its reason when it fires. */
   readonly signal?: AbortSignal | undefined;
 }
 
 interface AnyEvent {
   readonly position: number;
+  readonly checkpoint: string;
   readonly name: string;
   readonly timeMs: number;
   readonly data: unknown;
 }
 
 interface Start {
-  readonly position: number;
+  readonly place: EventPlace;
   /** The events from there on, if they were read already. */
   readonly batch?: readonly EncodedEvent[] | undefined;
 }
@@ -53,8 +62,8 @@ interface SharedRead {
 export class EventReader {
   readonly #calls: Calls;
   readonly #batchLength: number;
-  /** Keyed by position. */
-  readonly #reads = new Map<number, SharedRead>();
+  /** Keyed by position and fingerprint. */
+  readonly #reads = new Map<string, SharedRead>();
 
   constructor(calls: Calls, batchLength: number) {
     this.#calls = calls;
@@ -65,22 +74,22 @@ export class EventReader {
     if (name !== undefined && !isName(name)) {
       throw invalid(`the name of a consumer must have ${NAME_RULE}: name=${name}`);
     }
-    let position = 0;
+    let place: EventPlace = [0];
     /** Undefined while there is nothing to store. */
     let storedPosition: number | undefined;
     let storing: Promise<unknown> | undefined;
     try {
       const start = await this.#start(name, from, signal);
-      position = start.position;
-      storedPosition = name === undefined ? undefined : position;
+      place = start.place;
+      storedPosition = name === undefined ? undefined : place[0];
       for (let ready = start.batch; ; ready = undefined) {
-        const [batch] = await Promise.all([ready ?? this.#read(position, signal), storing]);
-        for (const [, eventName, timeMs, data] of batch) {
+        const [batch] = await Promise.all([ready ?? this.#read(place, signal), storing]);
+        for (const [position, fingerprint, eventName, timeMs, data] of batch) {
           signal?.throwIfAborted();
-          yield { position, name: eventName, timeMs, data };
-          position++;
+          yield { position, checkpoint: checkpointText(position + 1, fingerprint), name: eventName, timeMs, data };
+          place = [position + 1, fingerprint];
         }
-        storing = name === undefined ? undefined : this.#store(name, position, { signal, timeoutMs: WITHOUT_END });
+        storing = name === undefined ? undefined : this.#store(name, place, { signal, timeoutMs: WITHOUT_END });
       }
     } catch (error) {
       signal?.throwIfAborted();
@@ -88,8 +97,8 @@ export class EventReader {
         throw error;
       }
     } finally {
-      if (name !== undefined && position > (storedPosition ?? position)) {
-        await this.#store(name, position, {}).catch((error) => (isClosed(error) ? undefined : Promise.reject(error)));
+      if (name !== undefined && place[0] > (storedPosition ?? place[0])) {
+        await this.#store(name, place, {}).catch((error) => (isClosed(error) ? undefined : Promise.reject(error)));
       }
     }
   }
@@ -97,43 +106,48 @@ export class EventReader {
   async #start(name: string | undefined, from: EventOptions['from'], signal: AbortSignal | undefined): Promise<Start> {
     const wait = { signal, timeoutMs: WITHOUT_END };
     if (name !== undefined && from === undefined) {
-      const stored = (await this.#store(name, null, wait)) as number | null;
+      const stored = (await this.#store(name, [null], wait)) as EventPlace | null;
       if (stored !== null) {
-        return { position: stored };
+        return { place: stored };
       }
       const start = await this.#start(name, 'oldest', signal);
-      await this.#store(name, start.position, wait);
+      await this.#store(name, start.place, wait);
       return start;
     }
+    const given = parseCheckpoint(from);
+    if (given !== undefined) {
+      return { place: given };
+    }
+    const position = typeof from === 'object' ? from?.position : undefined;
+    if (from !== undefined && from !== 'now' && from !== 'oldest' && !isCount(position)) {
+      const reason = 'A number alone is refused, because a restored cluster uses positions again';
+      throw invalid(`expected the checkpoint of an event, "oldest", "now" or { position }: from=${from}. ${reason}`);
+    }
+    const status = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
+    const end = parseCheckpoint(status.checkpoint) as EventPlace;
     if (from === 'oldest') {
-      const { firstEventPosition } = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
       // In a full log, each new event drops the oldest one. So only the service can tell which one that is.
       const read = this.#calls.ask((id) => [READ_EVENTS, id, null, this.#batchLength], 'events', wait);
       const batch = (await read) as readonly EncodedEvent[];
-      return batch[0] === undefined ? { position: firstEventPosition } : { position: batch[0][0], batch };
+      return batch[0] === undefined ? { place: end } : { place: [batch[0][0]], batch };
     }
-    if (from === undefined || from === 'now') {
-      const status = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
-      return { position: status.nextEventPosition };
-    }
-    if (!isCount(from)) {
-      throw invalid(`expected a position, "oldest" or "now": from=${from}`);
-    }
-    return { position: from };
+    // A read that waits needs a fingerprint, because the cluster may be restored meanwhile.
+    return { place: position === undefined || position === end[0] ? end : [position] };
   }
 
-  #store(name: string, position: number | null, wait: Parameters<Calls['ask']>[2]): Promise<unknown> {
-    return this.#calls.ask((id) => [CURSOR, id, name, position], 'events', wait);
+  #store(name: string, [position, fingerprint]: EventPlace | [null], wait: CallOptions): Promise<unknown> {
+    return this.#calls.ask((id) => endingWith([CURSOR, id, name, position], fingerprint), 'events', wait);
   }
 
-  #read(position: number, signal: AbortSignal | undefined): Promise<readonly EncodedEvent[]> {
-    const shared = this.#reads.get(position) ?? this.#beginRead(position);
+  #read(place: EventPlace, signal: AbortSignal | undefined): Promise<readonly EncodedEvent[]> {
+    const key = place.join();
+    const shared = this.#reads.get(key) ?? this.#beginRead(key, place);
     shared.loopCount++;
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {
         reject(signal?.reason);
         if (--shared.loopCount === 0) {
-          this.#endRead(position, shared);
+          this.#endRead(key, shared);
           shared.abort.abort();
         }
       };
@@ -143,24 +157,28 @@ export class EventReader {
       }
       const ended = shared.batch.finally(() => {
         signal?.removeEventListener('abort', onAbort);
-        this.#endRead(position, shared);
+        this.#endRead(key, shared);
       });
       ended.then((batch) => resolve(batch as EncodedEvent[]), reject);
     });
   }
 
-  #beginRead(position: number): SharedRead {
+  #beginRead(key: string, [position, fingerprint]: EventPlace): SharedRead {
     const abort = new AbortController();
     const wait = { signal: abort.signal, timeoutMs: WITHOUT_END };
-    const batch = this.#calls.ask((id) => [READ_EVENTS, id, position, this.#batchLength], 'events', wait);
+    const batch = this.#calls.ask(
+      (id) => endingWith([READ_EVENTS, id, position, this.#batchLength], fingerprint),
+      'events',
+      wait,
+    );
     const shared = { batch, abort, loopCount: 0 };
-    this.#reads.set(position, shared);
+    this.#reads.set(key, shared);
     return shared;
   }
 
-  #endRead(position: number, shared: SharedRead): void {
-    if (this.#reads.get(position) === shared) {
-      this.#reads.delete(position);
+  #endRead(key: string, shared: SharedRead): void {
+    if (this.#reads.get(key) === shared) {
+      this.#reads.delete(key);
     }
   }
 }

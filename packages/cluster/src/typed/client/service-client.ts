@@ -22,6 +22,8 @@ export type CallFunctions<Handlers, Options> = {
 export type ServiceEvent<Events> = {
   [Name in keyof Events]: {
     readonly position: number;
+    /** Store it with the effect of the event, and pass it as `from` to go on after this event. */
+    readonly checkpoint: string;
     readonly name: Name;
     readonly timeMs: number;
     readonly data: OutputOf<Events[Name]>;
@@ -35,7 +37,8 @@ export interface ClientBase<S extends Shape> extends AsyncDisposable {
   /**
    * The events in their order. The loop waits through failovers, and ends when the client is closed.
    *
-   * @throws CallError EVENTS_GONE if the next event is no longer retained.
+   * @throws CallError EVENTS_GONE if the next event is no longer retained; HISTORY_CHANGED if the cluster was
+   * restored to a time before the last event that was read.
    */
   events(options?: EventOptions): AsyncGenerator<ServiceEvent<S['events']>, void>;
   /** The current version, the progress of an upgrade, and the range of events. */

@@ -16,7 +16,7 @@ const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 /** 100 years. A deadline must fit 64 bits of nanoseconds. */
 const MAX_DELAY_MS = 100 * 365 * 86_400_000;
 /** Upper bound for the fields of an event besides its name and data. */
-const EVENT_HEADER_LENGTH = 32;
+const EVENT_HEADER_LENGTH = 36;
 const copier = new FrozenCopier();
 
 export interface Execution extends StoredOutcome {
@@ -171,7 +171,7 @@ export class Executor {
     const effects = this.#effectsOf('emit');
     const frozen = checked(this.rules.events, 'event', name, data);
     const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
-    effects.events.push(endingWith([length, name, this.nowMs], frozen));
+    effects.events.push(endingWith([length, mixText(copier.hash, name), name, this.nowMs], frozen));
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 

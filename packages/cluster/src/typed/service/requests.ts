@@ -15,6 +15,8 @@ import {
   COMMAND,
   type Command,
   CURSOR,
+  type Cursor,
+  checkpointText,
   FIELDS_LENGTH,
   type FirstVersion,
   HELLO,
@@ -88,7 +90,7 @@ export class Requests {
         this.#onRead(session, message);
         break;
       case CURSOR:
-        answer(session, message[1], this.#state.events.advance(message[2], message[3]));
+        this.#onCursor(session, message);
         break;
       case ANNOUNCE:
         this.#onAnnounce(session, message);
@@ -215,10 +217,16 @@ export class Requests {
     return execution;
   }
 
-  #onRead(session: ClientSession, [type, id, position, maxLength]: ReadEvents): void {
+  #onCursor(session: ClientSession, [, id, name, position, fingerprint]: Cursor): void {
     const { events } = this.#state;
-    if (position !== events.nextPosition) {
-      answer(session, id, events.read(position, maxLength));
+    answer(session, id, events.checkHistory(position, fingerprint) ?? events.advance(name, position));
+  }
+
+  #onRead(session: ClientSession, [type, id, position, maxLength, fingerprint]: ReadEvents): void {
+    const { events } = this.#state;
+    const refused = events.checkHistory(position, fingerprint);
+    if (refused !== undefined || position !== events.nextPosition) {
+      answer(session, id, refused ?? events.read(position, maxLength));
       return;
     }
     const replaced = events.waiting.get(session.id);
@@ -294,6 +302,7 @@ export class Requests {
       })),
       firstEventPosition: events.firstPosition,
       nextEventPosition: events.nextPosition,
+      checkpoint: checkpointText(events.nextPosition, events.fingerprintAt(events.nextPosition) as number),
     };
   }
 

@@ -74,8 +74,8 @@ describe('a snapshot', () => {
     state.callers.add(7, 42);
     state.callers.store(state.callers.onCommand(7, 42, 3) as never, 4, { outcome: [null, 'kept'], length: 20 });
     state.keys.add('key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
-    state.events.append([40, 'first', 1], 200);
-    state.events.append([40, 'second', 2, null], 200);
+    state.events.append([40, 7, 'first', 1], 200);
+    state.events.append([40, 8, 'second', 2, null], 200);
     state.events.advance('journal', 2);
     state.timers.set(1, ['expire', 'id']);
     return state;
@@ -90,7 +90,7 @@ describe('a snapshot', () => {
         rowsOf(state).delete(`key ${500 - pieces.length}`);
         rowsOf(state).set('key 450', pieces.length);
       });
-      state.events.append([40, 'later', 3], 200);
+      state.events.append([40, 9, 'later', 3], 200);
       state.callers.onCommand(7, 42, 5);
       void state.snapshot()[Symbol.iterator]().next(); // uses the encoder
     }
@@ -99,7 +99,7 @@ describe('a snapshot', () => {
     expect([...rowsOf(loaded)]).toEqual([...rowsOf(filled())]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
     expect([loaded.events.read(1, 100), loaded.keys.length]).toEqual([
-      [null, [[1, 'second', 2, null]]],
+      [null, [[1, filled().events.fingerprintAt(2), 'second', 2, null]]],
       filled().keys.length,
     ]);
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);

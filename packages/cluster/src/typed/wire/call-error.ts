@@ -14,6 +14,7 @@ export const CALL_ERRORS = {
   LIMIT_REACHED: 'There is no room for another idempotency key or consumer name.',
   CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
   EVENTS_GONE: 'The position is not among the retained events.',
+  HISTORY_CHANGED: 'The events before the checkpoint are not those of this cluster: it was restored or founded anew.',
   TIMEOUT: 'No answer has come in time.',
   ABORTED: 'The signal has fired.',
   CLOSED: 'The client was closed.',

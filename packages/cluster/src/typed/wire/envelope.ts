@@ -33,9 +33,26 @@ export type Command = readonly [
   input?: unknown,
 ];
 export type Query = readonly [type: typeof QUERY, id: number, name: string, input?: unknown];
+/**
+ * A position among the events, and the hash of all events before it. A restored cluster uses positions again, but for
+ * other events, so their fingerprints differ. Without a fingerprint, the position is taken on trust.
+ */
+export type EventPlace = readonly [position: number, fingerprint?: number];
 /** Without a position, it reads from the oldest event on, and does not wait. */
-export type ReadEvents = readonly [type: typeof READ_EVENTS, id: number, position: number | null, maxLength: number];
-export type Cursor = readonly [type: typeof CURSOR, id: number, name: string, position: number | null];
+export type ReadEvents = readonly [
+  type: typeof READ_EVENTS,
+  id: number,
+  position: number | null,
+  maxLength: number,
+  fingerprint?: number,
+];
+export type Cursor = readonly [
+  type: typeof CURSOR,
+  id: number,
+  name: string,
+  position: number | null,
+  fingerprint?: number,
+];
 export type Status = readonly [type: typeof STATUS, id: number];
 /** A member has the code of the version that follows `fromVersion`. It has no answer. */
 export type Announce = readonly [
@@ -57,7 +74,14 @@ export type Outcome =
   | readonly [code: null, result?: unknown]
   | readonly [code: string, message: string, data?: unknown];
 export type Answer = readonly [id: number, code: string | null, value?: unknown, data?: unknown];
-export type EncodedEvent = readonly [position: number, name: string, timeMs: number, data?: unknown];
+/** The fingerprint is that of the next position. */
+export type EncodedEvent = readonly [
+  position: number,
+  fingerprint: number,
+  name: string,
+  timeMs: number,
+  data?: unknown,
+];
 
 /** The status that a typed service reports. */
 export interface ServiceStatus {
@@ -69,12 +93,26 @@ export interface ServiceStatus {
   readonly firstEventPosition: number;
   /** Position that the next event gets. */
   readonly nextEventPosition: number;
+  /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
+  readonly checkpoint: string;
+}
+
+/** The text that applications store. */
+export function checkpointText(position: number, fingerprint: number): string {
+  return `${position}-${fingerprint.toString(16)}`;
+}
+
+/** @returns undefined for anything but the result of `checkpointText`. */
+export function parseCheckpoint(text: unknown): EventPlace | undefined {
+  const [, position, fingerprint] = (typeof text === 'string' && /^(\d{1,15})-([\da-f]{1,8})$/.exec(text)) || [];
+  return fingerprint === undefined ? undefined : [Number(position), Number.parseInt(fingerprint, 16)];
 }
 
 type Check = (field: unknown) => boolean;
 
 export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
 const isCountOrNull: Check = (field) => field === null || isCount(field);
+const isCountOrAbsent: Check = (field) => field === undefined || isCount(field);
 /** Names are stored, so they must come back unchanged from a snapshot. */
 export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
@@ -85,8 +123,8 @@ const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount, isCount],
   [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isName],
   [isCount, isName],
-  [isCount, isCountOrNull, isCount],
-  [isCount, isName, isCountOrNull],
+  [isCount, isCountOrNull, isCount, isCountOrAbsent],
+  [isCount, isName, isCountOrNull, isCountOrAbsent],
   [isCount],
   [isCount, isCount, isCount, isCount, isName, isName],
 ];
@@ -110,9 +148,12 @@ export function isFirstVersion(message: unknown): message is FirstVersion {
 }
 
 /** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */
-export function endingWith<const Fields extends unknown[]>(fields: Fields, value: unknown): [...Fields, unknown?] {
+export function endingWith<const Fields extends unknown[], Value>(
+  fields: Fields,
+  value: Value | undefined,
+): [...Fields, Value?] {
   if (value !== undefined) {
     fields.push(value);
   }
-  return fields as unknown as [...Fields, unknown?];
+  return fields as unknown as [...Fields, Value?];
 }
