@@ -17,6 +17,7 @@ export { type ArchiveClientSettings, archiveClientSettings } from './client/conf
 export type { Checkpoint, CheckpointStore, RecordingProgress } from './client/consuming/checkpoint.ts';
 export type { ConsumeOptions } from './client/consuming/consume-options.ts';
 export type { Consumer } from './client/consuming/consumer.ts';
+export type { Fingerprint, MessageSpan } from './client/following/fingerprint.ts';
 export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/following/follow-error.ts';
 export { type FollowListener, FROM_LIVE } from './client/following/follow-recording.ts';
 export { FOLLOW_STATES, type FollowState } from './client/following/follow-states.ts';

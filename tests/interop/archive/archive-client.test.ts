@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client for the event loop, with the reference's archive. */
 
-import { once } from 'node:events';
-import { ArchiveClient } from '@aeron/archive';
+import { on, once } from 'node:events';
+import { ArchiveClient, type Checkpoint } from '@aeron/archive';
 import { until } from '../../support/until.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import { localAddress } from './support/archive-users.ts';
@@ -57,6 +57,33 @@ describe('an ArchiveClient of an archive of the reference', () => {
       found.push(recording.recordingId);
     }
     expect(found).toEqual([recordingId]);
+
+    let checkpoint: Checkpoint | undefined;
+    const checkpoints = { load: async () => checkpoint, save: async () => undefined };
+    const consumeUntil = async (last: string): Promise<void> => {
+      const consumer = archive.consume({ name: 'billing', streamId: STREAM_ID, checkpoints });
+      for await (const message of consumer) {
+        ({ checkpoint } = consumer);
+        if (message.text() === last) {
+          return;
+        }
+      }
+    };
+    await consumeUntil('two');
+    await consumeUntil('three');
+    second.publication.close();
+    await until(async () => (await archive.getStopPosition(recordingId)) !== -1, 'the end of the recording');
+    const signals = on(archive, 'recordingSignal');
+    await archive.truncateRecording(recordingId, position);
+    for await (const [{ signal }] of signals) {
+      if (signal === 'DELETE') {
+        break;
+      }
+    }
+    const third = await archive.resumeRecording(recordingId);
+    await third.publication.offerAsync('other');
+    await archive.awaitRecorded(recordingId, await third.publication.offerAsync('four'));
+    await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'HISTORY_CHANGED' });
   });
 
   it('says that the stream to record has no publisher, and records nothing then', async () => {

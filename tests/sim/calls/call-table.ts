@@ -12,8 +12,9 @@ import { type CallScene, IPC } from './call-scene.ts';
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
  * - `ends`: when the driver has gone, the call fails and says so.
  * - `delivers`: the call ends only when the receivers have what was offered.
+ * - `resumes`: after the history has changed, the call skips nothing in silence. history.slow.test.ts exercises it.
  */
-export type Kind = 'fair' | 'ends' | 'delivers';
+export type Kind = 'fair' | 'ends' | 'delivers' | 'resumes';
 
 /** Returns a promise, or something to iterate. */
 export type Call = () => unknown;
@@ -22,21 +23,24 @@ export interface Row {
   /** Opens what the call needs. Absent if no kind applies. */
   readonly prepare?: (scene: CallScene) => Call | Promise<Call>;
   /** For each kind that is not exercised here: why it does not apply, or which test covers it. */
-  readonly except: Partial<Record<Kind, string>>;
+  readonly except: Partial<Record<Kind, string | undefined>>;
 }
 
 const SENDS_NOTHING = { delivers: 'it neither closes nor flushes' };
+const KEEPS_NO_POSITION = { resumes: 'it resumes from no position' };
+/** Takes back the default, so that the row must be exercised. */
+const RESUMES = { resumes: undefined };
 const ONCE = 'it happens once in the life of its object';
 const DELIVERY = 'covered by delivery.slow.test.ts';
 const PROCESSES = 'covered by tests/system/endings.test.ts';
 
 const call = (prepare: NonNullable<Row['prepare']>, except: Row['except'] = {}): Row => ({
   prepare,
-  except: { ...SENDS_NOTHING, ...except },
+  except: { ...SENDS_NOTHING, ...KEEPS_NO_POSITION, ...except },
 });
-const none = (why: string): Row => ({ except: { fair: why, ends: why, delivers: why } });
+const none = (why: string): Row => ({ except: { fair: why, ends: why, delivers: why, ...KEEPS_NO_POSITION } });
 const closes = (delivers: string): Row => ({
-  except: { fair: ONCE, ends: 'closing succeeds also without a driver', delivers },
+  except: { fair: ONCE, ends: 'closing succeeds also without a driver', delivers, ...KEEPS_NO_POSITION },
 });
 const each = (names: string, row: Row): Record<string, Row> =>
   Object.fromEntries(names.split(' ').map((name) => [name, row]));
@@ -99,6 +103,15 @@ const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   recordings: [],
 };
 
+const OWN_PUBLICATION = { resumes: 'it checks that its publication was the last one recorded: see OwnPublications' };
+const NEW_POSITION = { resumes: 'it continues at the end that the recording has now, and returns that position' };
+const ARCHIVE_POSITIONS: Record<string, Row['except']> = {
+  awaitRecorded: OWN_PUBLICATION,
+  awaitDurable: OWN_PUBLICATION,
+  resumeRecording: NEW_POSITION,
+  replicate: RESUMES,
+};
+
 const SERVERS = [
   'MediaDriver',
   'Archive',
@@ -123,7 +136,9 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'Aeron.addRequester': call((scene) => () => scene.aeron.addRequester(requestChannels(scene))),
   'Aeron.addResponder': call((scene) => () => scene.aeron.addResponder(requestChannels(scene), () => 'answer')),
   'Aeron.addFeedPublisher': call((scene) => () => scene.aeron.addFeedPublisher(feedStreams(scene))),
-  'Aeron.readFeed': call((scene) => () => scene.aeron.readFeed(feedStreams(scene))),
+  'Aeron.readFeed': call((scene) => () => scene.aeron.readFeed(feedStreams(scene)), {
+    resumes: 'it stores no position, and begins with a snapshot',
+  }),
   'Aeron.flush': call((scene) => () => scene.aeron.flush(), { delivers: DELIVERY }),
   ...closing('Aeron', DELIVERY),
 
@@ -185,6 +200,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
         ({ archive }) =>
           () =>
             Reflect.apply(Reflect.get(archive, name), archive, args),
+        ARCHIVE_POSITIONS[name],
       ),
     ]),
   ),
@@ -192,12 +208,14 @@ export const CALLS: Readonly<Record<string, Row>> = {
     ({ archive, recordingId }) =>
       () =>
         archive.replay(recordingId, { end: 'never' }),
+    RESUMES,
   ),
   ...each(
     'ArchiveClient.consume Consumer.[Symbol.asyncIterator]',
     call(
       (scene) => () =>
         scene.archive.consume({ name: `consumer${scene.newStreamId()}`, streamId: 1, checkpoints: '/checkpoints' }),
+      RESUMES,
     ),
   ),
   ...closing('ArchiveClient', DELIVERY),
@@ -248,6 +266,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
     ({ typed }) =>
       () =>
         typed.events(),
+    RESUMES,
   ),
   'ClientBase.close': closes('it is ClusterClient.close, and then MediaDriver.close'),
 

@@ -8,6 +8,7 @@ import {
   type Platform,
   replaceFileInBackground,
 } from '@aeron/core/internal';
+import type { Fingerprint } from '../following/fingerprint.ts';
 
 const SYNC_POLL_MS = 1;
 
@@ -18,6 +19,10 @@ export interface RecordingProgress {
   readonly position: number;
   /** Start time of the recording. It shows whether the id still names the same recording. */
   readonly startTimestamp: number;
+  /** Stop time of the recording, or -1. It shows whether a finished recording was continued. */
+  readonly stopTimestamp: number;
+  /** Identifies the messages before `position`. It shows whether the position still has the same history. */
+  readonly fingerprint: Fingerprint;
   /** Whether the recording had stopped, and was consumed to its end. */
   readonly isFinished: boolean;
 }
@@ -103,13 +108,19 @@ function parse(text: string): unknown {
   }
 }
 
-function isCheckpoint(value: unknown): value is Checkpoint {
+export function isCheckpoint(value: unknown): value is Checkpoint {
   const { recordings, nextRecordingId } = (value ?? {}) as Partial<Checkpoint>;
+  return Number.isSafeInteger(nextRecordingId) && Array.isArray(recordings) && recordings.every(isProgress);
+}
+
+function isProgress(value: Partial<RecordingProgress> | null): boolean {
+  const { recordingId, position, startTimestamp, stopTimestamp, fingerprint } = value ?? {};
+  const spans: unknown = fingerprint?.spans;
   return (
-    Number.isSafeInteger(nextRecordingId) &&
-    Array.isArray(recordings) &&
-    recordings.every((each: RecordingProgress | null) =>
-      [each?.recordingId, each?.position, each?.startTimestamp].every(Number.isSafeInteger),
+    Array.isArray(spans) &&
+    spans.every((span) => Array.isArray(span) && span.length === 3) &&
+    [recordingId, position, startTimestamp, stopTimestamp, fingerprint?.sessionId, ...spans.flat()].every(
+      Number.isSafeInteger,
     )
   );
 }

@@ -3,6 +3,7 @@
 import type { Message } from '@aeron/client';
 import type { Task } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
+import { RunningFingerprint } from '../following/fingerprint.ts';
 import { RecordingFollower } from '../following/follow-recording.ts';
 import type { FollowState } from '../following/follow-states.ts';
 import { MessageStream } from '../following/message-stream.ts';
@@ -10,6 +11,9 @@ import { FRAGMENT_LIMIT, replayAddress } from '../following/recording-messages.t
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import type { RecordingProgress } from './checkpoint.ts';
 import type { ConsumeOptions } from './consume-options.ts';
+
+/** The place at which to begin. A new recording has only a position. */
+export type RecordingStart = Pick<RecordingProgress, 'position'> & Partial<RecordingProgress>;
 
 export class ConsumedRecording {
   readonly #client: ArchiveAccess;
@@ -20,15 +24,28 @@ export class ConsumedRecording {
   #task: Task<void, FollowState> | undefined;
   #isFinished: boolean;
   #processedPosition: number;
+  readonly #processedFingerprint: RunningFingerprint;
+  readonly #advice: string;
+  /** It is kept when the recording stops, because it knows what it has checked. */
+  #follower: RecordingFollower | undefined;
 
-  /** @param position the position at which to begin. */
-  constructor(client: ArchiveAccess, options: ConsumeOptions, descriptor: RecordingDescriptor, position: number) {
+  /** @param advice says how to go on after the history has changed. */
+  constructor(
+    client: ArchiveAccess,
+    options: ConsumeOptions,
+    descriptor: RecordingDescriptor,
+    start: RecordingStart,
+    advice: string,
+  ) {
+    const { position, fingerprint, stopTimestamp = descriptor.stopTimestamp, isFinished = true } = start;
+    this.#advice = advice;
+    this.#processedFingerprint = new RunningFingerprint(fingerprint);
     this.#client = client;
     this.#options = options;
     this.#descriptor = descriptor;
-    this.#stream = new MessageStream(position);
+    this.#stream = new MessageStream(position, fingerprint);
     this.#processedPosition = position;
-    this.#isFinished = position === descriptor.stopPosition;
+    this.#isFinished = isFinished && position === descriptor.stopPosition && stopTimestamp === descriptor.stopTimestamp;
   }
 
   get descriptor(): RecordingDescriptor {
@@ -42,18 +59,22 @@ export class ConsumedRecording {
 
   /** @param isLastIncluded whether the message that was read last counts, too. */
   progress(isLastIncluded: boolean): RecordingProgress {
-    const { recordingId, startTimestamp } = this.#descriptor;
+    const { recordingId, startTimestamp, stopTimestamp } = this.#descriptor;
+    const { sessionId, spans } = isLastIncluded ? this.#stream.fingerprint : this.#processedFingerprint;
     return {
       recordingId,
       position: isLastIncluded ? this.#stream.position : this.#processedPosition,
       startTimestamp,
+      stopTimestamp,
+      fingerprint: { sessionId, spans },
       isFinished: this.#isFinished,
     };
   }
 
-  /** Applies a new descriptor from the archive. Reading continues if the recording was extended. */
+  /** Applies a new descriptor from the archive. Reading continues if the recording has changed. */
   update(descriptor: RecordingDescriptor): void {
-    this.#isFinished &&= descriptor.stopPosition === this.#descriptor.stopPosition;
+    const { stopPosition, stopTimestamp } = this.#descriptor;
+    this.#isFinished &&= descriptor.stopPosition === stopPosition && descriptor.stopTimestamp === stopTimestamp;
     this.#descriptor = descriptor;
   }
 
@@ -69,6 +90,7 @@ export class ConsumedRecording {
   /** Marks the previous message as processed. */
   settle(): void {
     this.#processedPosition = this.#stream.position;
+    this.#processedFingerprint.copyFrom(this.#stream.fingerprint);
   }
 
   read(): Message | undefined {
@@ -88,7 +110,8 @@ export class ConsumedRecording {
     if (this.#isFinished) {
       return;
     }
-    this.#task ??= this.#follower().run();
+    this.#follower ??= this.#createFollower();
+    this.#task ??= this.#follower.run();
     if (this.#task.next().done) {
       this.#task = undefined;
       this.#isFinished = true;
@@ -100,10 +123,17 @@ export class ConsumedRecording {
     this.#task = undefined;
   }
 
-  #follower(): RecordingFollower {
-    const { recordingId } = this.#descriptor;
+  #createFollower(): RecordingFollower {
+    const { recordingId, startTimestamp } = this.#descriptor;
     const { live } = this.#options;
-    const target = { recordingId, ...replayAddress(this.#client, this.#options), live, end: 'stopped' as const };
+    const history = { startTimestamp, advice: this.#advice };
+    const target = {
+      recordingId,
+      ...history,
+      ...replayAddress(this.#client, this.#options),
+      live,
+      end: 'stopped' as const,
+    };
     return new RecordingFollower(this.#client, target, this.#stream, this.#options);
   }
 }

@@ -150,7 +150,16 @@ describe('a named consumer', () => {
     await consume(1);
     const kept: Checkpoint = {
       nextRecordingId: 1,
-      recordings: [{ recordingId: 7, position: 64, startTimestamp: 1, isFinished: false }],
+      recordings: [
+        {
+          recordingId: 7,
+          position: 64,
+          startTimestamp: 1,
+          stopTimestamp: -1,
+          fingerprint: { sessionId: 0, spans: [] },
+          isFinished: false,
+        },
+      ],
     };
     const checkpoints: CheckpointStore = { load: async () => kept, save: async () => undefined };
     await expect(consume(1, { checkpoints })).rejects.toMatchObject({ reason: 'RECORDING_NOT_FOUND' });

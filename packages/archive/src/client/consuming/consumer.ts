@@ -7,14 +7,14 @@
  * those of publishers that run at the same time are read at the same time.
  */
 import type { Message } from '@aeron/client';
-import { isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { ConfigurationError, isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ArchiveAccess, RecordingFilter } from '../archive-access.ts';
-import { FollowError } from '../following/follow-error.ts';
+import { FollowError, historyChanged } from '../following/follow-error.ts';
 import { pullMessages } from '../following/pull-messages.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
-import { type Checkpoint, CheckpointFiles, type CheckpointStore } from './checkpoint.ts';
+import { type Checkpoint, CheckpointFiles, type CheckpointStore, isCheckpoint } from './checkpoint.ts';
 import type { ConsumeOptions } from './consume-options.ts';
-import { ConsumedRecording } from './consumed-recording.ts';
+import { ConsumedRecording, type RecordingStart } from './consumed-recording.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
@@ -104,21 +104,41 @@ export class Consumer implements AsyncIterable<Message> {
       const position = await (from === 'now'
         ? this.#client.getMaxRecordedPosition(recordingId)
         : this.#client.getPositionAtTime(recordingId, from));
-      this.#add(descriptor, position);
+      this.#add(descriptor, { position });
     }
   }
 
-  /** @throws FollowError if a recording is gone before it was consumed. */
-  async #resume({ recordings, nextRecordingId }: Checkpoint): Promise<void> {
-    for (const { recordingId, position, startTimestamp, isFinished } of recordings) {
+  get #advice(): string {
+    const { name } = this.#options;
+    const action =
+      this.#store instanceof CheckpointFiles
+        ? `delete ${this.#store.pathOf(name)}`
+        : `let checkpoints.load return undefined for name=${name}`;
+    return `To go on, ${action}. The consumer then begins at its option from: by default it reads everything again.`;
+  }
+
+  /** The id of the descriptor stood for another recording, or for none of this stream, when the consumer passed it. */
+  #idReused({ recordingId, startTimestamp }: RecordingDescriptor): FollowError {
+    const facts = `recordingId=${recordingId} startTimestamp=${startTimestamp} isIdReused=true`;
+    return historyChanged(facts, this.#advice);
+  }
+
+  /** @throws FollowError if a recording is gone before it was consumed, or another one has its id. */
+  async #resume(checkpoint: Checkpoint): Promise<void> {
+    if (!isCheckpoint(checkpoint)) {
+      throw new ConfigurationError(`not a checkpoint of a consumer: name=${this.#options.name}. ${this.#advice}`);
+    }
+    const { recordings, nextRecordingId } = checkpoint;
+    for (const progress of recordings) {
+      const { recordingId, position, startTimestamp, isFinished } = progress;
       const descriptor = await this.#client.listRecording(recordingId);
       if (descriptor?.startTimestamp === startTimestamp) {
-        this.#add(descriptor, position);
+        this.#add(descriptor, progress);
+      } else if (descriptor !== undefined) {
+        throw this.#idReused(descriptor);
       } else if (!isFinished) {
         const facts = `consumer=${this.#options.name} recordingId=${recordingId} position=${position}`;
-        const checkpoint =
-          this.#store instanceof CheckpointFiles ? this.#store.pathOf(this.#options.name) : 'its checkpoint';
-        const text = `the recording was deleted before it was consumed, delete ${checkpoint} to begin anew: ${facts}`;
+        const text = `the recording was deleted before it was consumed: ${facts}. ${this.#advice}`;
         throw new FollowError('RECORDING_NOT_FOUND', text);
       }
     }
@@ -186,7 +206,8 @@ export class Consumer implements AsyncIterable<Message> {
     const nowNs = this.#nowNs;
     if (nowNs >= this.#nextDiscoveryNs && !this.#isDiscovering) {
       this.#isDiscovering = true;
-      this.#discover().catch((error) => this.#onDiscoveryError(toError(error)));
+      const [oldestId = 0] = this.#recordings.keys();
+      this.#discover(oldestId).catch((error) => this.#onDiscoveryError(toError(error)));
     }
     if (nowNs >= this.#nextSaveNs) {
       const { saveIntervalMs = DEFAULT_SAVE_INTERVAL_MS } = this.#options;
@@ -207,16 +228,31 @@ export class Consumer implements AsyncIterable<Message> {
     this.#current = unfinished.filter((recording) => !unfinished.some((other) => recording.follows(other)));
   }
 
-  /** Looks for new recordings, and for old ones that were extended. */
-  async #discover(): Promise<void> {
-    const [oldestId = this.#nextRecordingId] = this.#recordings.keys();
+  /**
+   * Looks for new recordings, and for old ones that were extended. An archive gives out its ids in order, so a recording
+   * that is still there vouches for all lower ids. Without such a recording, they must all be looked at.
+   *
+   * @throws FollowError if there is a new recording among the ids that the consumer has passed.
+   */
+  async #discover(oldestId: number): Promise<void> {
+    const unlisted = new Map(this.#recordings);
     for await (const descriptor of this.#client.recordings(this.#filter(oldestId))) {
       const known = this.#recordings.get(descriptor.recordingId);
-      if (known !== undefined) {
+      unlisted.delete(descriptor.recordingId);
+      if (known?.descriptor.startTimestamp === descriptor.startTimestamp) {
         known.update(descriptor);
+      } else if (oldestId > 0 && unlisted.size === this.#recordings.size) {
+        return await this.#discover(0);
       } else if (descriptor.recordingId >= this.#nextRecordingId) {
         this.#reportTrimmed(descriptor);
-        this.#add(descriptor, descriptor.startPosition);
+        this.#add(descriptor, { position: descriptor.startPosition });
+      } else {
+        throw this.#idReused(descriptor);
+      }
+    }
+    for (const [recordingId, { isFinished }] of unlisted) {
+      if (isFinished) {
+        this.#recordings.delete(recordingId);
       }
     }
     this.#hasBegun = true;
@@ -240,10 +276,10 @@ export class Consumer implements AsyncIterable<Message> {
     return { fromRecordingId, streamId, channel };
   }
 
-  #add(descriptor: RecordingDescriptor, position: number): void {
+  #add(descriptor: RecordingDescriptor, start: RecordingStart): void {
     this.#recordings.set(
       descriptor.recordingId,
-      new ConsumedRecording(this.#client, this.#options, descriptor, position),
+      new ConsumedRecording(this.#client, this.#options, descriptor, start, this.#advice),
     );
     this.#nextRecordingId = descriptor.recordingId + 1;
   }

@@ -3,7 +3,7 @@ import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../errors/archive-error.ts';
 
 /**
- * The reasons why reading a recording can't continue, with the numbers of the reference.
+ * The reasons why reading a recording can't continue. The reference has all but the last one.
  *
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */
@@ -13,6 +13,8 @@ export const FOLLOW_FAILURES = {
   STREAM_ID_MISMATCH: 'The recording is of another stream than the live one.',
   INVALID_START_POSITION:
     'The recording does not have the next position to read: it was truncated or purged, or never had it.',
+  HISTORY_CHANGED:
+    'The archive no longer has the messages that were read last: it was restored or replaced, it lost power, or the recording was truncated.',
 } as const;
 
 /** Name of a reason. */
@@ -39,6 +41,13 @@ export class FollowError extends AeronError {
     super('ARCHIVE', message, options);
     this.reason = reason;
   }
+}
+
+/** @param advice says how to go on. */
+export function historyChanged(facts: string, advice: string): FollowError {
+  const problem = 'the archive no longer has what was read last, so messages would be skipped';
+  const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
+  return new FollowError('HISTORY_CHANGED', `${problem}: ${facts}. ${causes}. ${advice}`);
 }
 
 /** @returns the final failure that an error means; undefined if another attempt may help. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Follows a recording, and the live stream that it is a recording of, without a gap. If anything is lost, it resumes
- * after the last message that was read.
+ * after the last message that was read. Each replay begins a little earlier, to check the fingerprint of the stream.
  *
  * ```text
  *   connect ─► look at the recording ─┬─► REPLAY ─► ATTEMPT_SWITCH ─┬─► LIVE ─┐
@@ -18,8 +18,10 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
+import type { Replay } from '../replay/replay.ts';
 import { FROM_START } from '../replay/replay-params.ts';
-import { FollowError, finalFailure } from './follow-error.ts';
+import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
+import { FollowError, finalFailure, historyChanged } from './follow-error.ts';
 import type { FollowState } from './follow-states.ts';
 import { LiveStream } from './live-stream.ts';
 import type { SplicedStream } from './spliced-stream.ts';
@@ -35,6 +37,7 @@ const STOPPED_INTERVAL_MS = 1000;
 const MAX_FUTILE_REPLAYS = 3;
 /** Stop position of an active recording. */
 const ACTIVE = -1;
+const READ_AGAIN = 'To go on, read the recording from its start, or from a time before that happened.';
 
 /** The channel and stream of a recording's live stream. */
 export interface LiveChannel {
@@ -54,6 +57,10 @@ export interface FollowOptions {
    * recording that has stopped may be extended.
    */
   readonly end?: number | 'stopped' | undefined;
+  /** The start time that the recording must have. By default it is the one that it has at first. */
+  readonly startTimestamp?: number | undefined;
+  /** Says how to go on after the history has changed. */
+  readonly advice?: string | undefined;
 }
 
 /** Receives the events of a RecordingFollower. */
@@ -87,6 +94,9 @@ export class RecordingFollower {
   #futileReplayCount = 0;
   /** The position of the last replay. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
+  #startTimestamp: number | undefined;
+  /** The recording as it was when it last had the messages of the fingerprint. */
+  #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
   constructor(client: FollowClient, options: FollowOptions, stream: SplicedStream, listener: FollowListener = {}) {
@@ -94,6 +104,7 @@ export class RecordingFollower {
     this.#options = options;
     this.#stream = stream;
     this.#listener = listener;
+    this.#startTimestamp = options.startTimestamp;
   }
 
   /**
@@ -127,7 +138,10 @@ export class RecordingFollower {
 
   #hasEnded({ stopPosition }: RecordingDescriptor): boolean {
     const { end } = this.#options;
-    return end === 'stopped' ? this.#reached === stopPosition : end !== undefined && this.#reached >= end;
+    if (end === 'stopped') {
+      return this.#reached === stopPosition && this.#checked !== undefined;
+    }
+    return end !== undefined && this.#reached >= end;
   }
 
   get #reached(): number {
@@ -135,7 +149,7 @@ export class RecordingFollower {
   }
 
   *#continueReading(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
-    if (this.#reached !== FROM_LIVE && this.#reached !== descriptor.stopPosition) {
+    if (this.#checked === undefined || (this.#reached !== FROM_LIVE && this.#reached !== descriptor.stopPosition)) {
       yield* this.#replay(session, descriptor);
     } else if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
@@ -160,6 +174,7 @@ export class RecordingFollower {
     if (this.#stream.position === FROM_START) {
       this.#stream.position = startPosition;
     }
+    this.#checkHistory(session, descriptor);
     const { position } = this.#stream;
     if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
       const facts = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
@@ -170,22 +185,100 @@ export class RecordingFollower {
     return descriptor;
   }
 
+  /** Decides whether a replay must check the fingerprint. @throws FollowError if the descriptor already refutes it. */
+  #checkHistory(session: ArchiveSession, descriptor: RecordingDescriptor): void {
+    const { startTimestamp, stopPosition } = descriptor;
+    this.#startTimestamp ??= startTimestamp;
+    if (startTimestamp !== this.#startTimestamp) {
+      throw this.#historyChanged(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+    }
+    const readEnd = this.#stream.fingerprint.spans.at(-1)?.[1];
+    if (readEnd !== undefined && stopPosition !== ACTIVE && stopPosition < readEnd) {
+      throw this.#historyChanged(`stopPosition=${stopPosition}`);
+    }
+    const known = this.#checked?.descriptor;
+    // Other data can only come with another publication, or with another run of the archive.
+    const isUnchanged =
+      this.#checked?.session === session &&
+      known?.sessionId === descriptor.sessionId &&
+      (known.stopPosition === ACTIVE || known.stopTimestamp === descriptor.stopTimestamp);
+    this.#checked = isUnchanged || this.#spansIn(descriptor).length === 0 ? { session, descriptor } : undefined;
+    if (!isUnchanged) {
+      this.#replayedPosition = FROM_LIVE;
+    }
+  }
+
+  /** The parts of the fingerprint that have not been purged. */
+  #spansIn({ startPosition }: RecordingDescriptor): MessageSpan[] {
+    return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
+  }
+
+  #historyChanged(facts: string): FollowError {
+    const { recordingId, advice = READ_AGAIN } = this.#options;
+    return historyChanged(`recordingId=${recordingId} position=${this.#stream.position} ${facts}`, advice);
+  }
+
+  /**
+   * Opens a replay, and reads it up to the end of the last whole message that the stream has delivered.
+   *
+   * @throws FollowError if the recording has other messages there.
+   */
+  *#openCheckedReplay(
+    session: ArchiveSession,
+    descriptor: RecordingDescriptor,
+    onError: (error: ArchiveError) => void,
+  ): Task<Replay, FollowState> {
+    const { recordingId, replayChannel, replayStreamId, end } = this.#options;
+    const spans = this.#spansIn(descriptor);
+    const position = spans[0]?.[0] ?? this.#stream.position;
+    const params = { position, length: typeof end === 'number' ? end - position : undefined };
+    let replay: Replay | undefined;
+    let isSame: boolean | undefined;
+    try {
+      replay = yield* openReplay(session, { recordingId, replayChannel, replayStreamId, params, onError });
+      isSame = yield* compareSpans(replay.image, spans);
+    } catch (error) {
+      if (spans.length === 0 || !isWithinFrame(error)) {
+        throw error;
+      }
+      isSame = false;
+    } finally {
+      if (isSame !== true) {
+        replay?.close();
+      }
+    }
+    if (replay === undefined || isSame === false) {
+      throw this.#historyChanged(`comparedFrom=${position}`);
+    }
+    this.#checked = isSame ? { session, descriptor } : undefined;
+    if (isSame) {
+      this.#stream.position = replay.image.position;
+    }
+    return replay;
+  }
+
   /** Reads the recording until it ends, or until the live stream can be joined; then reads that. */
   *#replay(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
-    const { recordingId, replayChannel, replayStreamId, end } = this.#options;
-    const { position } = this.#stream;
-    const recorded = new RecordedPosition(session, recordingId);
+    const { position, fingerprint } = this.#stream;
+    const recorded = new RecordedPosition(session, this.#options.recordingId);
     yield* until('REPLAY', () => recorded.poll(this.#nowNs) || undefined);
     if (recorded.position < position) {
+      if (fingerprint.spans.length > 0 && fingerprint.sessionId !== descriptor.sessionId) {
+        throw this.#historyChanged(`recordedPosition=${recorded.position}`);
+      }
       yield* this.#pause('REPLAY', RETRY_DELAY_MS); // the live stream was read before the archive had written it
       return;
     }
-    const params = { position, length: typeof end === 'number' ? end - position : undefined };
     let failure: ArchiveError | undefined;
     const onError = (error: ArchiveError): void => {
       failure = error;
     };
-    const replay = yield* openReplay(session, { recordingId, replayChannel, replayStreamId, params, onError });
+    const replay = yield* this.#openCheckedReplay(session, descriptor, onError);
+    if (this.#checked === undefined || this.#stream.position === descriptor.stopPosition) {
+      replay.close();
+      this.#checkProgress(position, failure);
+      return;
+    }
     this.#stream.replay = replay.image;
     let live: LiveStream | undefined;
     try {
@@ -273,7 +366,12 @@ export class RecordingFollower {
     const { position } = this.#stream;
     const facts = `position=${position} livePosition=${livePosition}`;
     if (livePosition < position) {
-      throw new FollowError('GENERIC', `the live stream is behind the end of the recording: ${facts}`);
+      const problem = `the live stream is behind the end of the recording: ${facts}`;
+      yield* this.#describeRecording(session); // a truncation has a reason of its own
+      if (this.#checked === undefined) {
+        return;
+      }
+      throw new FollowError('GENERIC', problem);
     }
     if ((yield* this.#describeRecording(session)).stopPosition === position) {
       throw new AeronError('AERON', `the live stream continues, but the archive does not record it: ${facts}`);

@@ -5,6 +5,7 @@
  */
 import type { Image, Message } from '@aeron/client';
 import { MessageReader, type ReadMode } from '@aeron/client/internal';
+import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
 export class MessageStream extends SplicedStream {
@@ -27,6 +28,7 @@ export class MessageStream extends SplicedStream {
     const message = this.#reader.read(mode);
     this.fragmentsRead = this.#reader.fragmentsRead;
     if (message !== undefined) {
+      this.fingerprint.add(image, this.position, message.position, hashOfMessage(message));
       this.position = message.position;
     }
     return message;

@@ -9,7 +9,7 @@ import { pullMessages } from './pull-messages.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
 /** Follows the control, response and event streams. */
-const DEFAULT_REPLAY_STREAM_ID = 40;
+export const DEFAULT_REPLAY_STREAM_ID = 40;
 /** Fragments to look at before other work of the event loop gets its turn. */
 export const FRAGMENT_LIMIT = 64;
 
@@ -23,7 +23,7 @@ export interface ReplayAddress {
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
    * `start` (the default), `live` for the next message that is published, the end position of the last message that was
-   * read, or a point in time: see `getPositionAtTime`.
+   * read, or a point in time: see `getPositionAtTime`. A position is taken on trust; `consume` checks a stored one.
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**

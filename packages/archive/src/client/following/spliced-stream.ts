@@ -9,6 +9,7 @@ import {
   type Image,
   ImageControlledFragmentAssembler,
 } from '@aeron/client';
+import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerprint.ts';
 
 const SKIP_LIMIT = 100;
 const skipFragment = (): void => undefined;
@@ -16,11 +17,14 @@ const skipFragment = (): void => undefined;
 export class SplicedStream {
   /** The end position of the last read; negative before the first position is known. */
   position: number;
+  /** Identifies the messages before `position`. */
+  readonly fingerprint: RunningFingerprint;
   replay: Image | undefined;
   live: Image | undefined;
 
-  constructor(position: number) {
+  constructor(position: number, fingerprint?: Fingerprint) {
     this.position = position;
+    this.fingerprint = new RunningFingerprint(fingerprint);
   }
 
   /** Whether the live stream can be read from here. */
@@ -42,9 +46,21 @@ export class SplicedStream {
 /** Presents whole messages to a handler. A message may begin in one image and end in the other. */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
-  readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
-    this.#handler(buffer, offset, length, header),
-  );
+  /** The position at which the first read began. Later ones can begin within a message. */
+  #firstPosition = -1;
+  readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
+    const hash = hashOfPayload(buffer, offset, length);
+    let action: ReturnType<ControlledFragmentHandler> | undefined;
+    try {
+      action = this.#handler(buffer, offset, length, header);
+      return action;
+    } finally {
+      // A message whose handler throws counts as read, too.
+      if (action !== ControlledAction.ABORT) {
+        this.fingerprint.add(header.context as Image, this.#firstPosition, header.position, hash);
+      }
+    }
+  });
 
   /** @returns the number of fragments read. */
   poll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
@@ -53,6 +69,9 @@ export class PolledStream extends SplicedStream {
       return 0;
     }
     this.#handler = handler;
+    if (this.#firstPosition < 0) {
+      this.#firstPosition = image.position;
+    }
     const isBounded = this.replay !== undefined && this.live !== undefined;
     const fragmentsRead = isBounded
       ? image.boundedControlledPoll(this.#assembler.onFragment, this.live?.position ?? 0, fragmentLimit)

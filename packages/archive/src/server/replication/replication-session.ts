@@ -27,6 +27,7 @@ import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
+import { compareEnd } from './compare-end.ts';
 import { prepareDestination } from './destination-recording.ts';
 import {
   type ReplicationPlan,
@@ -145,13 +146,18 @@ export class ReplicationSession implements Session {
     const source = yield* connectToSource(this.#dependencies, plan);
     this.#source = source;
     const recording = yield* describeSource(source, plan);
-    const { recordingId, stopPosition } = prepareDestination(
+    const destination = prepareDestination(
       this.#dependencies,
       plan.dstRecordingId,
       recording,
       this.#request.session.protectsRecordings,
     );
+    const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
+    // Only another publication can have replaced data. The members of a cluster compare their logs by terms.
+    if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
+      yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
+    }
     if (plan.dstRecordingId === NULL_VALUE) {
       this.#signal('REPLICATE', recording.startPosition);
     }

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A recording uses its positions again after a truncation, a restore or a power failure. So a reader keeps hashes of
+ * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a replay,
+ * so it also works with an archive of the reference.
+ */
+import { type Image, ImageFragmentAssembler, type Message } from '@aeron/client';
+import { AtomicBuffer, type Task } from '@aeron/core/internal';
+import { crc32c } from '../../checksum/checksum.ts';
+import { ArchiveError } from '../../errors/archive-error.ts';
+
+/**
+ * The messages that end in one block of this length form a span. It divides each term length, so a purge removes a span
+ * as a whole or not at all.
+ */
+const BLOCK_LENGTH = 16 * 1024;
+/** From this length on, native code is faster. Stored checkpoints depend on the value. */
+const LONG_MESSAGE_LENGTH = 1024;
+const FRAGMENT_LIMIT = 1000;
+
+/** Consecutive messages: the positions before the first and after the last one, and their hash. */
+export type MessageSpan = readonly [start: number, end: number, hash: number];
+
+/** Identifies the last messages that were read from a recording. */
+export interface Fingerprint {
+  /** The session id of the image that has delivered the last message. */
+  readonly sessionId: number;
+  /** Up to two spans, oldest first. There is none before the first message. */
+  readonly spans: readonly MessageSpan[];
+}
+
+/** The fingerprint of a stream that is being read. Adding a short message allocates nothing within a span. */
+export class RunningFingerprint {
+  sessionId = 0;
+  #older: MessageSpan | undefined;
+  #start = 0;
+  /** 0 before the first message. */
+  #end = 0;
+  #hash = 0;
+  #blockEnd = 0;
+
+  constructor(stored?: Fingerprint) {
+    this.sessionId = stored?.sessionId ?? 0;
+    this.#older = stored?.spans.at(-2);
+    [this.#start, this.#end, this.#hash] = stored?.spans.at(-1) ?? [0, 0, 0];
+    this.#blockEnd = Math.ceil(this.#end / BLOCK_LENGTH) * BLOCK_LENGTH;
+  }
+
+  get spans(): MessageSpan[] {
+    const newest: MessageSpan[] = this.#end === 0 ? [] : [[this.#start, this.#end, this.#hash]];
+    return this.#older === undefined ? newest : [this.#older, ...newest];
+  }
+
+  /**
+   * @param readPosition the end of the previous message, or the position at which reading began.
+   * @param end the position after this message.
+   */
+  add(image: Image, readPosition: number, end: number, messageHash: number): void {
+    if (end > this.#blockEnd) {
+      this.#older = this.spans.at(-1);
+      // Padding may lie between the two messages, but no message crosses the start of a term.
+      this.#start = Math.max(this.#end || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
+      this.#hash = 0;
+      this.#blockEnd = Math.ceil(end / BLOCK_LENGTH) * BLOCK_LENGTH;
+    }
+    this.sessionId = image.sessionId;
+    this.#end = end;
+    this.#hash = mix(this.#hash, messageHash);
+  }
+
+  copyFrom(other: RunningFingerprint): void {
+    this.sessionId = other.sessionId;
+    this.#older = other.#older;
+    this.#start = other.#start;
+    this.#end = other.#end;
+    this.#hash = other.#hash;
+    this.#blockEnd = other.#blockEnd;
+  }
+}
+
+export function hashOfMessage(message: Message): number {
+  const { length } = message;
+  return length < LONG_MESSAGE_LENGTH
+    ? hashOfWords(message, 0, length)
+    : crc32c(new AtomicBuffer(message.data), 0, length);
+}
+
+export function hashOfPayload(buffer: AtomicBuffer, offset: number, length: number): number {
+  return length < LONG_MESSAGE_LENGTH ? hashOfWords(buffer, offset, length) : crc32c(buffer, offset, length);
+}
+
+/**
+ * Reads the messages of the spans from a replay that begins with the first of them.
+ *
+ * @param unit what the hashes are of: whole messages, or single fragments.
+ * @returns whether they are the same; undefined if the replay has ended before that was known.
+ */
+export function* compareSpans(
+  image: Image,
+  spans: readonly MessageSpan[],
+  unit: 'message' | 'fragment' = 'message',
+): Task<boolean | undefined, 'REPLAY'> {
+  let hash = 0;
+  const add = (buffer: AtomicBuffer, offset: number, length: number): void => {
+    hash = mix(hash, hashOfPayload(buffer, offset, length));
+  };
+  const onFragment = unit === 'message' ? new ImageFragmentAssembler(add).onFragment : add;
+  for (const [, end, expectedHash] of spans) {
+    hash = 0;
+    while (image.position < end) {
+      const { position } = image;
+      image.boundedPoll(onFragment, end, FRAGMENT_LIMIT);
+      if (image.position === position) {
+        if (image.isClosed || image.isEndOfStream) {
+          return undefined;
+        }
+        yield 'REPLAY';
+      }
+    }
+    if (image.position !== end || hash !== expectedHash) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/** Whether an archive has refused a replay that begins within a frame. Older ones of the reference have no code for it. */
+export function isWithinFrame(error: unknown): boolean {
+  return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
+}
+
+function hashOfWords(source: Pick<Message, 'getInt32' | 'getUint8'>, offset: number, length: number): number {
+  const end = offset + length;
+  let hash = mix(0, length);
+  let at = offset;
+  for (; at + 4 <= end; at += 4) {
+    hash = mix(hash, source.getInt32(at));
+  }
+  for (; at < end; at++) {
+    hash = mix(hash, source.getUint8(at));
+  }
+  return hash;
+}
+
+/** A bijection of `hash`, so two hashes that differ never meet again on equal input. */
+export function mix(hash: number, word: number): number {
+  const product = Math.imul((hash ^ word) + 1, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A source that was restored or truncated has other data at the positions of its copy. So the end of a copy is compared
+ * with the source before it is continued.
+ */
+import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
+import type { ArchiveSession } from '../../client/control/archive-session.ts';
+import {
+  compareSpans,
+  hashOfPayload,
+  isWithinFrame,
+  type MessageSpan,
+  mix,
+} from '../../client/following/fingerprint.ts';
+import { DEFAULT_REPLAY_STREAM_ID } from '../../client/following/recording-messages.ts';
+import type { RecordingDescriptor as SourceDescriptor } from '../../client/recording-descriptor.ts';
+import { openReplay } from '../../client/replay/open-replay.ts';
+import { ArchiveError } from '../../errors/archive-error.ts';
+import { isFrameOf } from '../../replayer/frame-search.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { SegmentReader } from '../../storage/segment-reader.ts';
+import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ReplicationPlan } from './replication-plan.ts';
+import type { ReplicationTask } from './source-archive.ts';
+
+/** Every data frame is shorter. */
+const END_LENGTH = 64 * 1024;
+
+/** @throws ArchiveError GENERIC if they differ; AeronError TIMEOUT if the source does not replay that range. */
+export function* compareEnd(
+  dependencies: ConductorDependencies,
+  source: ArchiveSession,
+  plan: ReplicationPlan,
+  { destination, recording }: { readonly destination: RecordingDescriptor; readonly recording: SourceDescriptor },
+): ReplicationTask<void> {
+  const span = lastFrames(dependencies, destination, recording.startPosition);
+  if (span === undefined) {
+    return;
+  }
+  const { platform, config } = dependencies;
+  const facts = `comparedFrom=${span[0]} stopPosition=${span[1]}`;
+  const deadlineNs = platform.clock.nanoTime() + config.replicationTimeoutNs;
+  const task = isInSource(source, recording.recordingId, plan.replicationChannel, span);
+  try {
+    let step = task.next();
+    for (; !step.done && platform.clock.nanoTime() < deadlineNs; step = task.next()) {
+      yield 'REPLICATE_DESCRIPTOR';
+    }
+    if (!step.done || step.value === undefined) {
+      throw new AeronError('TIMEOUT', `the source archive does not replay the end of the copy: ${facts}`);
+    }
+    if (!step.value) {
+      const text = `source recording ${recording.recordingId} does not continue recording ${destination.recordingId}`;
+      const advice = 'The source was restored or truncated. Replicate it into a new recording';
+      throw new ArchiveError('GENERIC', `${text}: their data differs: ${facts}. ${advice}`);
+    }
+  } finally {
+    task.return(undefined);
+  }
+}
+
+function* isInSource(
+  source: ArchiveSession,
+  recordingId: number,
+  replayChannel: string,
+  span: MessageSpan,
+): Task<boolean | undefined> {
+  const params = { position: span[0], length: span[1] - span[0] };
+  const target = { recordingId, replayChannel, replayStreamId: DEFAULT_REPLAY_STREAM_ID, params };
+  try {
+    const replay = yield* openReplay(source, target);
+    try {
+      return yield* compareSpans(replay.image, [span], 'fragment');
+    } finally {
+      replay.close();
+    }
+  } catch (error) {
+    if (isWithinFrame(error)) {
+      return false;
+    }
+    throw error;
+  }
+}
+
+/** @returns undefined if no frame begins near the end of the copy and within the source. */
+function lastFrames(
+  { store }: ConductorDependencies,
+  copy: RecordingDescriptor,
+  sourceStart: number,
+): MessageSpan | undefined {
+  const { startPosition, stopPosition: end, termBufferLength } = copy;
+  const base = Math.max(startPosition, sourceStart, end - END_LENGTH, end - 1 - ((end - 1) % termBufferLength));
+  if (base >= end) {
+    return undefined;
+  }
+  const buffer = AtomicBuffer.allocate(end - base);
+  const reader = new SegmentReader(store, copy);
+  try {
+    if (reader.open(base)) {
+      reader.read(base, buffer.bytes, 0, buffer.capacity);
+    }
+  } finally {
+    reader.close();
+  }
+  let start: number | undefined;
+  let hash = 0;
+  for (let offset = 0; offset < buffer.capacity; ) {
+    const length = buffer.getInt32(offset);
+    const fits = length >= DATA_HEADER_BLOCK_LENGTH && offset + length <= buffer.capacity;
+    if (!fits || !isFrameOf(copy, base + offset, buffer, offset)) {
+      offset += FRAME_ALIGNMENT;
+      continue;
+    }
+    start ??= base + offset;
+    if (!isPaddingFrame(buffer, offset)) {
+      hash = mix(hash, hashOfPayload(buffer, offset + DATA_HEADER_BLOCK_LENGTH, length - DATA_HEADER_BLOCK_LENGTH));
+    }
+    offset += alignFrame(length);
+  }
+  return start === undefined ? undefined : [start, end, hash];
+}

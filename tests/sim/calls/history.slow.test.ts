@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The column `resumes` of the table of calls: each reader meets each accident after which positions are used again. */
+import { ArchiveClient, type Checkpoint, FROM_START, type RecordedPublication } from '@aeron/archive';
+import { PersistentSubscription } from '@aeron/archive/low-level';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { simulateService } from '@aeron/cluster/testing';
+import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { bankV1, pay } from '../typed/bank.ts';
+import { IPC } from './call-scene.ts';
+import { rowsFor } from './call-table.ts';
+
+const STREAM_ID = 1001;
+const SOURCE_CHANNEL = 'aeron:udp?endpoint=localhost:8010';
+const CHANGED = { reason: 'HISTORY_CHANGED' };
+const OLD = ['a1', 'a2', 'a3'];
+/** The last message is the same in both histories, as a heartbeat is. */
+const LOST = ['a4', 'a5', 'beat'];
+const GROWTHS = {
+  'is shorter': ['b1'],
+  'has the same length': ['b1', 'b2', 'beat'],
+  'is longer': ['b1', 'b2', 'beat', 'b4', 'b5'],
+  'has other frames': ['b'.repeat(3000)],
+};
+
+jest.setTimeout(120_000);
+
+/** A recording with the messages OLD and LOST, and a copy of the archive from the time between them. */
+async function openHistory() {
+  const stage = await ArchiveStage.open();
+  const connect = () =>
+    stage.settle(
+      ArchiveClient.connect({
+        aeronDirectoryName: AERON_DIRECTORY,
+        platform: stage.platform(),
+        messageTimeoutNs: '1s',
+        errorHandler: () => undefined,
+      }),
+    );
+  let archive = await connect();
+  let recorded: RecordedPublication;
+  const record = async (texts: readonly string[]): Promise<number> => {
+    const isKnown = (await stage.settle(archive.listRecording(0))) !== undefined;
+    recorded = await stage.settle(
+      isKnown ? archive.resumeRecording(0) : archive.addRecordedPublication(IPC, STREAM_ID),
+    );
+    for (const text of texts) {
+      await stage.settle(archive.awaitRecorded(0, await stage.settle(recorded.publication.offerAsync(text))));
+    }
+    return recorded.publication.position;
+  };
+  const stop = async (): Promise<void> => {
+    recorded.publication.close();
+    while ((await stage.settle(archive.getStopPosition(0))) === -1) {
+      await stage.advance(100, 10);
+    }
+  };
+  const { disk } = stage.host;
+  const withoutArchive = async (change: () => void): Promise<void> => {
+    await stage.stopArchive();
+    change();
+    await stage.startArchive();
+    archive = await connect();
+  };
+  const wipe = (): void => disk.filesBelow(ARCHIVE_DIRECTORY).forEach((path) => void disk.loseFile(path));
+  const middle = await record(OLD);
+  await stop();
+  let copy: [string, Uint8Array, number][] = [];
+  await withoutArchive(() => {
+    copy = disk.filesBelow(ARCHIVE_DIRECTORY).map((path) => {
+      const file = disk.file('read', path);
+      return [path, file.readData().slice(), file.length];
+    });
+  });
+  disk.faults.syncMs = Number.POSITIVE_INFINITY;
+  await record(LOST);
+  const stopSynced = (): Promise<void> => {
+    disk.faults.syncMs = 0;
+    return stop();
+  };
+  const accidents = {
+    'a truncation': async () => {
+      await stopSynced();
+      await stage.settle(archive.truncateRecording(0, middle));
+    },
+    'a restore': async () => {
+      await stopSynced();
+      await withoutArchive(() => {
+        wipe();
+        copy.forEach((file) => void disk.plantFile(...file));
+      });
+    },
+    'a new archive': async () => {
+      await stopSynced();
+      await withoutArchive(wipe);
+    },
+    'a power failure': async () => {
+      stage.losePower('lost');
+      disk.faults.syncMs = 0;
+      await stage.startDriver();
+      await stage.startArchive();
+      archive = await connect();
+    },
+    'a restart': async () => {
+      await stopSynced();
+      await withoutArchive(() => undefined);
+    },
+  };
+  return { stage, client: () => archive, record, stop, accidents };
+}
+
+type History = Awaited<ReturnType<typeof openHistory>>;
+/** Takes the next messages. Between two calls the reader does nothing. */
+type Take = (count: number) => Promise<string[]>;
+
+function taking({ stage }: History, messages: AsyncIterable<{ text(): string }>): Take {
+  const iterator = messages[Symbol.asyncIterator]();
+  return async (count) => {
+    const texts: string[] = [];
+    while (texts.length < count) {
+      texts.push((await stage.settle(iterator.next(), 10_000)).value.text());
+    }
+    return texts;
+  };
+}
+
+/** A consumer that starts anew for each call, from a checkpoint that has been through JSON. */
+function restarting(history: History, stored: { text?: string | undefined } = {}): Take {
+  const load = async (): Promise<Checkpoint | undefined> => stored.text && JSON.parse(stored.text);
+  return (count) => {
+    const texts: string[] = [];
+    const consumer = history
+      .client()
+      .consume({ name: 'a', streamId: STREAM_ID, checkpoints: { load, save: async () => undefined } });
+    const run = async (): Promise<string[]> => {
+      for await (const message of consumer) {
+        stored.text = JSON.stringify(consumer.checkpoint);
+        if (texts.push(message.text()) === count) {
+          break;
+        }
+      }
+      return texts;
+    };
+    return history.stage.settle(run(), 10_000);
+  };
+}
+
+function persistent({ stage }: History): Take {
+  const subscription = PersistentSubscription.create({
+    archive: { aeron: stage.connect(), messageTimeoutNs: '1s' },
+    recordingId: 0,
+    startPosition: FROM_START,
+    liveChannel: 'aeron:udp?endpoint=localhost:7000',
+    liveStreamId: STREAM_ID,
+    replayChannel: 'aeron:ipc',
+    replayStreamId: STREAM_ID + 1,
+  });
+  return async (count) => {
+    const texts: string[] = [];
+    await stage.until(() => {
+      subscription.poll((buffer, offset, length) => texts.push(buffer.getUtf8(offset, length)), 1);
+      return texts.length === count || subscription.hasFailed;
+    }, 10_000);
+    return subscription.hasFailed ? Promise.reject(subscription.failureReason) : texts;
+  };
+}
+
+/** The readers that stay open during an accident, and reconnect by themselves. */
+const RUNNING: Record<string, (history: History) => Take> = {
+  'ArchiveClient.replay': (history) => taking(history, history.client().replay(0, { end: 'never' })),
+  'Consumer.[Symbol.asyncIterator]': (history) =>
+    taking(history, history.client().consume({ name: 'b', streamId: STREAM_ID, checkpoints: '/checkpoints' })),
+  PersistentSubscription: persistent,
+};
+
+it('exercises each call that resumes from a position', () => {
+  const exercised = [...Object.keys(RUNNING), 'ArchiveClient.consume', 'ArchiveClient.replicate', 'ClientBase.events'];
+  expect(exercised).toEqual(expect.arrayContaining(rowsFor('resumes').map(([name]) => name)));
+});
+
+describe('a reader of a recording', () => {
+  const cases = [
+    ...Object.keys(GROWTHS).map((growth) => ['a truncation', growth]),
+    ['a restore', 'is longer'],
+    ['a new archive', 'is longer'],
+    ['a power failure', 'is longer'],
+  ] as [keyof History['accidents'], keyof typeof GROWTHS][];
+
+  it.each(cases)('fails after %s if the new history %s, and can begin again', async (accident, growth) => {
+    const history = await openHistory();
+    const stored: { text?: string | undefined } = {};
+    const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(history));
+    const readers = [restarting(history, stored), ...running];
+    for (const take of readers) {
+      expect(await take(6)).toEqual([...OLD, ...LOST]);
+    }
+    await history.accidents[accident]();
+    await history.record(GROWTHS[growth]);
+    if (growth === 'has the same length') {
+      await history.stop();
+    }
+    for (const take of readers) {
+      await expect(take(1)).rejects.toMatchObject(CHANGED);
+    }
+    await expect(readers[0]?.(1)).rejects.toThrow('To go on, let checkpoints.load return undefined');
+    stored.text = undefined;
+    const all = [...(accident === 'a new archive' ? [] : OLD), ...GROWTHS[growth]];
+    expect(await readers[0]?.(all.length)).toEqual(all);
+  });
+
+  it('goes on after a restart, and after a restore that has kept all that it has read', async () => {
+    for (const [accident, count] of [
+      ['a restart', 6],
+      ['a restore', 3],
+    ] as const) {
+      const history = await openHistory();
+      const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(history)) : [];
+      const readers = [restarting(history), ...running];
+      for (const take of readers) {
+        await take(count);
+      }
+      await history.accidents[accident]();
+      await history.record(['b1', 'b2']);
+      for (const take of readers) {
+        expect(await take(2)).toEqual(['b1', 'b2']);
+      }
+    }
+  });
+
+  it('fails when a new archive gives out the id of a finished recording later on', async () => {
+    const history = await openHistory();
+    const { stage } = history;
+    const options = { name: 'a', streamId: STREAM_ID, checkpoints: '/checkpoints', saveIntervalMs: 10 };
+    stage.host.disk.faults.syncMs = 0;
+    await history.stop();
+    const abort = new AbortController();
+    const first = taking(
+      history,
+      history.client().consume({ ...options, signal: abort.signal }),
+    )(7).catch(() => 'ended');
+    await stage.advance(600);
+    abort.abort();
+    await first;
+    await history.accidents['a new archive']();
+    const second = taking(history, history.client().consume(options))(1).catch((error) => error);
+    await stage.advance(100);
+    await history.record(['b1']);
+    expect(await second).toMatchObject({ ...CHANGED, message: expect.stringContaining('delete /checkpoints/a.json') });
+    stage.platform().files.deleteFile('/checkpoints/a.json');
+    expect(await taking(history, history.client().consume(options))(1)).toEqual(['b1']);
+  });
+});
+
+it.each([...Object.keys(GROWTHS), 'continues the old one'])(
+  'a replication compares its copy with a history that %s',
+  async (growth) => {
+    const history = await openHistory();
+    const { stage } = history;
+    const controlChannel = 'aeron:udp?endpoint=localhost:8110';
+    stage.host.disk.faults.syncMs = 0;
+    await stage.startOtherArchive({ controlChannel, localControlStreamId: 110 });
+    const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), controlRequestStreamId: 110 }));
+    const outcomes: string[] = [];
+    other.on('requestError', ({ message }) => outcomes.push(message));
+    other.on('recordingSignal', ({ signal }) => signal === 'REPLICATE_END' && outcomes.push('ended'));
+    const replicate = async (dstRecordingId?: number): Promise<string> => {
+      outcomes.length = 0;
+      await stage.settle(other.replicate(0, 10, SOURCE_CHANNEL, { dstRecordingId }));
+      await stage.until(() => outcomes.includes('ended'));
+      await stage.advance(100);
+      return outcomes.join();
+    };
+    await history.stop();
+    expect(await replicate()).toBe('ended');
+    const texts = GROWTHS[growth as keyof typeof GROWTHS] as string[] | undefined;
+    if (texts !== undefined) {
+      await history.accidents['a truncation']();
+    }
+    await history.record(texts ?? ['b1']);
+    await history.stop();
+    expect(await replicate(0)).toMatch(texts === undefined ? /^ended$/ : /does not continue recording 0/);
+    const copied = [...OLD, ...LOST, ...(texts === undefined ? ['b1'] : [])];
+    expect(await taking(history, other.replay(0))(copied.length)).toEqual(copied);
+    expect(await stage.settle(other.getStopPosition(0))).toBe(64 * copied.length);
+  },
+);
+
+it('a reader of events fails after a restore unless the backup has all that it has read, and can go on', async () => {
+  await simulateService({ service: bankV1, nodes: 1, timeLimitMs: 120_000 }, async ({ cluster, connect }) => {
+    const stage = new BackupStage(cluster as never);
+    const client = await connect();
+    const next = async (events: ReturnType<typeof client.events>) => (await events.next()).value;
+    await client.transfer(pay(0));
+    await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    await client.transfer(pay(1));
+    await client.transfer(pay(2));
+    const [plain, named] = [client.events({ from: 'oldest' }), client.events({ name: 'journal' })];
+    const checkpoints: (string | undefined)[] = [];
+    for (let count = 0; count < 3; count++) {
+      checkpoints.push((await next(plain))?.checkpoint);
+      await next(named);
+    }
+    expect((await client.status()).checkpoint).toBe(checkpoints[2]);
+
+    cluster.permitLoss();
+    await stage.restoreAll();
+    const other = await connect();
+    const changed = { code: 'HISTORY_CHANGED' };
+    await expect(next(other.events({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
+    for (const id of [11, 12, 13]) {
+      await other.transfer(pay(id));
+    }
+    for (const events of [plain, named, other.events({ from: checkpoints[2] })]) {
+      await expect(next(events)).rejects.toMatchObject(changed);
+    }
+    await expect(next(other.events({ from: 3 as never }))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    expect(await next(other.events({ from: checkpoints[0] }))).toMatchObject({ position: 1, data: { id: 11 } });
+    expect(await next(other.events({ name: 'journal' }))).toMatchObject({ position: 0 });
+    expect(await next(other.events({ from: 'oldest' }))).toMatchObject({ position: 0 });
+  });
+});
