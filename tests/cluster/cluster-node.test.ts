@@ -42,7 +42,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   await ask(client, 'describe', 'serviceId=1');
   expect(await nodes.stop(0)).toMatchObject({
     code: ENDED_BY_SIGTERM,
-    stderr: expect.not.stringContaining('a service has ended'),
+    stderr: expect.not.stringContaining('the service has ended'),
   });
 });
 

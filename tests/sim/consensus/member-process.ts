@@ -206,6 +206,9 @@ export class MemberProcess {
       case 'leadershipTransferFailed':
         stage.note(memberId, `does not transfer leadership: ${effect.reason}`);
         break;
+      case 'quorumFellBehind':
+        stage.note(memberId, `has a quorum only up to ${effect.quorumPosition}`);
+        break;
       case 'truncationRefused':
         stage.checks.onRefusal(memberId, effect.reason);
         break;

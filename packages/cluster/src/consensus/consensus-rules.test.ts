@@ -317,6 +317,26 @@ describe('a leader that lacks committed entries', () => {
   });
 });
 
+it('a leader reports once that the members it still hears have less than is committed', () => {
+  const member = new LoneMember().winElection(OWN_VERSION);
+  const commitPosition = LOG_POSITION + 96;
+  const confirm = (followerMemberId: number, logPosition: number) =>
+    member.step({ type: 'AppendPosition', leadershipTermId: 3, logPosition, followerMemberId, flags: 0 });
+  const reportsAfter = (durationMs: number, followerIds: readonly number[]) => {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 200) {
+      for (const id of followerIds) {
+        confirm(id, id === 1 ? commitPosition : LOG_POSITION);
+      }
+      member.step({ type: 'tick' }, 200);
+    }
+    return member.effects.filter(({ type }) => type === 'quorumFellBehind');
+  };
+  confirm(1, LOG_POSITION).step({ type: 'logProgress', recordedPosition: commitPosition, polledPosition: 0 });
+  expect(reportsAfter(2000, [1, 2])).toEqual([]);
+  expect(reportsAfter(12_000, [2])).toMatchObject([{ commitPosition, quorumPosition: LOG_POSITION }]);
+  expect(member.rules.commitPosition).toBe(commitPosition);
+});
+
 describe('a returning member', () => {
   it('makes neither a leader nor a follower leave its term', () => {
     for (const member of [new LoneMember().winElection(OWN_VERSION), new LoneMember().step(newLeadershipTerm)]) {

@@ -235,7 +235,15 @@ export interface TruncationRefused {
   readonly reason: string;
 }
 
+/** The members that the leader still hears have confirmed less than is committed, so commits wait for one of them. */
+export interface QuorumFellBehind {
+  readonly type: 'quorumFellBehind';
+  readonly commitPosition: number;
+  readonly quorumPosition: number;
+}
+
 export type Effect =
+  | QuorumFellBehind
   | TruncationRefused
   | LeadershipTransferFailed
   | Send

@@ -187,10 +187,19 @@ export interface ReportedSnapshot {
   readonly serviceId: number;
 }
 
+/** "Do you still follow me?", and the answer "Yes". The reference does not answer. */
+export interface ReadMessage {
+  readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck';
+  readonly leadershipTermId: number;
+  readonly round: number;
+  readonly memberId: number;
+}
+
+export type SurveyMessage = DiskQuery | DiskReport;
+
+/** The messages that elect leaders and replicate the log. */
 export type MemberMessage =
   | LeadershipTransfer
-  | DiskQuery
-  | DiskReport
   | CanvassPosition
   | RequestVote
   | Vote

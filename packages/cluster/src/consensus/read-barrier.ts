@@ -1,11 +1,138 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Raft's ReadIndex, for one term of a leader. A read may be answered when a quorum has acknowledged a heartbeat that
- * was sent after the read arrived. Then no later leader existed at its arrival, so no write is missing. Clocks play no
- * part.
+ * Raft's ReadIndex: the rules that make a query safe without an entry in the log. See ADR 125.
+ *
+ *     arrival ─▶ a quorum acknowledges a later heartbeat ─▶ the log is committed to its end at arrival ─▶ release
+ *
+ * Then no later leader existed at its arrival, so no write is missing. Clocks play no part.
  */
+import type { ConsensusView } from './consensus-rules.ts';
+import type { ConsensusSettings } from './member-setup.ts';
+import { NULL_VALUE, type ReadMessage } from './messages.ts';
 import { quorumPosition } from './quorum.ts';
 
+const MAX_WAITING_COUNT = 4096;
+const MAX_WAITING_LENGTH = 1024 * 1024;
+
+type ReadSettings = Pick<ConsensusSettings, 'electionStatusIntervalMs' | 'memberId' | 'memberIds'>;
+type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
+
+export interface Read {
+  /** End of the leader's log at arrival. It is never before the first entry of the term. */
+  readonly logPosition: number;
+  readonly payload: Uint8Array;
+}
+
+export class ReadRules<Query extends Read> {
+  readonly #settings: ReadSettings;
+  readonly #view: ReadView;
+  readonly #send: (memberId: number, message: ReadMessage) => void;
+  readonly #otherIds: readonly number[];
+  #barrier = new ReadBarrier([]);
+  /** The leadership term of the barrier and of all waiting reads. */
+  #termId = NULL_VALUE;
+  #waiting: { readonly query: Query; readonly round: number }[] = [];
+  #waitingLength = 0;
+  #repeatAtMs = 0;
+
+  constructor(settings: ReadSettings, view: ReadView, send: (memberId: number, message: ReadMessage) => void) {
+    this.#settings = settings;
+    this.#view = view;
+    this.#send = send;
+    this.#otherIds = settings.memberIds.filter((id) => id !== settings.memberId);
+  }
+
+  get isIdle(): boolean {
+    return this.#waiting.length === 0;
+  }
+
+  /** Whether another read may be added now. Those of an earlier term do not count. */
+  get hasRoom(): boolean {
+    return !this.#leadsTerm || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
+  }
+
+  /** Only on a leader that appends. */
+  add(query: Query): void {
+    if (this.#termId !== this.#view.leadershipTermId) {
+      this.#clear();
+      this.#termId = this.#view.leadershipTermId;
+      this.#barrier = new ReadBarrier(this.#otherIds);
+    }
+    this.#waiting.push({ query, round: this.#barrier.nextRound });
+    this.#waitingLength += query.payload.length;
+  }
+
+  /** A follower has helped to elect no later leader, by the invariant "a follower keeps the promise of its vote". */
+  onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
+    const view = this.#view;
+    if (type === 'ReadHeartbeatAck') {
+      if (leadershipTermId === this.#termId) {
+        this.#barrier.onAcknowledged(memberId, round);
+      }
+    } else if (
+      view.role === 'FOLLOWER' &&
+      view.leaderMemberId === memberId &&
+      view.leadershipTermId === leadershipTermId
+    ) {
+      this.#send(memberId, { type: 'ReadHeartbeatAck', leadershipTermId, round, memberId: this.#settings.memberId });
+    }
+  }
+
+  /**
+   * Sends a heartbeat if one is due, and passes on reads in their order. A member that no longer leads their term drops
+   * them, and their clients repeat them with the next leader.
+   *
+   * @param release gets a read that may be answered. Like `divert`, it returns false to get the read again later.
+   * @param divert may take a read that still lacks its quorum, to append it to the log.
+   * @returns the work count.
+   */
+  poll(nowMs: number, release: (query: Query) => boolean, divert: (query: Query) => boolean): number {
+    if (!this.#leadsTerm) {
+      this.#clear();
+      return 0;
+    }
+    const workCount = this.#sendHeartbeat(nowMs);
+    let count = 0;
+    for (const { query, round } of this.#waiting) {
+      const isTaken = this.#barrier.isConfirmed(round)
+        ? query.logPosition <= this.#view.commitPosition && release(query)
+        : divert(query);
+      if (!isTaken) {
+        break;
+      }
+      this.#waitingLength -= query.payload.length;
+      count++;
+    }
+    this.#waiting.splice(0, count);
+    return workCount + count;
+  }
+
+  get #leadsTerm(): boolean {
+    return this.#view.role === 'LEADER' && this.#view.leadershipTermId === this.#termId;
+  }
+
+  /** One heartbeat serves all reads that have arrived while the one before was on its way. */
+  #sendHeartbeat(nowMs: number): number {
+    const { electionStatusIntervalMs, memberId } = this.#settings;
+    const barrier = this.#barrier;
+    if (barrier.isConfirmed(this.#waiting.at(-1)?.round ?? 0) || (barrier.isInFlight && nowMs < this.#repeatAtMs)) {
+      return 0;
+    }
+    this.#repeatAtMs = nowMs + electionStatusIntervalMs;
+    const round = barrier.beginRound();
+    for (const otherId of this.#otherIds) {
+      this.#send(otherId, { type: 'ReadHeartbeat', leadershipTermId: this.#termId, round, memberId });
+    }
+    return 1;
+  }
+
+  #clear(): void {
+    this.#waiting = [];
+    this.#waitingLength = 0;
+  }
+}
+
+/** Counts the acknowledged heartbeats of one term. */
 export class ReadBarrier {
   /** Last round that each follower has acknowledged. */
   readonly #acknowledged: Map<number, number>;

@@ -88,6 +88,8 @@ export class Leader {
   readonly followers: readonly Progress[];
   readonly diskRace = new DiskRace();
   readonly missedClients = new MissedClients();
+  /** The commit position at the last `quorumFellBehind`. */
+  reportedCommitPosition = NULL_VALUE;
   /** Undefined until the log publication is open. */
   logSessionId: number | undefined;
   /** A `replayLog` is running. */

@@ -16,7 +16,6 @@ import {
 } from '@aeron/core/internal';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
-import type { MemberMessage } from '../consensus/messages.ts';
 import type { DigestExchange } from '../divergence/digest-exchange.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import { BackupRequests } from './backup/backup-requests.ts';
@@ -31,7 +30,7 @@ import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { RuleEvents } from './member-events.ts';
-import { MemberInbox, type PeerClock } from './members/member-inbox.ts';
+import type { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import { AwakeClock, TimeKeeper } from './members/time-keeper.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
@@ -99,7 +98,7 @@ export class ActiveMember {
   constructor(dependencies: MemberDependencies, started: StartedMember) {
     const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
     const { config, platform, counters } = shared;
-    const { archive, recording, recovered } = started;
+    const { archive, recording, recovered, survey } = started;
     this.#dependencies = dependencies;
     this.#started = started;
     const { poller, countersReader } = shared.aeron;
@@ -107,7 +106,8 @@ export class ActiveMember {
     this.#nowNs = platform.clock.nanoTime();
     this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
-    this.view = createConsensusRules(consensusSettings(config, recording.format, random), recovered);
+    const settings = consensusSettings(config, recording.format, random);
+    this.view = createConsensusRules(settings, recovered);
     const submit = (input: Input): void => void this.submit(input);
     const nowMs = (): number => this.#nowNs / NS_PER_MS;
     const publisher = new LogPublisher();
@@ -136,21 +136,15 @@ export class ActiveMember {
     this.#events = new RuleEvents(this.#logDependencies, this.view);
     this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition);
     this.#links = started.links;
+    this.#inbox = started.inbox;
     this.maintenance = new Maintenance(this.#logDependencies, this.view, started);
     const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
     this.#timeKeeper = new TimeKeeper(shared, this.view, hasReferencePeer);
-    const onMessage = (message: MemberMessage, clock?: PeerClock): void => {
-      this.#timeKeeper.onMessage(message, clock);
-      this.#events.onMessage(message);
-      progresses.onMessage(message, this.#nowNs);
-      this.maintenance.onMessage(message, this.#inbox.hasReferencePeer);
-      submit(message);
-    };
     this.#toggle = new ControlToggle(counters.controlToggle);
     const { authenticator, authorisationService } = dependencies;
     const sessionDependencies = { ...shared, view: this.view, state, publisher, authenticator, authorisationService };
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
-    this.#queries = new Queries(sessionDependencies, { links: this.#links, serviceLink, hasReferencePeer });
+    this.#queries = new Queries(sessionDependencies, settings, { links: this.#links, serviceLink, hasReferencePeer });
     this.#clients = new ClientSide(sessionDependencies, this.#queries, trySnapshot);
     this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
     this.#divergence = new DivergenceGuard(shared, {
@@ -168,13 +162,22 @@ export class ActiveMember {
         this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: shared.onError }),
     });
     this.#backups = new BackupRequests(sessionDependencies);
-    this.#inbox = new MemberInbox(dependencies.consensusSubscription, shared, onMessage, {
-      ...this.#backups.handlers,
-      ReadHeartbeat: (message) => this.#queries.onHeartbeat(message),
-      ReadHeartbeatAck: (message) => this.#queries.onHeartbeatAck(message),
-      ServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'ServiceDigest' }),
-      NoServiceDigest: (message) => this.#divergence.onMessage({ ...message.toObject(), type: 'NoServiceDigest' }),
-    });
+    this.#inbox.owners = {
+      rules: (message, origin) => {
+        this.#timeKeeper.onMessage(message, origin);
+        this.#events.onMessage(message);
+        progresses.onMessage(message, this.#nowNs);
+        survey.onMessage(message);
+        submit(message);
+      },
+      reads: (message) => this.#queries.rules.onMessage(message),
+      survey: (message) =>
+        message.type === 'DiskQuery'
+          ? survey.report(message, this.#logDependencies, hasReferencePeer())
+          : survey.onMessage(message),
+      digests: (message) => this.#divergence.onMessage(message),
+      backups: (message, origin) => this.#backups.onMessage(message, origin),
+    };
     this.#leaderWork = new LeaderWork(sessionDependencies);
     this.#reserve = new StorageReserve(shared, () => this.#toggle.tryRequest('SNAPSHOT'));
     this.#status = new StatusDisplay(shared, this.view);
@@ -202,7 +205,7 @@ export class ActiveMember {
       this.#actions.isIdle &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       this.#clients.isIdle &&
-      this.#queries.isIdle &&
+      this.#queries.rules.isIdle &&
       this.longestParkNs > NS_PER_MS
     );
   }

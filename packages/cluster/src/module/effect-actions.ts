@@ -132,6 +132,13 @@ export class EffectActions {
       case 'truncationRefused':
         this.#onTruncationRefused(effect);
         break;
+      case 'quorumFellBehind': {
+        // Programs for the reference wait for these words.
+        const facts = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
+        const text = `quorum position went backwards: ${facts}; commits wait until a follower has caught up`;
+        this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+        break;
+      }
       case 'resetControl':
         toggle.reset();
         break;

@@ -57,6 +57,7 @@ export const LEADING: StateRules = {
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
+      reportLaggingQuorum(member, timeoutMs);
       if (member.module.terminationPosition !== NULL_VALUE) {
         announceTermination(member);
       }
@@ -98,6 +99,19 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
     positions.push(confirmedPosition);
   }
   return Math.min(log.appendPosition, quorumPosition(positions));
+}
+
+/** Reports once for each commit position. That position itself never falls. */
+function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
+  const { commitPosition } = log;
+  const positions = asLeader.followers.map(({ confirmedPosition, memberId }) =>
+    peers.get(memberId).lastHeardMs > nowMs - timeoutMs ? Math.max(confirmedPosition, 0) : 0,
+  );
+  const position = quorumPosition([log.appendPosition, ...positions]);
+  if (position < commitPosition && commitPosition > asLeader.reportedCommitPosition) {
+    asLeader.reportedCommitPosition = commitPosition;
+    effects.push({ type: 'quorumFellBehind', commitPosition, quorumPosition: position });
+  }
 }
 
 function advanceCommit(member: Member): void {

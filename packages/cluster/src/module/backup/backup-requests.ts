@@ -5,14 +5,13 @@
  *
  * @source aeron-cluster/SessionManager
  */
-import type { Header, Image } from '@aeron/client';
 import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
-import type { SbeHandlers } from '@aeron/codecs/sbe';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { snapshotsForQuery } from '../../files/snapshot-sets.ts';
+import type { BackupMessage, Origin } from '../members/member-inbox.ts';
 import { ConnectingClient } from '../sessions/connecting-clients.ts';
 import { ResponseStream } from '../sessions/response-stream.ts';
 import { type SessionDependencies, sessionEvent } from '../sessions/session-dependencies.ts';
@@ -24,6 +23,7 @@ import { StandbyNotifications } from './standby-snapshots.ts';
 const MAX_PENDING = 16;
 
 interface RequestFields {
+  readonly type: PendingRequest['name'];
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
@@ -48,36 +48,36 @@ export class BackupRequests {
    */
   #nextSessionId = -2;
 
-  readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {
-    BackupQuery: (message, header) => {
-      const fields = message.toObject();
-      const logPosition = fields.logPosition >= 0 ? fields.logPosition : Number.POSITIVE_INFINITY;
-      this.#add('BackupQuery', fields, header, (client) => this.#answerQuery(client, logPosition));
-    },
-    HeartbeatRequest: (message, header) =>
-      this.#add('HeartbeatRequest', message.toObject(), header, ({ stream, correlationId }) =>
-        stream.send('HeartbeatResponse', { correlationId }),
-      ),
-    StandbySnapshot: (message, header) => {
-      const fields = message.toObject();
-      this.#add('StandbySnapshot', fields, header, (client) => {
-        const detail = this.#standby.add(
-          fields.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
-        );
-        client.refusal = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
-        return detail === undefined;
-      });
-    },
-    ChallengeResponse: (message, header) => {
-      const { clusterSessionId, correlationId, encodedCredentials } = message.toObject();
-      const client = this.#pending.find((each) => each.client.sessionId === clusterSessionId)?.client;
-      client?.onChallengeResponse(correlationId, encodedCredentials, (header.context as Image).correlationId);
-    },
-  };
-
   constructor(dependencies: SessionDependencies) {
     this.#dependencies = dependencies;
     this.#standby = new StandbyNotifications(dependencies);
+  }
+
+  onMessage(message: BackupMessage, { imageId }: Origin): void {
+    switch (message.type) {
+      case 'BackupQuery': {
+        const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
+        this.#add(message, imageId, (client) => this.#answerQuery(client, logPosition));
+        break;
+      }
+      case 'HeartbeatRequest':
+        this.#add(message, imageId, ({ stream, correlationId }) => stream.send('HeartbeatResponse', { correlationId }));
+        break;
+      case 'StandbySnapshot':
+        this.#add(message, imageId, (client) => {
+          const detail = this.#standby.add(
+            message.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
+          );
+          client.refusal = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
+          return detail === undefined;
+        });
+        break;
+      case 'ChallengeResponse': {
+        const client = this.#pending.find((each) => each.client.sessionId === message.clusterSessionId)?.client;
+        client?.onChallengeResponse(message.correlationId, message.encodedCredentials, imageId);
+        break;
+      }
+    }
   }
 
   /** Call it every few milliseconds. */
@@ -105,13 +105,12 @@ export class BackupRequests {
     return this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
   }
 
-  #add(name: PendingRequest['name'], fields: RequestFields, header: Header, serve: PendingRequest['serve']): void {
+  #add({ type: name, ...fields }: RequestFields, imageId: number, serve: PendingRequest['serve']): void {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
     const { config } = this.#dependencies;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
-    const imageId = (header.context as Image).correlationId;
     const client = new ConnectingClient(
       this.#dependencies,
       { ...fields, clusterSessionId: this.#nextSessionId--, imageId, clientInfo: name },

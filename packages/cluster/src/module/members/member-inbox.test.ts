@@ -5,8 +5,7 @@ import type { ClusterMember } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import { MemberInbox } from './member-inbox.ts';
-import type { PeerSettings } from './peer-gate.ts';
-import { ClusterStamp } from './peer-gate.ts';
+import { ClusterStamp, type PeerSettings } from './peer-gate.ts';
 
 const members = planMembers(['a', 'b', 'c']);
 const OWN: PeerSettings = {
@@ -26,6 +25,7 @@ const VOTE_REQUEST = {
   candidateMemberId: 1,
   protocolVersion: 1 << 16,
 };
+const READ = { leadershipTermId: 1, round: 1, memberId: 1 };
 const UNFRAGMENTED = 0xc0;
 
 /** @param sender its settings; left out for a member of the reference, which sends no stamp. */
@@ -48,15 +48,34 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
   };
   const errors: string[] = [];
   const types: string[] = [];
-  new MemberInbox(
-    { poll } as never,
-    { config: OWN, memberFiles: { record: {} }, onError: ({ message }) => errors.push(message) },
-    ({ type }) => types.push(type),
-  ).poll();
+  const inbox = new MemberInbox({ poll } as never, {
+    config: OWN,
+    memberFiles: { record: {} },
+    onError: ({ message }) => errors.push(message),
+  });
+  const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
+  inbox.owners = { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') };
+  inbox.poll();
+  if (inbox.hasReferencePeer && types.some((type) => type.startsWith('backups'))) {
+    errors.push('a backup counts as a member of the reference');
+  }
   return { errors, types };
 }
 
 describe('the inbox', () => {
+  it('gives each message to its owner, and drops one without an owner', () => {
+    const fields = { correlationId: 1, responseStreamId: 2, version: 3, logPosition: 4, responseChannel: 'aeron:ipc' };
+    const query = encode('BackupQuery', { ...fields, encodedCredentials: new Uint8Array(0) });
+    expect(
+      receive(
+        encode('ReadHeartbeat', READ, {}),
+        encode('DiskQuery', { correlationId: 1, memberId: 1 }, {}),
+        query.slice(0, query.capacity - 4), // as programs for the reference send it
+        encode('CommitPosition', COMMIT, {}),
+      ),
+    ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });
+  });
+
   it('skips an invalid message, and goes on', () => {
     const damaged = encode('CommitPosition', COMMIT);
     damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
@@ -85,6 +104,9 @@ describe('the inbox', () => {
     ['another protocol version', encode('RequestVote', { ...VOTE_REQUEST, protocolVersion: 2 << 16 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 7 })],
     ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 0 })],
+    ['an id that no other member has', encode('ReadHeartbeatAck', { ...READ, memberId: 7 }, {})],
+    ['an id that no other member has', encode('NoServiceDigest', { memberId: 0, serviceId: 0, logPosition: 0 }, {})],
+    ['sent a term or position out of range', encode('ReadHeartbeat', { ...READ, leadershipTermId: 2 ** 60 }, {})],
     ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, candidateTermId: 2 ** 60 })],
   ])('refuses a peer that has %s, and says so once', (reason, message) => {
     expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({

@@ -1,82 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Receives the messages of other members. Messages from non-members are dropped. */
-
-import { type Aeron, FragmentAssembler, type Header, type Subscription } from '@aeron/client';
+/** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
+import { type Aeron, FragmentAssembler, type Header, type Image, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { type ErrorHandler, isAeronError } from '@aeron/core/internal';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import type { MemberMessage } from '../../consensus/messages.ts';
+import type { MemberMessage, ReadMessage, SurveyMessage } from '../../consensus/messages.ts';
+import type { DigestMessage } from '../../divergence/digest-exchange.ts';
+import type { ClusterMessageFields } from '../../message-writer.ts';
+import { routeRequest } from '../../route-request.ts';
 import { type GateDependencies, hasStamp, PeerGate, stampedWallMs } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
-/** The field that names the sender of each message. */
-const SENDERS = {
-  CanvassPosition: 'followerMemberId',
-  RequestVote: 'candidateMemberId',
-  Vote: 'followerMemberId',
-  NewLeadershipTerm: 'leaderMemberId',
-  AppendPosition: 'followerMemberId',
-  CommitPosition: 'leaderMemberId',
-  CatchupPosition: 'followerMemberId',
-  LeadershipTransfer: 'leaderMemberId',
-  DiskQuery: 'memberId',
-  DiskReport: 'memberId',
-  StopCatchup: undefined,
-  TerminationPosition: undefined,
-  TerminationAck: 'memberId',
-} as const satisfies Record<MemberMessage['type'], string | undefined>;
+type BackupName = 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot' | 'ChallengeResponse';
 
-/** The wall clock of a member when it sent a message. The reference does not tell it. */
-export interface PeerClock {
-  readonly memberId: number;
-  readonly wallMs: number;
+/** A request of a backup or a standby. It is not a member, so each request is authenticated by itself. */
+export type BackupMessage = { [Name in BackupName]: ClusterMessageFields<Name> & { readonly type: Name } }[BackupName];
+
+interface OwnedMessages {
+  readonly rules: MemberMessage;
+  readonly reads: ReadMessage;
+  readonly survey: SurveyMessage;
+  readonly digests: DigestMessage;
+  readonly backups: BackupMessage;
 }
+
+/** The messages that members send to each other. */
+export type PeerMessage = OwnedMessages[Exclude<keyof OwnedMessages, 'backups'>];
+
+export interface Origin {
+  /** Correlation id of the image. */
+  readonly imageId: number;
+  /** Undefined if the message does not name its sender. */
+  readonly memberId: number | undefined;
+  /** The wall clock of the sender. The reference does not tell it. */
+  readonly wallMs: number | undefined;
+}
+
+/** A message whose owner is left out is dropped. */
+export type Owners = {
+  readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
+};
+
+type Message = OwnedMessages[keyof OwnedMessages];
+type Route = { readonly owner: keyof OwnedMessages; readonly sender?: string };
+
+/** For each message: its owner, and the field that names its sender. */
+const ROUTES: Readonly<Record<Message['type'], Route>> = {
+  CanvassPosition: { owner: 'rules', sender: 'followerMemberId' },
+  RequestVote: { owner: 'rules', sender: 'candidateMemberId' },
+  Vote: { owner: 'rules', sender: 'followerMemberId' },
+  NewLeadershipTerm: { owner: 'rules', sender: 'leaderMemberId' },
+  AppendPosition: { owner: 'rules', sender: 'followerMemberId' },
+  CommitPosition: { owner: 'rules', sender: 'leaderMemberId' },
+  CatchupPosition: { owner: 'rules', sender: 'followerMemberId' },
+  StopCatchup: { owner: 'rules' },
+  LeadershipTransfer: { owner: 'rules', sender: 'leaderMemberId' },
+  TerminationPosition: { owner: 'rules' },
+  TerminationAck: { owner: 'rules', sender: 'memberId' },
+  ReadHeartbeat: { owner: 'reads', sender: 'memberId' },
+  ReadHeartbeatAck: { owner: 'reads', sender: 'memberId' },
+  DiskQuery: { owner: 'survey', sender: 'memberId' },
+  DiskReport: { owner: 'survey', sender: 'memberId' },
+  ServiceDigest: { owner: 'digests', sender: 'memberId' },
+  NoServiceDigest: { owner: 'digests', sender: 'memberId' },
+  BackupQuery: { owner: 'backups' },
+  HeartbeatRequest: { owner: 'backups' },
+  StandbySnapshot: { owner: 'backups' },
+  ChallengeResponse: { owner: 'backups' },
+};
 
 export class MemberInbox {
   /** Whether a member of the reference implementation was heard. */
   hasReferencePeer = false;
+  /** Those of the start, and then those of the active member. */
+  owners: Owners = {};
   readonly #subscription: Subscription;
   readonly #assembler: FragmentAssembler;
+  readonly #gate: PeerGate;
+  /** From the stamp of the current message. */
+  #wallMs: number | undefined;
 
-  constructor(
-    subscription: Subscription,
-    dependencies: GateDependencies,
-    onMessage: (message: MemberMessage, clock?: PeerClock) => void,
-    otherHandlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void> = {},
-  ) {
-    let wallMs: number | undefined;
-    const { onError } = dependencies;
-    const gate = new PeerGate(dependencies);
-    const handlers = Object.fromEntries(
-      Object.entries(SENDERS).map(([type, sender]) => [
-        type,
-        (received: { toObject(): object }, header: Header) => {
-          const message = Object.assign(received.toObject(), { type }) as MemberMessage;
-          const memberId = sender && (message as unknown as Record<string, number>)[sender];
-          if (!gate.admitsMessage(message, memberId, header)) {
-            return;
-          }
-          if (wallMs === undefined) {
-            this.hasReferencePeer = true;
-            onMessage(sender === 'leaderMemberId' ? Object.assign(message, { isFromReference: true }) : message);
-          } else {
-            onMessage(message, memberId === undefined ? undefined : { memberId, wallMs });
-          }
-        },
-      ]),
-    ) as SbeHandlers<typeof CLUSTER_SCHEMA.messages, Header, void>;
-    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>(CLUSTER_SCHEMA, {
-      ...otherHandlers,
-      ...handlers,
-    });
+  constructor(subscription: Subscription, dependencies: GateDependencies) {
+    const handlers = Object.entries(ROUTES).map(([type, route]) => [
+      type,
+      (received: { toObject(): object }, header: Header) =>
+        this.#deliver(Object.assign(received.toObject(), { type }) as Message, route, header),
+    ]);
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>(CLUSTER_SCHEMA, Object.fromEntries(handlers));
     this.#subscription = subscription;
+    this.#gate = new PeerGate(dependencies);
     this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
-      if (gate.admitsSender(buffer, offset, length, header)) {
-        wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
-        reportInvalid(onError, () => router.route(buffer, offset, length, header));
+      if (!this.#gate.admitsSender(buffer, offset, length, header)) {
+        return;
+      }
+      this.#wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
+      try {
+        routeRequest(router, buffer, offset, length, header);
+      } catch (error) {
+        if (!isAeronError(error, 'INVALID_MESSAGE')) {
+          throw error;
+        }
+        dependencies.onError(error); // the duty cycle goes on, or invalid messages could hold up the heartbeats
       }
     });
   }
@@ -96,22 +123,19 @@ export class MemberInbox {
   poll(): number {
     return this.#subscription.poll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }
-}
 
-/**
- * Handles a message from outside. An invalid one is reported and skipped: it must not end the duty cycle, or whoever
- * sends many of them could keep a leader from sending its heartbeats.
- *
- * @returns what `handle` returns; undefined after an invalid message.
- */
-function reportInvalid<Result>(onError: ErrorHandler, handle: () => Result): Result | undefined {
-  try {
-    return handle();
-  } catch (error) {
-    if (!isAeronError(error, 'INVALID_MESSAGE')) {
-      throw error;
+  #deliver(message: Message, { owner, sender }: Route, header: Header): void {
+    const memberId = sender === undefined ? undefined : (message as unknown as Record<string, number>)[sender];
+    const wallMs = this.#wallMs;
+    if (owner !== 'backups') {
+      if (!this.#gate.admitsMessage(message as PeerMessage, memberId, header)) {
+        return;
+      }
+      this.hasReferencePeer ||= wallMs === undefined;
     }
-    onError(error);
-    return undefined;
+    if (wallMs === undefined && sender === 'leaderMemberId') {
+      Object.assign(message, { isFromReference: true });
+    }
+    this.owners[owner]?.(message as never, { imageId: (header.context as Image).correlationId, memberId, wallMs });
   }
 }

@@ -6,15 +6,14 @@
 
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
-import type { ReadHeartbeatFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, toError } from '@aeron/core/internal';
 import type { ClusterMember } from '../../config/cluster-members.ts';
-import type { CommitPosition, MemberMessage } from '../../consensus/messages.ts';
+import type { CommitPosition } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { MessageWriter } from '../../message-writer.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { PeerMessage } from './member-inbox.ts';
 import { ClusterStamp } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -22,9 +21,6 @@ const RETRY_DELAY_NS = 1_000_000_000;
 const INTERVAL_NS = 10_000_000;
 /** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
 const MAX_HELD_LENGTH = 4096;
-
-type ReadMessage = ReadHeartbeatFields & { readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck' };
-type LinkMessage = MemberMessage | DigestMessage | ReadMessage;
 
 export class MemberLinks {
   readonly #links = new Map<number, MemberLink>();
@@ -57,7 +53,7 @@ export class MemberLinks {
   }
 
   /** Sends in order, without waiting. What can't be sent is dropped. A commit position may be held for `sendDue`. */
-  send(memberId: number, message: LinkMessage): void {
+  send(memberId: number, message: PeerMessage): void {
     const link = this.#links.get(memberId);
     if (link === undefined) {
       return;
@@ -117,7 +113,7 @@ class MemberLink {
     this.#writer = writer;
   }
 
-  send(message: LinkMessage): void {
+  send(message: PeerMessage): void {
     this.#writer.send(this.publication, message.type, message as never);
   }
 

@@ -10,7 +10,7 @@ import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { hasOtherRules } from '../../config/app-version.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
-import { type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
+import { NULL_VALUE } from '../../consensus/messages.ts';
 import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { formatDifference } from '../compatibility.ts';
 
@@ -27,6 +27,17 @@ const SURVEY_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
   CLUSTER_SCHEMA.messages.DiskReport.templateId,
 ];
+
+/** The fields that are checked in each message that has them. */
+interface CheckedFields {
+  readonly type: string;
+  readonly leadershipTermId?: number;
+  readonly logLeadershipTermId?: number;
+  readonly candidateTermId?: number;
+  readonly logPosition?: number;
+  readonly appVersion?: number;
+  readonly protocolVersion?: number;
+}
 
 export class PeerGate {
   readonly #memberFiles: GateDependencies['memberFiles'];
@@ -61,7 +72,7 @@ export class PeerGate {
   }
 
   /** @param senderId undefined if the message does not name its sender. */
-  admitsMessage(message: MemberMessage, senderId: number | undefined, header: Header): boolean {
+  admitsMessage(message: CheckedFields, senderId: number | undefined, header: Header): boolean {
     return this.#judge(this.#difference(message, senderId), header);
   }
 
@@ -83,20 +94,21 @@ export class PeerGate {
     return SURVEY_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
   }
 
-  #difference(message: MemberMessage, senderId: number | undefined): string | undefined {
+  #difference(message: CheckedFields, senderId: number | undefined): string | undefined {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       return `an id that no other member has (aeron.cluster.member.id): found=${senderId}`;
     }
     if (!hasValidNumbers(message)) {
       return `sent a term or position out of range: message=${message.type}`;
     }
-    if (message.type === 'NewLeadershipTerm') {
+    if (message.appVersion !== undefined) {
       const timeUnit = ClusterTimeUnit[this.#config.timeUnit]; // the message does not carry it
       return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
     }
     // Old releases send no version, which reads as 0.
-    if ('protocolVersion' in message && majorVersion(message.protocolVersion) > majorVersion(MEMBER_PROTOCOL_VERSION)) {
-      return `another protocol version: found=${formatVersion(message.protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
+    const { protocolVersion = 0 } = message;
+    if (majorVersion(protocolVersion) > majorVersion(MEMBER_PROTOCOL_VERSION)) {
+      return `another protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
     }
     return undefined;
   }
@@ -114,15 +126,14 @@ export class PeerGate {
 }
 
 /** A term beyond 2^53 could not be raised any more, and it would be stored. */
-function hasValidNumbers(message: MemberMessage): boolean {
-  if (message.type === 'DiskQuery') {
-    return true;
-  }
-  const termId = 'candidateTermId' in message ? message.candidateTermId : message.leadershipTermId;
+function hasValidNumbers(message: CheckedFields): boolean {
+  const { candidateTermId = 0, leadershipTermId = 0, logLeadershipTermId = 0, logPosition = 0 } = message;
   return (
-    Number.isSafeInteger(termId + 1) &&
-    (!('logLeadershipTermId' in message) || Number.isSafeInteger(message.logLeadershipTermId + 1)) &&
-    (!('logPosition' in message) || (Number.isSafeInteger(message.logPosition) && message.logPosition >= NULL_VALUE))
+    Number.isSafeInteger(candidateTermId + 1) &&
+    Number.isSafeInteger(leadershipTermId + 1) &&
+    Number.isSafeInteger(logLeadershipTermId + 1) &&
+    Number.isSafeInteger(logPosition) &&
+    logPosition >= NULL_VALUE
   );
 }
 

@@ -7,7 +7,7 @@ import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import { type ClockFinding, WallClocks } from '../../state/cluster-clock.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
-import type { PeerClock } from './member-inbox.ts';
+import type { Origin } from './member-inbox.ts';
 
 /** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
 export class TimeKeeper {
@@ -23,10 +23,10 @@ export class TimeKeeper {
     this.#clocks = new WallClocks(dependencies.config.clusterMemberId, dependencies.config.members.length);
   }
 
-  onMessage(message: MemberMessage, clock: PeerClock | undefined): void {
+  onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {
     const { clusterClock, platform } = this.#dependencies;
-    if (clock !== undefined) {
-      this.#clocks.onReading(clock.memberId, clock.wallMs, platform.clock.nanoTime() / NS_PER_MS);
+    if (memberId !== undefined && wallMs !== undefined) {
+      this.#clocks.onReading(memberId, wallMs, platform.clock.nanoTime() / NS_PER_MS);
     }
     if (message.type === 'NewLeadershipTerm') {
       clusterClock.advanceTo(message.timestamp); // a follower stores the term before it reads an entry of it

@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The work of a running member beside consensus: it transfers leadership on request, purges old data, and answers
- * disk queries.
- */
-
+/** The work of a running member beside consensus: it transfers leadership on request, and purges old data. */
 import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import type { MemberMessage } from '../../consensus/messages.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import { DiskSurvey } from '../recovery/disk-survey.ts';
 import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import type { ServiceLink, ToolRequestHandlers } from '../services/service-link.ts';
@@ -19,20 +13,19 @@ export class Maintenance {
   readonly recovery: RecoveryWatch;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
-  readonly #survey: DiskSurvey;
+  readonly #started: StartedMember;
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: string | undefined;
   #retentionAtNs = 0;
-  #hasReferencePeer = false;
   /** Value of the snapshot counter when retention last left nothing to do. */
   #purgedSnapshotCount = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
     this.#dependencies = dependencies;
     this.#view = view;
-    this.#survey = new DiskSurvey(dependencies, started.links);
-    this.recovery = new RecoveryWatch(dependencies, view, this.#survey, started.isGreeted);
+    this.#started = started;
+    this.recovery = new RecoveryWatch(dependencies, view, started.survey, started.isGreeted);
   }
 
   get isLeader(): boolean {
@@ -58,8 +51,9 @@ export class Maintenance {
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      const request = { snapshotCount, isDryRun, hasReferencePeer: this.#hasReferencePeer };
-      this.#diskTasks.add(purge(this.#dependencies, this.#survey, request), outcome);
+      const { inbox, survey } = this.#started;
+      const request = { snapshotCount, isDryRun, hasReferencePeer: inbox.hasReferencePeer };
+      this.#diskTasks.add(purge(this.#dependencies, survey, request), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(
@@ -67,15 +61,6 @@ export class Maintenance {
           `the number of snapshot sets to keep must be 1 or more: count=${snapshotCount}; ${advice}`,
         ),
       );
-    }
-  }
-
-  onMessage(message: MemberMessage, hasReferencePeer: boolean): void {
-    this.#hasReferencePeer = hasReferencePeer;
-    if (message.type === 'DiskQuery') {
-      this.#survey.report(message, this.#dependencies, hasReferencePeer);
-    } else {
-      this.#survey.onMessage(message);
     }
   }
 

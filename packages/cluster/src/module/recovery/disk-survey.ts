@@ -73,7 +73,7 @@ export class DiskSurvey {
     return ofHistory([...reports.values()], memberFiles.record.historyId);
   }
 
-  onMessage(message: MemberMessage): void {
+  onMessage(message: DiskReport | MemberMessage): void {
     if (message.type === 'DiskReport') {
       this.#surveys.get(message.correlationId)?.set(message.memberId, message);
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {

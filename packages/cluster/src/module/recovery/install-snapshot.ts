@@ -9,11 +9,10 @@
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import type { Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { type DiskReport, type MemberMessage, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
+import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { Lack } from '../../consensus/plan-recovery.ts';
 import {
   chooseHistory,
@@ -31,10 +30,10 @@ import { memberSource } from '../../recordings/replicate.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { consensusSettings } from '../consensus-settings.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
-import { MemberInbox } from '../members/member-inbox.ts';
+import type { MemberInbox } from '../members/member-inbox.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
-import { DiskSurvey, ofHistory } from './disk-survey.ts';
+import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 
 /** The topic of `Readiness` from the discovery of a lack until the member has caught up. */
 export const REPAIR_TOPIC = 'repair';
@@ -44,6 +43,13 @@ const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+/** The means by which a member deals with the others. They last from its start to its end. */
+export interface Peers {
+  readonly inbox: MemberInbox;
+  readonly links: MemberLinks;
+  readonly survey: DiskSurvey;
+}
 
 /** Local copies of snapshots, and the empty log that begins at them. */
 interface NewStart {
@@ -86,11 +92,21 @@ export class Installer {
   #leadershipTermId = NULL_VALUE;
   #lastText = '';
 
-  constructor(disk: Disk, links: MemberLinks, subscription: Subscription) {
+  constructor(disk: Disk, { inbox, links, survey }: Peers) {
     this.#disk = disk;
     this.#links = links;
-    this.#inbox = new MemberInbox(subscription, disk, (message) => this.#onMessage(message));
-    this.#survey = new DiskSurvey(disk, links);
+    this.#inbox = inbox;
+    this.#survey = survey;
+    inbox.owners = {
+      rules: (message) => {
+        if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
+          this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
+        }
+        survey.onMessage(message);
+      },
+      survey: (message) =>
+        message.type === 'DiskQuery' ? survey.answer(message, this.#ownFacts) : survey.onMessage(message),
+    };
   }
 
   /** Call it between the steps of its tasks. */
@@ -258,16 +274,6 @@ export class Installer {
       return { snapshots, logRecordingId };
     }
     return sources.length === 0 ? { snapshots: [] } : undefined;
-  }
-
-  #onMessage(message: MemberMessage): void {
-    if (message.type === 'DiskQuery') {
-      this.#survey.answer(message, this.#ownFacts);
-    } else if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
-      this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
-    } else {
-      this.#survey.onMessage(message);
-    }
   }
 }
 

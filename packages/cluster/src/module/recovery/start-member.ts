@@ -30,14 +30,16 @@ import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
+import { MemberInbox } from '../members/member-inbox.ts';
 import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress, ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
+import { DiskSurvey } from './disk-survey.ts';
 import { inspectDisk } from './inspect-disk.ts';
-import { canRepair, createLog, Installer, joinHistory, REPAIR_TOPIC } from './install-snapshot.ts';
+import { canRepair, createLog, Installer, joinHistory, type Peers, REPAIR_TOPIC } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
@@ -48,7 +50,7 @@ const UNPROTECTED_WARNING =
   'WARNING: this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
   'aeron.archive.file.sync.level=1 and aeron.archive.catalog.file.sync.level=1';
 
-export interface StartedMember {
+export interface StartedMember extends Peers {
   readonly archive: ArchiveSession;
   /** The archive's sync level for log and snapshots. An archive of the reference does not report it. */
   readonly syncLevel: number | undefined;
@@ -57,7 +59,6 @@ export interface StartedMember {
   readonly serviceWatch: ServiceWatch;
   /** An extension has none. */
   readonly serviceProgress?: ServiceProgress;
-  readonly links: MemberLinks;
   /** Whether the services are of this implementation. */
   readonly isGreeted: boolean;
 }
@@ -86,7 +87,8 @@ export function* startMember(
   }
   const links = new MemberLinks(dependencies);
   const disk = { ...dependencies, archive };
-  const installer = new Installer(disk, links, consensusSubscription);
+  const peers = { inbox: new MemberInbox(consensusSubscription, disk), links, survey: new DiskSurvey(disk, links) };
+  const installer = new Installer(disk, peers);
   yield* recoverDisk(disk, installer);
   const { recording, startPosition } = yield* polling(archive, openLog(disk));
   invalidateLostSnapshots(dependencies, recording.position);
@@ -124,7 +126,7 @@ export function* startMember(
       syncLevel,
       recording,
       recovered,
-      links,
+      ...peers,
       isGreeted: false,
       serviceWatch: new ServiceWatch(aeron.countersReader, []),
     };
@@ -144,7 +146,7 @@ export function* startMember(
     // A single member has nobody to transfer leadership to.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
-    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, links, isGreeted };
+    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, ...peers, isGreeted };
   } finally {
     counter.close();
   }

@@ -37,9 +37,10 @@ export class ServiceWatch {
   check(): void {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
-        throw new AgentTerminationError(
-          `a service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout: serviceId=${serviceId} clientId=${clientId}`,
-        );
+        // Programs for the reference wait for these words, and for a warning.
+        const problem = `Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
+        const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
+        throw new AgentTerminationError(`${problem}; ${cause}`, { category: 'WARN' });
       }
     }
   }

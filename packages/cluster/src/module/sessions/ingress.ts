@@ -28,6 +28,7 @@ import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { routeRequest } from '../../route-request.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { isSessionSecret } from '../../state/session-secret.ts';
 import { isForeignMessage } from '../extension/consensus-module-extension.ts';
@@ -222,7 +223,7 @@ export class ClientRequests {
         : ControlledAction.CONTINUE;
     }
     try {
-      this.#router.route(buffer, offset, length, header);
+      routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
       this.#dependencies.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
     }
