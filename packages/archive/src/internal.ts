@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
 export { createChecksum } from './checksum/checksum.ts';
-export { listDamage, protectRecordings, verifyRecording } from './client/integrity.ts';
+export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/integrity.ts';
 export type { RecordingDamage } from './client/recording-damage.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';

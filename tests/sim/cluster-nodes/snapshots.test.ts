@@ -69,7 +69,7 @@ it.each([false, true])('a snapshot that fails at any message is not loaded: inBa
 it("a snapshot that can't be read back does not count", () =>
   simulate({ service: createCounter, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
-    node.host.disk.faults.failNext({ operation: 'read', pathIncludes: '/1-0.rec' }, 'EIO');
+    node.host.disk.faults.failNext({ operation: 'read', pathIncludes: '/1-0.rec', count: 3 }, 'EIO'); // all attempts
     await cluster.until(() => cluster.requestSnapshot());
     await cluster.until(() => isReady(node));
     expect([snapshotCount(node), hasReported(node, 'taking a snapshot has failed')]).toEqual([0, true]);

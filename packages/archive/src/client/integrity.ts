@@ -23,7 +23,7 @@ export function* protectRecordings(session: ArchiveSession): Task<number | undef
 
 /** Lists the damage that the archive's start, replays, verifications and scrub have found, newest recordings first. */
 export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
-  return (yield* isSupported(session))
+  return (yield* canVerify(session))
     ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
     : [];
 }
@@ -39,7 +39,7 @@ export function* verifyRecording(
   recordingId: number,
   fromPosition = 0,
 ): Task<RecordingDamage | undefined> {
-  for (let position = fromPosition; position >= 0 && (yield* isSupported(session)); ) {
+  for (let position = fromPosition; position >= 0 && (yield* canVerify(session)); ) {
     const { descriptors, relevantId } = yield* answered(
       session.request('VerifyRecordingRequest', { recordingId, position }),
     );
@@ -51,7 +51,8 @@ export function* verifyRecording(
   return undefined;
 }
 
-function* isSupported(session: ArchiveSession): Task<boolean> {
+/** Whether the archive verifies recordings. That of the reference does not. */
+export function* canVerify(session: ArchiveSession): Task<boolean> {
   if (!support.has(session)) {
     yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 }));
   }

@@ -5,19 +5,18 @@
  *
  * @source aeron-cluster/ConsensusModuleSnapshotPrinter
  */
-import { CLUSTER_SCHEMA, CloseReason, SnapshotMark } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { enumNames } from '../enum-names.ts';
 import { latestSnapshots } from '../files/snapshot-sets.ts';
 import { readRecordingLog } from '../files/whole-recording-log.ts';
+import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';
 import { readMark } from './mark-files.ts';
-import { readRecording } from './read-recording.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail, runTask, SUCCESS } from './tool-call.ts';
 
 const TIME_UNITS = ['MILLISECONDS', 'MICROSECONDS', 'NANOSECONDS'];
-const END = 'End Snapshot';
 const ROW_LENGTH = 16;
 
 export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
@@ -26,21 +25,25 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
     return fail(call, 'Snapshot not found');
   }
   const router = textRouter();
-  let endPosition: number | undefined;
-  await withNodeArchive(call, (archive) =>
-    readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
-      // Messages after the end marker belong to an extension.
-      const text =
-        endPosition === undefined ? router.route(buffer, offset, length, buffer.subarray(offset, length)) : undefined;
+  const reader: HeadReader = {
+    onBegin: ({ appVersion, timeUnit }) =>
+      call.print(line('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
+    onEntry: (buffer, offset, length) => {
+      const text = router.route(buffer, offset, length, buffer.subarray(offset, length));
       if (text !== undefined) {
         call.print(text);
-        endPosition = text.startsWith(END) ? position : undefined;
       }
-    }),
-  );
-  if (endPosition === undefined) {
-    return fail(call, `the snapshot is incomplete: recordingId=${recordingId}`);
-  }
+    },
+    onEnd: (buffer, offset, length) =>
+      call.print(`End Snapshot, offset=${offset}, length=${length}\n${hexDump(buffer.subarray(offset, length))}`),
+  };
+  const endPosition = await withNodeArchive(call, async (archive) => {
+    const place = { ...call.settings, recordingId, owner: 'module' } as const;
+    const { replay } = await runTask(call, archive, openSnapshot(archive.session, place, reader));
+    const { position } = replay.image;
+    replay.close();
+    return position;
+  });
   call.print(
     line('Consensus Module Snapshot End', {
       memberId: readMark(call).header.memberId,
@@ -53,10 +56,6 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
 
 function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, string> {
   return new SbeRouter(CLUSTER_SCHEMA, {
-    SnapshotMarker: ({ mark, appVersion, timeUnit, messageStart }, bytes) =>
-      mark === SnapshotMark.END
-        ? `${END}, offset=${messageStart}, length=${bytes.length}\n${hexDump(bytes)}`
-        : line('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] }),
     ConsensusModule: (message, bytes) => `${line('Consensus Module State', message.toObject())}\n${hexDump(bytes)}`,
     ClusterSession: (message) =>
       line('Cluster Session', {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The context of a cluster-tool command. */
+import type { AeronArchive } from '@aeron/archive/low-level';
 import { delay } from '@aeron/client/internal';
-import { NS_PER_MS, type Platform, type SettingsConfig } from '@aeron/core/internal';
+import { NS_PER_MS, type Platform, polling, type SettingsConfig, type Task } from '@aeron/core/internal';
 import type { clusterToolSettings } from './tool-settings.ts';
 
 export const SUCCESS = 0;
@@ -47,5 +48,23 @@ export async function waitFor<Result>(
     }
     signal.throwIfAborted(); // `delay` only ends early
     await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
+  }
+}
+
+/** Runs a task that uses the archive, until it ends or the command is aborted. */
+export async function runTask<Result>(
+  call: ClusterToolCall,
+  archive: AeronArchive,
+  task: Task<Result>,
+): Promise<Result> {
+  const steps = polling(archive.session, task);
+  try {
+    const end = await waitFor(call, Number.POSITIVE_INFINITY, () => {
+      const step = steps.next();
+      return step.done === true ? step : undefined;
+    });
+    return end?.value as Result;
+  } finally {
+    steps.return(undefined as never);
   }
 }

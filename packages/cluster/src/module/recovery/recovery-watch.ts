@@ -10,13 +10,13 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
 import { canLeaveForRepair, chooseHistory, isOutOfReach, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
+import { damageText } from '../../recordings/snapshot-format.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { ControlToggle } from '../control-toggle.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import { TaskQueue } from '../operating/task-queue.ts';
 import type { DiskSurvey } from './disk-survey.ts';
-import { damageText } from './inspect-disk.ts';
 import { canRepair, joinHistory, purgeRetired, REPAIR_TOPIC, requestInstall } from './install-snapshot.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;

@@ -107,13 +107,8 @@ export function* startMember(
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
     dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
-    const target = {
-      state,
-      format: config,
-      logPosition: snapshots.logPosition,
-      nowMs: platform.clock.nanoTime() / NS_PER_MS,
-    };
-    const loading = loadModuleSnapshot(archive, snapshots.moduleRecordingId, config, target);
+    const target = { state, logPosition: snapshots.logPosition, nowMs: platform.clock.nanoTime() / NS_PER_MS };
+    const loading = loadModuleSnapshot(archive, { ...config, recordingId: snapshots.moduleRecordingId }, target);
     const trailing = yield* polling(archive, restartOnDamage(archive, loading));
     if (dependencies.extension !== undefined) {
       dependencies.extension.loadedSnapshot = trailing;
@@ -156,6 +151,7 @@ export function* startMember(
 function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
   const { archive, config, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
+    yield* polling(archive, stopRecordings(disk));
     const facts = yield* polling(archive, restartOnDamage(archive, inspectDisk(disk)));
     const verdict = judgeDisk(facts);
     const { lack } = verdict;
@@ -184,6 +180,19 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
       joinHistory(disk, memberFiles.record.historyId ?? NO_HISTORY); // it asks the others while it runs
     }
     return yield* polling(installer, installer.findHistory());
+  }
+}
+
+/** A killed module may have left its log or a snapshot active. A recording has an end only when it has stopped. */
+function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
+  const { entries, terms } = recordingLog;
+  for (const { recordingId } of [
+    ...terms.slice(-1),
+    ...entries.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid),
+  ]) {
+    if ((yield* describeRecording(archive, recordingId))?.stopPosition === NULL_VALUE) {
+      yield* stopRecording(archive, recordingId);
+    }
   }
 }
 

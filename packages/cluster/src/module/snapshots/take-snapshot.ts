@@ -6,6 +6,7 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
 import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
 import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
+import { ownerAt, verifySnapshot, writeSnapshot } from '../../recordings/snapshot-format.ts';
 import { UNITS_PER_MS } from '../../state/cluster-clock.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
@@ -13,13 +14,9 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { DivergenceGuard } from '../services/divergence-guard.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import { repairServiceMessages } from '../services/service-requests.ts';
-import { writeModuleSnapshot } from './module-snapshot.ts';
-import { readBack } from './read-back.ts';
-import { recordSnapshot, type WriteMessage } from './record-snapshot.ts';
+import { moduleEntries } from './module-snapshot.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
-
-type Contents = (write: WriteMessage) => Task<void>;
 
 /**
  * Writes the snapshot of the module, and adds it and those of the services to recording.log. They count only as a set,
@@ -41,22 +38,37 @@ export function* takeSnapshotSet(
   );
   state.onCommit(logPosition);
   repairServiceMessages(dependencies, state);
-  const target = { channel: config.snapshotChannel, streamId: config.snapshotStreamId };
-  const facts = { leadershipTermId, logPosition, appVersion: config.appVersion, timeUnit: config.timeUnit };
   const { termBaseLogPosition } = term;
   const common = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
   const isInBackground = snapshotRecordingIds.some((id) => serviceAcks.backgroundSnapshots.has(id));
-  let contents: Contents = (write) => writeModuleSnapshot(state, facts, write);
+  const entries = moduleEntries(state, leadershipTermId, logPosition);
   if (isInBackground) {
-    contents = yield* copyOf(contents); // the start of a recording takes longer than this
     onBackground();
   }
-  const moduleRecordingId = yield* recordSnapshot(archive, target, contents, extension?.takeSnapshot());
+  const body = extension?.takeSnapshot() ?? [];
+  const moduleRecordingId = yield* writeSnapshot(archive, {
+    owner: 'module',
+    channel: config.snapshotChannel,
+    streamId: config.snapshotStreamId,
+    leadershipTermId,
+    logPosition,
+    appVersion: config.appVersion,
+    timeUnit: config.timeUnit,
+    entries,
+    *writeBody(writer) {
+      for (const message of body) {
+        yield* writer.write(message);
+      }
+    },
+  });
   if (isInBackground) {
     yield* awaitWritten(serviceAcks, snapshotRecordingIds);
   }
-  for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
-    yield* readBack(archive, config, recordingId, logPosition);
+  for (const [index, recordingId] of [moduleRecordingId, ...snapshotRecordingIds].entries()) {
+    const found = yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
+    if (typeof found === 'string') {
+      throw new AeronError('SNAPSHOT_FAILED', `a recording can't be read back: ${found}`);
+    }
     yield* makeSnapshotDurable(archive, recordingId);
   }
   // Otherwise a power cut could leave the snapshot of a log that no longer exists.
@@ -75,20 +87,6 @@ export function* takeSnapshotSet(
   recordingLog.appendSnapshot({ ...common, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
   recordingLog.sync();
   counters.snapshotCount.increment();
-}
-
-/** The messages as they are now. */
-function* copyOf(contents: Contents): Task<Contents> {
-  const messages: Parameters<WriteMessage>[] = [];
-  // biome-ignore lint/correctness/useYield: a copy never waits
-  yield* contents(function* (name, fields, payload) {
-    messages.push([name, { ...fields }, payload] as Parameters<WriteMessage>);
-  });
-  return function* (write) {
-    for (const message of messages) {
-      yield* write(...message);
-    }
-  };
 }
 
 function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: readonly number[]): Task<void> {

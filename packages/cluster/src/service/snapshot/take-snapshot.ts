@@ -1,30 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes a snapshot to a new recording of the archive:
- *
- *     begin marker │ one message for each client session │ end marker │ messages of the service
+ * Writes the snapshot of a service: an entry for each client session, and then the messages of the service.
  *
  * @source aeron-cluster/ServiceSnapshotTaker
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import {
-  type ExclusivePublication,
-  errorString,
-  isRetryable,
-  type MessageBytes,
-  type MessageParts,
-} from '@aeron/client';
-import { addPublication } from '@aeron/client/internal';
-import { ClientSessionFlyweight, ClusterTimeUnit, SnapshotMark, SnapshotMarkerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
-import { type Recording, recordPublication } from '../../recordings/recording.ts';
+import type { ExclusivePublication, MessageBytes, MessageParts } from '@aeron/client';
+import { type Clock, settledPromise, type Task } from '@aeron/core/internal';
+import { type SnapshotEntry, type SnapshotWriter, writeSnapshot } from '../../recordings/snapshot-format.ts';
 import type { LogState } from '../log-state.ts';
 import type { ClientSession } from '../sessions/client-session.ts';
 import type { SnapshotSequence } from './snapshot-contents.ts';
 
-/** Type of a snapshot with the state of a service. */
-export const SERVICE_SNAPSHOT_TYPE_ID = 2;
 /** Messages that are written in a duty cycle. */
 const MESSAGES_PER_STEP = 64;
 /** The bytes that are written in a duty cycle. During a background snapshot, log entries wait for that long. */
@@ -47,64 +35,44 @@ export interface SnapshotSource {
 }
 
 /** @returns the id of the recording, which is complete. @throws Error if the snapshot failed, whatever the reason. */
-export function* takeSnapshot(archive: ArchiveSession, source: SnapshotSource): Task<number> {
-  const { aeron, config } = archive;
-  const pending = addPublication(aeron, source.channel, source.streamId);
-  try {
-    const publication = yield* until('ADD_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
-    const recording = yield* recordPublication(archive, publication);
-    const writer = new SnapshotWriter(publication, recording, source.onWritten, config.platform.clock);
-    yield* writer.mark('BEGIN', source);
-    for (const session of source.sessions) {
-      yield* writer.session(session);
-    }
-    yield* writer.mark('END', source);
-    yield* writer.contents(source.contents(recording.recordingId), source.onMessage);
-    yield* recording.reached(publication.position);
-    return recording.recordingId;
-  } finally {
-    pending.cancel();
-  }
+export function takeSnapshot(archive: ArchiveSession, source: SnapshotSource): Task<number> {
+  const { logPosition, leadershipTermId, timeUnit = 'MILLIS' } = source.state;
+  return writeSnapshot(archive, {
+    ...source,
+    owner: 'service',
+    leadershipTermId,
+    logPosition,
+    timeUnit,
+    entries: Array.from(
+      source.sessions,
+      ({ id, responseStreamId, responseChannel, encodedPrincipal }): SnapshotEntry => [
+        'ClientSession',
+        { clusterSessionId: id, responseStreamId, responseChannel, encodedPrincipal },
+      ],
+    ),
+    writeBody: (writer) =>
+      new BodyWriter(writer, source.onWritten, archive.config.platform.clock).contents(
+        source.contents(writer.recording.recordingId),
+        source.onMessage,
+      ),
+  });
 }
 
-class SnapshotWriter {
+/** Writes the messages of the service in short steps. */
+class BodyWriter {
+  readonly #writer: SnapshotWriter;
   readonly #publication: ExclusivePublication;
-  readonly #recording: Recording;
   readonly #onWritten: () => void;
   readonly #clock: Clock;
   #stepEndNs = 0;
   #count = 0;
   #stepPosition = 0;
 
-  constructor(publication: ExclusivePublication, recording: Recording, onWritten: () => void, clock: Clock) {
-    this.#clock = clock;
+  constructor(writer: SnapshotWriter, onWritten: () => void, clock: Clock) {
+    this.#writer = writer;
+    this.#publication = writer.publication;
     this.#onWritten = onWritten;
-    this.#publication = publication;
-    this.#recording = recording;
-  }
-
-  *mark(mark: keyof typeof SnapshotMark, { state, appVersion }: SnapshotSource): Task<void> {
-    const { logPosition, leadershipTermId, timeUnit = 'MILLIS' } = state;
-    const buffer = AtomicBuffer.allocate(SnapshotMarkerFlyweight.computeLength());
-    new SnapshotMarkerFlyweight().wrapAndApplyHeader(buffer, 0).set({
-      typeId: SERVICE_SNAPSHOT_TYPE_ID,
-      logPosition,
-      leadershipTermId,
-      index: 0,
-      mark: SnapshotMark[mark],
-      timeUnit: ClusterTimeUnit[timeUnit],
-      appVersion,
-    });
-    yield* this.#write(buffer);
-  }
-
-  *session({ id, responseStreamId, responseChannel, encodedPrincipal }: ClientSession): Task<void> {
-    const length = ClientSessionFlyweight.computeLength(responseChannel.length, encodedPrincipal.length);
-    const buffer = AtomicBuffer.allocate(length);
-    new ClientSessionFlyweight()
-      .wrapAndApplyHeader(buffer, 0)
-      .set({ clusterSessionId: id, responseStreamId, responseChannel, encodedPrincipal });
-    yield* this.#write(buffer);
+    this.#clock = clock;
   }
 
   *contents(contents: SnapshotSequence, onMessage: SnapshotSource['onMessage']): Task<void> {
@@ -155,16 +123,7 @@ class SnapshotWriter {
       yield 'WRITE'; // lets the member send its heartbeats
       this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
     }
-    yield* until('WRITE', () => {
-      const result = this.#publication.offer(message);
-      if (result < 0 && !isRetryable(result)) {
-        throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${errorString(result)}`);
-      }
-      if (result < 0) {
-        this.#recording.check();
-      }
-      return result > 0 || undefined;
-    });
+    yield* this.#writer.write(message);
     this.#onWritten();
   }
 }

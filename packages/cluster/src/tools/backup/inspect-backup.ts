@@ -2,14 +2,15 @@
 /** Reads the recordings of a backup from start to end, and finds out what a member can start from. */
 
 import type { AeronArchive } from '@aeron/archive/low-level';
-import { CLUSTER_SCHEMA, SnapshotMark } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import type { NewTerm } from '../../files/recording-log.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { latestSnapshots, type SnapshotEntries } from '../../files/snapshot-sets.ts';
-import { readRecording } from '../read-recording.ts';
-import type { ClusterToolCall } from '../tool-call.ts';
+import { readRecording } from '../../recordings/read-recording.ts';
+import { ownerAt, verifySnapshot } from '../../recordings/snapshot-format.ts';
+import { type ClusterToolCall, runTask } from '../tool-call.ts';
 
 export interface BackupContents {
   readonly logRecordingId: number;
@@ -50,8 +51,13 @@ export async function inspectBackup(
     );
   }
   let { appVersion } = log;
-  for (const { recordingId } of latest ?? []) {
-    appVersion = await readSnapshot(call, archive, recordingId);
+  for (const [index, entry] of (latest ?? []).entries()) {
+    const place = { ...call.settings, recordingId: entry.recordingId, owner: ownerAt(index) };
+    const found = await runTask(call, archive, verifySnapshot(archive.session, place, entry.logPosition));
+    if (typeof found === 'string') {
+      throw new AeronError('SNAPSHOT_UNUSABLE', `${found}; use invalidate-latest-snapshot to go without it`);
+    }
+    appVersion = found.appVersion;
   }
   // The term of a snapshot may have begun before the log does.
   const terms = [...log.terms, ...snapshots.map((entry) => ({ ...entry, recordingId: logRecordingId }))];
@@ -72,31 +78,21 @@ async function readLog(call: ClusterToolCall, archive: AeronArchive, recordingId
       log.appVersion = appVersion;
     },
   });
-  await readRecording(call, archive, recordingId, (buffer, offset, length, position) => {
+  const range = {
+    ...call.settings,
+    recordingId,
+    startPosition,
+    stopPosition: await archive.getStopPosition(recordingId),
+  };
+  const reading = readRecording(archive.session, range, (buffer, offset, length, position) => {
     if (!isOfExtension(buffer, offset)) {
       router.route(buffer, offset, length, undefined);
     }
     log.logPosition = position;
+    return false;
   });
+  await runTask(call, archive, reading);
   return log;
-}
-
-/** @returns the version of the application that took it. */
-async function readSnapshot(call: ClusterToolCall, archive: AeronArchive, recordingId: number): Promise<number> {
-  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number | undefined>(CLUSTER_SCHEMA, {
-    SnapshotMarker: (marker) => (marker.mark === SnapshotMark.END ? marker.appVersion : undefined),
-  });
-  let appVersion: number | undefined;
-  await readRecording(call, archive, recordingId, (buffer, offset, length) => {
-    appVersion ??= router.route(buffer, offset, length, undefined); // the application's own messages follow the marker
-  });
-  if (appVersion === undefined) {
-    throw new AeronError(
-      'SNAPSHOT_UNUSABLE',
-      `a snapshot is incomplete: recordingId=${recordingId}; use invalidate-latest-snapshot to go without it`,
-    );
-  }
-  return appVersion;
 }
 
 function isOfExtension(buffer: AtomicBuffer, offset: number): boolean {

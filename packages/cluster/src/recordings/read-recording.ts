@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the messages of a recording by a replay. The caller polls the session. */
+import type { Replay } from '@aeron/archive';
+import { openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { ControlledAction, type ControlledFragmentHandler, ImageControlledFragmentAssembler } from '@aeron/client';
+import { AeronError, type AtomicBuffer, type Task, toError } from '@aeron/core/internal';
+
+const FRAGMENT_LIMIT = 4096;
+
+/** A recording, and the stream on which it is replayed. */
+export interface ReplayPlace {
+  readonly recordingId: number;
+  readonly replayChannel: string;
+  readonly replayStreamId: number;
+}
+
+export interface RecordingRange extends ReplayPlace {
+  readonly startPosition: number;
+  readonly stopPosition: number;
+}
+
+/** Gets a whole message, and the position at which it ends. @returns true if no further message is wanted. */
+export type OnMessage = (buffer: AtomicBuffer, offset: number, length: number, position: number) => boolean;
+
+/** See `readReplay`. */
+export function* readRecording(archive: ArchiveSession, range: RecordingRange, onMessage: OnMessage): Task<number> {
+  if (range.startPosition >= range.stopPosition) {
+    return 0;
+  }
+  const replay = yield* openRange(archive, range);
+  try {
+    return yield* readReplay(replay, range, onMessage);
+  } finally {
+    replay.close();
+  }
+}
+
+/** The range must not be empty. */
+export function openRange(archive: ArchiveSession, range: RecordingRange): Task<Replay> {
+  const { recordingId, replayChannel, replayStreamId, startPosition: position, stopPosition } = range;
+  return openReplay(archive, {
+    recordingId,
+    replayChannel,
+    replayStreamId,
+    params: { position, length: stopPosition - position },
+  });
+}
+
+/**
+ * Reads on until `onMessage` has enough, or to the end of the range. Without `onMessage` the fragments are skipped.
+ *
+ * @returns the number of fragments.
+ * @throws AeronError ARCHIVE if the replay ends early; what `onMessage` throws.
+ */
+export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?: OnMessage): Task<number> {
+  let isEnough = false;
+  let failure: Error | undefined;
+  const onFragment: ControlledFragmentHandler =
+    onMessage === undefined
+      ? () => ControlledAction.CONTINUE
+      : new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
+          try {
+            isEnough = onMessage(buffer, offset, length, header.position);
+          } catch (error) {
+            failure = toError(error); // a poll would give it to the error handler of the Aeron client
+            isEnough = true;
+          }
+          return isEnough ? ControlledAction.BREAK : ControlledAction.CONTINUE;
+        }).onFragment;
+  const { recordingId, stopPosition } = range;
+  let fragmentCount = 0;
+  for (;;) {
+    const { position } = image;
+    fragmentCount += image.controlledPoll(onFragment, FRAGMENT_LIMIT);
+    if (failure !== undefined) {
+      throw failure;
+    }
+    if (isEnough || image.position >= stopPosition) {
+      return fragmentCount;
+    }
+    if (image.position === position && (image.isClosed || image.isEndOfStream)) {
+      const facts = `recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
+      throw new AeronError('ARCHIVE', `the replay of a recording has ended early: ${facts}`);
+    }
+    yield 'READ_RECORDING';
+  }
+}

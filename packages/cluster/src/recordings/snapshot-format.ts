@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Writes, reads and verifies snapshots. Only this file knows their markers. Each snapshot is a recording of its own:
+ *
+ *     begin marker │ entries │ end marker │ body
+ *
+ * The entries are messages of the cluster's schema: the state of the consensus module, or the sessions of a service.
+ * The body has the messages of the service, or of an extension.
+ *
+ * @source aeron-cluster/SnapshotTaker
+ */
+import type { Replay } from '@aeron/archive';
+import { canVerify, type RecordingDamage, verifyRecording } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import {
+  type ExclusivePublication,
+  errorString,
+  isRetryable,
+  type MessageBytes,
+  type MessageParts,
+} from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, type AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { snapshotLength } from './archive-calls.ts';
+import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './read-recording.ts';
+import { type Recording, recordPublication } from './recording.ts';
+
+const TYPE_IDS = { module: 1, service: 2 } as const;
+
+/** A recording that should be the snapshot of this owner. */
+export interface SnapshotPlace extends ReplayPlace {
+  readonly owner: keyof typeof TYPE_IDS;
+}
+
+/** What both markers say. */
+export interface SnapshotLabel {
+  readonly leadershipTermId: number;
+  readonly logPosition: number;
+  readonly appVersion: number;
+  /** A value of `ClusterTimeUnit`. */
+  readonly timeUnit: number;
+}
+
+/** The name of a message, its fields, and the bytes that follow it. */
+export type SnapshotEntry = {
+  [Name in ClusterMessageName]: readonly [Name, ClusterMessageFields<Name>, Uint8Array?];
+}[ClusterMessageName];
+
+export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
+  readonly owner: SnapshotPlace['owner'];
+  readonly timeUnit: keyof typeof ClusterTimeUnit;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly entries: Iterable<SnapshotEntry>;
+  readonly writeBody: (writer: SnapshotWriter) => Task<void>;
+}
+
+/** @returns the id of the recording, when all is recorded. @throws Error if the snapshot failed, whatever the reason. */
+export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
+  const { owner, leadershipTermId, logPosition, appVersion, timeUnit } = snapshot;
+  const marker = {
+    typeId: TYPE_IDS[owner],
+    leadershipTermId,
+    logPosition,
+    index: 0,
+    appVersion,
+    timeUnit: ClusterTimeUnit[timeUnit],
+  };
+  const { aeron, config } = archive;
+  const pending = addPublication(aeron, snapshot.channel, snapshot.streamId);
+  try {
+    const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
+    const recording = yield* recordPublication(archive, publication);
+    const writer = new SnapshotWriter(publication, recording);
+    yield* writer.writeEntry(['SnapshotMarker', { ...marker, mark: SnapshotMark.BEGIN }]);
+    for (const entry of snapshot.entries) {
+      yield* writer.writeEntry(entry);
+    }
+    yield* writer.writeEntry(['SnapshotMarker', { ...marker, mark: SnapshotMark.END }]);
+    yield* snapshot.writeBody(writer);
+    yield* recording.reached(publication.position);
+    return recording.recordingId;
+  } finally {
+    pending.cancel(); // the recording ends with it
+  }
+}
+
+export class SnapshotWriter {
+  readonly publication: ExclusivePublication;
+  readonly recording: Recording;
+  readonly #encoder = new MessageWriter();
+
+  constructor(publication: ExclusivePublication, recording: Recording) {
+    this.publication = publication;
+    this.recording = recording;
+  }
+
+  /** Waits while there is back pressure. */
+  *write(message: MessageBytes | MessageParts): Task<void> {
+    for (let result = this.publication.offer(message); result < 0; result = this.publication.offer(message)) {
+      if (!isRetryable(result)) {
+        throw new AeronError('SNAPSHOT_FAILED', `the snapshot can't be written: result=${errorString(result)}`);
+      }
+      this.recording.check();
+      yield 'WRITE_SNAPSHOT';
+    }
+  }
+
+  writeEntry([name, fields, payload]: SnapshotEntry): Task<void> {
+    const length = this.#encoder.encode(name, fields);
+    const bytes = this.#encoder.buffer.subarray(0, length);
+    return this.write(payload === undefined ? bytes : [bytes, payload]);
+  }
+}
+
+/** The methods get each message before the body. */
+export interface HeadReader {
+  readonly onBegin?: (label: SnapshotLabel) => void;
+  readonly onEntry?: (buffer: AtomicBuffer, offset: number, length: number) => void;
+  readonly onEnd?: (buffer: AtomicBuffer, offset: number, length: number) => void;
+}
+
+export interface OpenSnapshot {
+  readonly label: SnapshotLabel;
+  readonly range: RecordingRange;
+  /** It stands at the start of the body. The caller closes it. */
+  readonly replay: Replay;
+}
+
+/**
+ * Reads a snapshot up to its body.
+ *
+ * @throws AeronError SNAPSHOT_UNUSABLE if it is incomplete, or of another kind; as `readReplay`.
+ */
+export function* openSnapshot(
+  archive: ArchiveSession,
+  place: SnapshotPlace,
+  reader: HeadReader = {},
+): Task<OpenSnapshot> {
+  const { owner, recordingId, replayChannel, replayStreamId } = place;
+  const stopPosition = yield* snapshotLength(archive, recordingId);
+  const range = { recordingId, replayChannel, replayStreamId, startPosition: 0, stopPosition };
+  const unusable = (problem: string) => new AeronError('SNAPSHOT_UNUSABLE', `${problem}: recordingId=${recordingId}`);
+  if (stopPosition === 0) {
+    throw unusable('the snapshot is incomplete');
+  }
+  const markers = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields>(CLUSTER_SCHEMA, {
+    SnapshotMarker: (marker) => marker.toObject(),
+  });
+  let label: SnapshotLabel | undefined;
+  let isComplete = false;
+  const replay = yield* openRange(archive, range);
+  try {
+    yield* readReplay(replay, range, (buffer, offset, length) => {
+      const marker = markers.route(buffer, offset, length, undefined);
+      const isBegin = marker?.mark === SnapshotMark.BEGIN;
+      if (isBegin !== (label === undefined) || (marker !== undefined && marker.typeId !== TYPE_IDS[owner])) {
+        throw unusable(`the recording is not the snapshot of a ${owner}`);
+      }
+      if (marker === undefined) {
+        reader.onEntry?.(buffer, offset, length);
+      } else if (isBegin) {
+        label = marker;
+        reader.onBegin?.(marker);
+      } else if (marker.mark === SnapshotMark.END) {
+        reader.onEnd?.(buffer, offset, length);
+        isComplete = true;
+      }
+      return isComplete;
+    });
+    if (label === undefined || !isComplete) {
+      throw unusable('the snapshot is incomplete');
+    }
+    return { label, range, replay };
+  } finally {
+    if (!isComplete) {
+      replay.close();
+    }
+  }
+}
+
+/**
+ * The one check of a snapshot: after it was written, at a start, and in a backup. It covers all frames and the markers.
+ *
+ * @param logPosition where the snapshot was taken. One at position 0 is from an earlier log, and names any position.
+ * @returns its label, or a text that says what is wrong with it.
+ */
+export function* verifySnapshot(
+  archive: ArchiveSession,
+  place: SnapshotPlace,
+  logPosition: number,
+): Task<SnapshotLabel | string> {
+  const damage = yield* verifyRecording(archive, place.recordingId);
+  if (damage !== undefined) {
+    return damageText('a snapshot', damage);
+  }
+  const problem = 'a recording is not the snapshot that recording.log names';
+  let snapshot: OpenSnapshot | undefined;
+  try {
+    snapshot = yield* openSnapshot(archive, place);
+    const { label, range, replay } = snapshot;
+    if (logPosition > 0 && label.logPosition !== logPosition) {
+      return `${problem}: recordingId=${place.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
+    }
+    if (!(yield* canVerify(archive))) {
+      yield* readReplay(replay, range); // an archive of the reference checks frames only while it replays them
+    }
+    return label;
+  } catch (error) {
+    if (isAeronError(error, 'SNAPSHOT_UNUSABLE') || isAeronError(error, 'INVALID_MESSAGE')) {
+      return `${problem}: ${error.message}`;
+    }
+    throw error;
+  } finally {
+    snapshot?.replay.close();
+  }
+}
+
+/** The owner of each snapshot of a set, in which that of the module comes first. */
+export function ownerAt(index: number): SnapshotPlace['owner'] {
+  return index === 0 ? 'module' : 'service';
+}
+
+export function damageText(subject: 'a snapshot' | 'the log', damage: RecordingDamage): string {
+  return `${subject} is damaged: recordingId=${damage.recordingId} position=${damage.intactPosition}: ${damage.reason}`;
+}
