@@ -78,6 +78,28 @@ it.each<[string, Damage]>([
   }),
 );
 
+it('a commit takes one sync on each member, and the other syncs go by time', () =>
+  run(async (cluster) => {
+    const client = await cluster.connect();
+    await cluster.advance(2000);
+    const syncs = cluster.nodes.map(({ host }) => {
+      const paths: string[] = [];
+      host.disk.faults.onCall = (operation, path) => void (operation === 'sync' && paths.push(path));
+      return paths;
+    });
+    const [commitCount, startMs] = [100, cluster.nowMs];
+    for (let index = 0; index < commitCount; index++) {
+      await client.request('x'.repeat(index % 2 === 0 ? 10 : 500), () => true);
+    }
+    // The confirmation is synced every 100 ms, and the member's record every second.
+    const maxOtherCount = Math.ceil((cluster.nowMs - startMs) / 100) + Math.ceil((cluster.nowMs - startMs) / 1000);
+    expect(maxOtherCount).toBeLessThan(commitCount / 3);
+    for (const paths of syncs) {
+      expect(paths.filter((path) => path === SEGMENT)).toHaveLength(commitCount);
+      expect(paths.length - commitCount).toBeLessThanOrEqual(maxOtherCount);
+    }
+  }));
+
 it('at sync level 0, a member with the only snapshot of a lost log raises an alarm, and follows after a restart', () =>
   run(
     async (cluster, [leader, ...others]) => {
