@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks and completes the channels between a client and a cluster. */
 import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
-import { ConfigurationError } from '@aeron/core/internal';
+import { ConfigurationError, type Platform } from '@aeron/core/internal';
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
 /** Hosts at which client and member find each other only if they share a machine. */
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
+/** The default of the reference. */
+const EGRESS_STREAM_ID = 102;
 
 /** The channels between client and cluster. */
 export interface ClusterChannels {
   readonly ingress: string;
   readonly egress: string;
+  /** The setting, or the id that was chosen for this client. */
+  readonly egressStreamId: number;
   /** Undefined if `ingress` reaches the cluster as it is. */
   readonly endpoints: IngressEndpoints | undefined;
 }
@@ -20,7 +24,7 @@ export interface ClusterChannels {
 /**
  * @throws ConfigurationError if client and cluster can't reach each other by these settings; AeronError INVALID_URI.
  */
-export function clusterChannels(settings: ClusterClientSettings): ClusterChannels {
+export function clusterChannels(settings: ClusterClientSettings, { host }: Platform): ClusterChannels {
   const { ingressEndpoints, ingressChannel } = settings;
   const ingress = ChannelUri.parse(ingressChannel);
   const endpoints = ingressEndpoints === undefined ? undefined : parseEndpoints(ingressEndpoints);
@@ -36,7 +40,10 @@ export function clusterChannels(settings: ClusterClientSettings): ClusterChannel
   }
   const targets = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
   const egress = egressChannel(settings.egressChannel, ingress, targets);
-  return { ingress: ingressChannel, egress, endpoints };
+  const hasOwnPort = ChannelUri.parse(egress).get('endpoint')?.endsWith(':0') === true;
+  // On a shared stream, a client that stops reading would hold up the answers to all. Applications use low ids.
+  const { egressStreamId = hasOwnPort ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
+  return { ingress: ingressChannel, egress, egressStreamId, endpoints };
 }
 
 function egressChannel(given: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {

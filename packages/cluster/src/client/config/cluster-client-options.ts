@@ -44,7 +44,7 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
   });
   return Object.freeze({
     settings,
-    channels: clusterChannels(settings),
+    channels: clusterChannels(settings, platform),
     platform,
     aeron,
     credentialsSupplier: credentialsSupplier ?? NULL_CREDENTIALS,

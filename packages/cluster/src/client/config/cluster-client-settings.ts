@@ -45,8 +45,9 @@ export const clusterClientSettings = settingsTable(
     }),
     egressStreamId: integer({
       property: 'aeron.cluster.egress.stream.id',
-      default: 102,
-      doc: 'Stream id of messages from the cluster.',
+      doc:
+        'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own, and otherwise a random id. ' +
+        'Clients that share a channel and a stream id all wait for the slowest of them.',
     }),
     isIngressExclusive: boolean({
       default: true,

@@ -178,7 +178,7 @@ export class AsyncConnect {
   *#subscribe(): Task<Subscription, ConnectStep> {
     const { clock } = this.#config.platform;
     const egress = withSecurity(this.#aeron, this.#config.channels.egress, 'replies');
-    const pending = addSubscription(this.#aeron, egress, this.#config.settings.egressStreamId, NO_HANDLERS);
+    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_HANDLERS);
     this.#cancelSubscription.push(() => pending.cancel());
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }

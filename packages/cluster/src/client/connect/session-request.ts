@@ -26,7 +26,7 @@ export function offerConnectRequest(
   config: ClusterClientConfig,
   { correlationId, responseChannel, replaced }: ConnectFacts,
 ): number {
-  const { clientName, egressStreamId } = config.settings;
+  const { clientName } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
   const info = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
@@ -38,7 +38,7 @@ export function offerConnectRequest(
   const buffer = AtomicBuffer.allocate(length);
   new SessionConnectRequestFlyweight().wrapAndApplyHeader(buffer, 0).set({
     correlationId,
-    responseStreamId: egressStreamId,
+    responseStreamId: config.channels.egressStreamId,
     version: CLUSTER_PROTOCOL_VERSION,
     responseChannel,
     encodedCredentials,
