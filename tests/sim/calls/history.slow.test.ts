@@ -262,9 +262,9 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
     const outcomes: string[] = [];
     other.on('requestError', ({ message }) => outcomes.push(message));
     other.on('recordingSignal', ({ signal }) => signal === 'REPLICATE_END' && outcomes.push('ended'));
-    const replicate = async (dstRecordingId?: number): Promise<string> => {
+    const replicate = async (dstRecordingId?: number, params = {}): Promise<string> => {
       outcomes.length = 0;
-      await stage.settle(other.replicate(0, 10, SOURCE_CHANNEL, { dstRecordingId }));
+      await stage.settle(other.replicate(0, 10, SOURCE_CHANNEL, { dstRecordingId, ...params }));
       await stage.until(() => outcomes.includes('ended'));
       await stage.advance(100);
       return outcomes.join();
@@ -277,7 +277,13 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
     }
     await history.record(texts ?? ['b1']);
     await history.stop();
-    expect(await replicate(0)).toMatch(texts === undefined ? /^ended$/ : /does not continue recording 0/);
+    // The comparison and the replication use this port one after the other.
+    const fixedPort = {
+      replicationChannel: 'aeron:udp?endpoint=localhost:8200',
+      channelTagId: 5n,
+      subscriptionTagId: 6n,
+    };
+    expect(await replicate(0, fixedPort)).toMatch(texts === undefined ? /^ended$/ : /does not continue recording 0/);
     const copied = [...OLD, ...LOST, ...(texts === undefined ? ['b1'] : [])];
     expect(await taking(history, other.replay(0))(copied.length)).toEqual(copied);
     expect(await stage.settle(other.getStopPosition(0))).toBe(64 * copied.length);

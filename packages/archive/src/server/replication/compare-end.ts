@@ -3,6 +3,7 @@
  * A source that was restored or truncated has other data at the positions of its copy. So the end of a copy is compared
  * with the source before it is continued.
  */
+import { CounterState, NULL_COUNTER_ID } from '@aeron/client';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
@@ -41,7 +42,7 @@ export function* compareEnd(
   const { platform, config } = dependencies;
   const facts = `comparedFrom=${span[0]} stopPosition=${span[1]}`;
   const deadlineNs = platform.clock.nanoTime() + config.replicationTimeoutNs;
-  const task = isInSource(source, recording.recordingId, plan.replicationChannel, span);
+  const task = isInSource(source, recording.recordingId, plan, span);
   try {
     let step = task.next();
     for (; !step.done && platform.clock.nanoTime() < deadlineNs; step = task.next()) {
@@ -63,18 +64,25 @@ export function* compareEnd(
 function* isInSource(
   source: ArchiveSession,
   recordingId: number,
-  replayChannel: string,
+  { replicationChannel: replayChannel, isMultiDestination }: ReplicationPlan,
   span: MessageSpan,
 ): Task<boolean | undefined> {
   const params = { position: span[0], length: span[1] - span[0] };
   const target = { recordingId, replayChannel, replayStreamId: DEFAULT_REPLAY_STREAM_ID, params };
   try {
     const replay = yield* openReplay(source, target);
+    const statusId = isMultiDestination ? replay.subscription.channelStatusId : NULL_COUNTER_ID;
+    let isSame: boolean | undefined;
     try {
-      return yield* compareSpans(replay.image, [span], 'fragment');
+      isSame = yield* compareSpans(replay.image, [span], 'fragment');
     } finally {
       replay.close();
     }
+    // A destination can't share the socket of a subscription, so the replication must wait until that is closed.
+    while (statusId >= 0 && source.aeron.countersReader.getCounterState(statusId) === CounterState.ALLOCATED) {
+      yield 'CLOSE_SOCKET';
+    }
+    return isSame;
   } catch (error) {
     if (isWithinFrame(error)) {
       return false;
