@@ -226,6 +226,23 @@ describe('a reader of a recording', () => {
     }
   });
 
+  it('fails also if it began at `now`, and has not got a message yet', async () => {
+    const history = await openHistory();
+    history.stage.host.disk.faults.syncMs = 0;
+    const options = { name: 'a', streamId: STREAM_ID, checkpoints: '/checkpoints', from: 'now' } as const;
+    const abort = new AbortController();
+    const first = taking(
+      history,
+      history.client().consume({ ...options, signal: abort.signal }),
+    )(1).catch(() => 'ended');
+    await history.stage.advance(300);
+    abort.abort();
+    expect(await first).toBe('ended');
+    await history.accidents['a truncation']();
+    await history.record(GROWTHS['is longer']);
+    await expect(taking(history, history.client().consume(options))(1)).rejects.toMatchObject(CHANGED);
+  });
+
   it('fails when a new archive gives out the id of a finished recording later on', async () => {
     const history = await openHistory();
     const { stage } = history;

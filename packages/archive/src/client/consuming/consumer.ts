@@ -9,8 +9,10 @@
 import type { Message } from '@aeron/client';
 import { ConfigurationError, isAeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ArchiveAccess, RecordingFilter } from '../archive-access.ts';
+import { type Fingerprint, hashOfMessage, RunningFingerprint } from '../following/fingerprint.ts';
 import { FollowError, historyChanged } from '../following/follow-error.ts';
 import { pullMessages } from '../following/pull-messages.ts';
+import { recordingMessages } from '../following/recording-messages.ts';
 import type { RecordingDescriptor } from '../recording-descriptor.ts';
 import { type Checkpoint, CheckpointFiles, type CheckpointStore, isCheckpoint } from './checkpoint.ts';
 import type { ConsumeOptions } from './consume-options.ts';
@@ -99,13 +101,35 @@ export class Consumer implements AsyncIterable<Message> {
     if (from === 'start') {
       return;
     }
+    const starts: [RecordingDescriptor, number][] = [];
     for await (const descriptor of this.#client.recordings(this.#filter(0))) {
       const { recordingId } = descriptor;
       const position = await (from === 'now'
         ? this.#client.getMaxRecordedPosition(recordingId)
         : this.#client.getPositionAtTime(recordingId, from));
-      this.#add(descriptor, { position });
+      starts.push([descriptor, position]);
     }
+    for (const [index, [descriptor, position]] of starts.entries()) {
+      // Older recordings that have stopped are not expected to be extended, and there may be many.
+      const mayGrow = descriptor.stopPosition === -1 || index === starts.length - 1;
+      this.#add(
+        descriptor,
+        mayGrow ? { position, fingerprint: await this.#fingerprintAt(descriptor, position) } : { position },
+      );
+    }
+  }
+
+  /** Reads the messages before a position, from the start of their term, which is the nearest known start of a frame. */
+  async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
+    const { recordingId, startPosition, termBufferLength } = descriptor;
+    const { replayChannel, replayStreamId, signal } = this.#options;
+    const from = Math.max(startPosition, end - 1 - ((end - 1) % termBufferLength));
+    const fingerprint = new RunningFingerprint();
+    const options = { from, end, replayChannel, replayStreamId, signal };
+    for await (const message of from < end ? recordingMessages(this.#client, recordingId, options) : []) {
+      fingerprint.add(message.image, from, message.position, hashOfMessage(message));
+    }
+    return fingerprint;
   }
 
   get #advice(): string {
