@@ -21,6 +21,7 @@ const PROGRAMS = [
   'recording',
   'streams',
   'subscriber',
+  'sweep',
   'turns',
   'typed-member',
   'typed-pause',

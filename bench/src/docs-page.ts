@@ -2,7 +2,7 @@
 /** Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and charts. A test compares the tables. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeEverydayChart, writeHeadlinesChart } from './report/chart.ts';
+import { writeEverydayChart, writeHeadlinesChart, writeSweepChart } from './report/chart.ts';
 import { comparisonsPart } from './report/comparisons.ts';
 import {
   allRowsPart,
@@ -14,6 +14,7 @@ import {
   targetsPart,
 } from './report/docs-tables.ts';
 import { readResults } from './report/results.ts';
+import type { SweepResults } from './sweep.ts';
 
 const END = '<!-- end of what is generated -->';
 
@@ -39,11 +40,20 @@ export async function writeDocs(root: string): Promise<string[]> {
   }
   const runs = runsOf(root);
   const everyday = everydayRun(runs);
+  const { curves } = latestSweep(root);
   return [
     ...pages.map(([path]) => path),
     ...(everyday === undefined ? [] : [await writeEverydayChart(root, everyday.samples)]),
     await writeHeadlinesChart(root, headlineRows(runs)),
+    await writeSweepChart(root, 'length', curves),
+    await writeSweepChart(root, 'streams', curves),
   ];
+}
+
+/** The names of the records begin with their dates. */
+function latestSweep(root: string): SweepResults {
+  const folder = join(root, 'bench', 'results', 'sweeps');
+  return JSON.parse(readFileSync(join(folder, readdirSync(folder).sort().at(-1) ?? ''), 'utf8'));
 }
 
 /** Sorted by time. */

@@ -15,6 +15,7 @@ import { rowsOf } from './report/rows.ts';
 import { Samples } from './report/samples.ts';
 import { textTable } from './report/table.ts';
 import { runAll } from './run.ts';
+import { sweep } from './sweep.ts';
 import { WORKLOADS } from './workloads/all.ts';
 import { headlineWorkloads } from './workloads/headlines.ts';
 import type { Workload } from './workloads/workload.ts';
@@ -27,6 +28,7 @@ const COMMANDS = {
   chart: async ({ chart }: Options) => say(`wrote ${await writeEverydayChart(ROOT, readResults(chart ?? '').samples)}`),
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
+  sweep: (options: Options) => sweep(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

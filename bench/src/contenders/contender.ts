@@ -11,6 +11,7 @@ import type { Command } from './program.ts';
 export type ProgramName =
   | 'publisher'
   | 'subscriber'
+  | 'sweep'
   | 'duplex'
   | 'turns'
   | 'ping'

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Draws the charts of README and docs: bars that show how many times better or worse this implementation is. */
+/** Draws the charts of README and docs. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PlotOptions } from '@observablehq/plot';
 import { OURS } from '../contenders/contender.ts';
+import { AXES, type Axis, type Curve } from '../sweep.ts';
 import { EVERYDAY_JOBS, EVERYDAY_MEASURES } from '../workloads/everyday.ts';
 import type { Row } from './rows.ts';
 import type { Samples } from './samples.ts';
@@ -41,14 +42,52 @@ export function writeHeadlinesChart(root: string, rows: readonly Row[]): Promise
   });
 }
 
-async function writeBars(path: string, bars: readonly Bar[], layout: PlotOptions): Promise<string> {
+/** One line for each way of sending and reading. A cliff is a line that falls steeply. @returns the path of the picture. */
+export async function writeSweepChart(root: string, axis: Axis, curves: readonly Curve[]): Promise<string> {
+  const Plot = await import('@observablehq/plot');
+  const chosen = curves.filter((curve) => curve.axis === axis);
+  const dots = chosen.flatMap(({ way, points }) => points.map(([x, rate]) => ({ way, x, rate })));
+  const line = { x: 'x', y: 'rate', stroke: 'way' };
+  const legend = chosen.map(({ way }, index) => ({ way, index }));
+  return writePlot(join(root, 'docs', 'images', `sweep-${axis}.svg`), {
+    width: 860,
+    height: 380,
+    marginRight: 200,
+    marginBottom: 40,
+    x: { type: 'log', label: AXES[axis].label, ticks: chosen[0]?.points.map(([x]) => x) ?? [], tickFormat: shortNumber },
+    y: { type: 'log', label: AXES[axis].unit, grid: true },
+    color: { domain: chosen.map(({ way }) => way), scheme: 'paired' },
+    marks: [
+      Plot.line(dots, { ...line, marker: 'circle' }),
+      ...legend.map(({ way, index }) =>
+        Plot.text([way], { frameAnchor: 'top-right', textAnchor: 'start', dx: 15, dy: 20 * index, fill: () => way }),
+      ),
+    ],
+  });
+}
+
+function shortNumber(value: number): string {
+  return value >= 2 ** 20 ? `${value / 2 ** 20} Mi` : value >= 2 ** 10 ? `${value / 2 ** 10} Ki` : String(value);
+}
+
+async function writePlot(path: string, options: PlotOptions): Promise<string> {
   const [Plot, { parseHTML }] = await Promise.all([import('@observablehq/plot'), import('linkedom')]);
-  const place = layout.fx === undefined ? { y: 'job' } : { y: 'job', fx: 'measure' };
   const chart = Plot.plot({
-    ...layout,
+    ...options,
     document: parseHTML('<html></html>').document,
-    marginBottom: 5,
     style: { background: 'white', color: '#222', fontSize: '12px' },
+  });
+  chart.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
+  writeFileSync(path, `${chart.outerHTML}\n`);
+  return path;
+}
+
+async function writeBars(path: string, bars: readonly Bar[], layout: PlotOptions): Promise<string> {
+  const Plot = await import('@observablehq/plot');
+  const place = layout.fx === undefined ? { y: 'job' } : { y: 'job', fx: 'measure' };
+  return writePlot(path, {
+    ...layout,
+    marginBottom: 5,
     y: { domain: bars.map(({ job }) => job), label: null, tickSize: 0 },
     marks: [
       Plot.barX(bars, { ...place, x1: 1, x2: 'ratio', fill: ({ ratio }: Bar) => (ratio >= 1 ? '#9ecae1' : '#fd8d3c') }),
@@ -56,9 +95,6 @@ async function writeBars(path: string, bars: readonly Bar[], layout: PlotOptions
       Plot.text(bars, { ...place, x: 1, text: labelOf, textAnchor: 'start', dx: 4 }),
     ],
   });
-  chart.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
-  writeFileSync(path, `${chart.outerHTML}\n`);
-  return path;
 }
 
 function everydayBars(samples: Samples): Bar[] {

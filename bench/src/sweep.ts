@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `npm run bench -- --sweep`: looks for cliffs. It measures each way of sending and reading over all lengths of
+ * messages and numbers of streams that the default settings allow.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ours } from './contenders/contender.ts';
+import { Program, type Values } from './contenders/program.ts';
+import type { Options } from './options.ts';
+import { describeMachine } from './report/machine.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const LENGTHS = [32, 128, 512, 2 * KIB, 8 * KIB, 32 * KIB, 128 * KIB, 512 * KIB, 2 * MIB, 8 * MIB];
+const STREAM_COUNTS = [1, 3, 10, 30, 100, 300, 1000];
+/** The length of the messages while the number of streams changes. */
+const SHORT_LENGTH = 128;
+/** Requests and cluster messages have a header, which counts towards the longest message. */
+const HEADER_ROOM = 64;
+const CLIFF_FACTOR = 3;
+
+interface SweptWay {
+  readonly name: string;
+  readonly medium: 'ipc' | 'udp' | 'archive' | 'cluster';
+  readonly maxLength: number;
+  readonly maxStreamCount: number;
+}
+
+const IPC = { medium: 'ipc', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
+const UDP = { medium: 'udp', maxLength: 2 * MIB, maxStreamCount: 1000 } as const;
+const ARCHIVE = { medium: 'archive', maxLength: 8 * MIB, maxStreamCount: 10 } as const;
+
+export const SWEPT_WAYS = {
+  await: { ...IPC, name: 'offerAsync, for await' },
+  poll: { ...IPC, name: 'offer, startPolling' },
+  batch: { ...IPC, name: 'offerBatch, batches' },
+  node: { ...IPC, name: 'Node streams' },
+  web: { ...IPC, name: 'web streams' },
+  request: { ...IPC, name: 'request', maxLength: IPC.maxLength - HEADER_ROOM },
+  udp: { ...UDP, name: 'UDP: offerAsync, for await' },
+  'udp-request': { ...UDP, name: 'UDP: request', maxLength: UDP.maxLength - HEADER_ROOM },
+  record: { ...ARCHIVE, name: 'archive: record' },
+  replay: { ...ARCHIVE, name: 'archive: replay' },
+  consume: { ...ARCHIVE, name: 'archive: consume' },
+  cluster: { medium: 'cluster', name: 'cluster: request', maxLength: 2 * MIB - HEADER_ROOM, maxStreamCount: 1 },
+} as const satisfies Record<string, SweptWay>;
+
+export type WayId = keyof typeof SWEPT_WAYS;
+
+export const AXES = {
+  length: { label: 'length of a message, bytes', unit: 'MiB/s' },
+  streams: { label: `streams, with messages of ${SHORT_LENGTH} bytes`, unit: 'k messages/s' },
+} as const;
+
+export type Axis = keyof typeof AXES;
+
+/** The rates of one way along one axis, in the unit of that axis. */
+export interface Curve {
+  readonly way: string;
+  readonly axis: Axis;
+  readonly points: readonly (readonly [x: number, rate: number])[];
+}
+
+export interface SweepResults {
+  readonly machine: string;
+  readonly curves: readonly Curve[];
+}
+
+/** @returns the exit status. A cliff is not a failure, because a busy machine makes them too. */
+export async function sweep(root: string, { isQuick, only, record }: Options): Promise<number> {
+  const curves: Curve[] = [];
+  console.log(describeMachine());
+  for (const wayId of Object.keys(SWEPT_WAYS) as WayId[]) {
+    for (const axis of Object.keys(AXES) as Axis[]) {
+      const isChosen = only.length === 0 || only.includes(wayId) || only.includes(`${wayId}.${axis}`);
+      if (isChosen && (axis === 'length' || SWEPT_WAYS[wayId].maxStreamCount > 1)) {
+        const curve = await measure(wayId, axis, isQuick ? 200 : 600);
+        console.log([curveText(curve), ...cliffsOf(curve).map((cliff) => `  cliff: ${cliff}`)].join('\n'));
+        curves.push(curve);
+      }
+    }
+  }
+  if (record !== undefined) {
+    const folder = join(root, 'bench', 'results', 'sweeps');
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, `${record}.json`), resultsText({ machine: describeMachine(), curves }));
+  }
+  return 0;
+}
+
+/** Longer messages should carry at least as many bytes in a second, and more streams as many messages. */
+export function cliffsOf({ axis, points }: Curve): string[] {
+  return points.slice(1).flatMap(([x, rate], index) => {
+    const [earlierX, earlierRate] = points[index] as readonly [number, number];
+    const factor = earlierRate / rate;
+    return factor > CLIFF_FACTOR ? [`${axis} from ${earlierX} to ${x}: ${factor.toFixed(1)} times slower`] : [];
+  });
+}
+
+async function measure(wayId: WayId, axis: Axis, windowMs: number): Promise<Curve> {
+  const { name, maxLength, maxStreamCount } = SWEPT_WAYS[wayId];
+  const xs =
+    axis === 'length'
+      ? [...LENGTHS.filter((length) => length < maxLength), maxLength]
+      : STREAM_COUNTS.filter((count) => count <= maxStreamCount);
+  const names = xs.map((x) => (axis === 'length' ? `${x}/1` : `${SHORT_LENGTH}/${x}`));
+  const args = { way: wayId, points: names.join(), warmUpMs: windowMs / 2, windowMs };
+  const rates: Values = await new Program(ours.program('sweep', args, {})).result();
+  const points = xs.map((x, index) => {
+    const perSecond = rates[names[index] as string] as number;
+    return [x, Number((axis === 'length' ? (perSecond * x) / MIB : perSecond / 1000).toPrecision(3))] as const;
+  });
+  return { way: name, axis, points };
+}
+
+function curveText({ way, axis, points }: Curve): string {
+  return `${way}, ${AXES[axis].unit} by ${axis}: ${points.map(([x, rate]) => `${x}=${rate}`).join(' ')}`;
+}
+
+/** One line for each curve. */
+function resultsText({ machine, curves }: SweepResults): string {
+  const lines = curves.map((curve) => `    ${JSON.stringify(curve)}`).join(',\n');
+  return `{\n  "machine": ${JSON.stringify(machine)},\n  "curves": [\n${lines}\n  ]\n}\n`;
+}
