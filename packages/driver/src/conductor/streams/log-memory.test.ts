@@ -15,7 +15,7 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
   const [subscriber, counter] = [subscribe(), log.newCounter()];
   const pages = new Set<number>();
   const errors: Error[] = [];
-  const hooks: { onDiscard?: () => void } = {};
+  const hooks: { onDiscard?: () => void; onWait?: () => void } = {};
   const discard = (start: number, end: number): boolean => {
     hooks.onDiscard?.();
     for (let at = start; hasHoles && at < end; at += PAGE) {
@@ -26,14 +26,21 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
   };
   const memories = new LogMemories(PAGE);
   const discardAhead = (start: number, end: number) => flow.discardAhead({ discard, path: '/log' }, start, end);
+  const hold = (isHeld: boolean) => flow.hold(isHeld);
   const onError = (error: Error) => void errors.push(error);
-  memories.add({ log: { terms, termLength, length, discard }, use: flow, isSparse, counter, discardAhead, onError }, 0);
+  memories.add(
+    { log: { terms, termLength, length, discard }, use: flow, isSparse, counter, discardAhead, hold, onError },
+    0,
+  );
   let nowNs = 0;
   const tick = (durationNs = SECOND): void => {
     nowNs += durationNs;
     memories.onTick();
     while (memories.isWorking) {
-      memories.doWork({ ns: nowNs });
+      if (memories.doWork({ ns: nowNs }) === 0 && memories.isWorking) {
+        hooks.onWait?.();
+        nowNs += SECOND / 1000;
+      }
     }
   };
   const publish = (bytes: number, isRead = true): void => {
@@ -47,7 +54,7 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
     flow.update(true);
   };
   const held = () => ({ real: pages.size * PAGE, shown: counter.get() - (length - RING) });
-  return { log, terms, subscriber, publisherLimit, memories, errors, hooks, tick, publish, held };
+  return { log, flow, terms, subscriber, publisherLimit, memories, errors, hooks, tick, publish, held };
 }
 
 describe('the memory of a log', () => {
@@ -76,6 +83,7 @@ describe('the memory of a log', () => {
   it('goes from in front of the publishers only while they are held', () => {
     const { tick, publish, hooks, publisherLimit } = stream();
     publish(RING);
+    tick();
     const limit = publisherLimit.get();
     const limits: number[] = [];
     hooks.onDiscard = () => limits.push(publisherLimit.get());
@@ -84,9 +92,30 @@ describe('the memory of a log', () => {
     expect(publisherLimit.get()).toBe(limit);
   });
 
+  it('waits for a message that had passed the limit, and keeps it', () => {
+    const { log, flow, terms, subscriber, tick, publish, hooks, errors, publisherLimit } = stream();
+    publish(RING + FRAME);
+    tick();
+    const limits: number[] = [];
+    hooks.onWait = () => {
+      limits.push(publisherLimit.get());
+      if (limits.length === 3) {
+        log.moveTailAndDie(TERM_LENGTH / 2);
+        terms[0]?.putInt32(TERM_LENGTH / 2, 42);
+        subscriber.set(RING + FRAME);
+        flow.update(true);
+      }
+    };
+    tick();
+    expect(limits.slice(0, 3)).toEqual([RING + FRAME, RING + FRAME, RING + FRAME]);
+    expect({ errors, word: terms[0]?.getInt32(TERM_LENGTH / 2) }).toEqual({ errors: [], word: 42 });
+    expect(publisherLimit.get()).toBeGreaterThan(RING + FRAME);
+  });
+
   it('reports a message that has got past the margin meanwhile', () => {
     const { log, tick, publish, hooks, errors } = stream();
     publish(RING + FRAME);
+    tick();
     hooks.onDiscard = () => log.moveTailAndDie(TERM_LENGTH / 2);
     tick();
     expect(errors).toMatchObject([{ code: 'LOG_BUFFER_CORRUPT' }]);

@@ -13,6 +13,8 @@ import type { MappedLog } from '../../resources/mapped-log.ts';
 
 /** Above this rate a stream is fast. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
+/** A stream with a short log is fast at this rate too, because it needs its pages again so soon. */
+const FAST_TERMS_PER_SECOND = 2;
 /** Above this rate a slow stream is also looked at between the timer ticks. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
@@ -23,6 +25,9 @@ const STEP_LENGTH = 4 * 1024 * 1024;
 /** Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet. */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
+/** Such messages could reach this far during one step. Before pages go that are nearer, the publishers are held for `HOLD_NS`. */
+const NEAR_LENGTH = 8 * 1024 * 1024;
+const HOLD_NS = 5_000_000;
 
 /** What the flow control of a stream knows of its log. */
 export interface LogUse {
@@ -44,6 +49,8 @@ export interface LogMemoryFields {
   readonly counter: AtomicCounter;
   /** Gives back pages that the writer can reach, by the positions that it would write. @returns false to be asked again later. */
   readonly discardAhead: (start: number, end: number) => boolean;
+  /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
+  readonly hold?: (isHeld: boolean) => void;
   /** Gets the error after which the log is left alone. */
   readonly onError: ErrorHandler;
 }
@@ -54,7 +61,9 @@ export class LogMemory {
   readonly #fields: LogMemoryFields;
   readonly #pageLength: number;
   readonly #ringLength: number;
+  readonly #fastBytesPerSecond: number;
   #canDiscard: boolean;
+  #holdEndNs: number | undefined;
   #hasFailed = false;
   /** The pages below this position were given back, or were left for the next lap. */
   #heldStart: number;
@@ -71,6 +80,7 @@ export class LogMemory {
     this.#fields = fields;
     this.#pageLength = pageLength;
     this.#ringLength = log.terms.length * log.termLength;
+    this.#fastBytesPerSecond = Math.min(FAST_BYTES_PER_SECOND, FAST_TERMS_PER_SECOND * log.termLength);
     this.#canDiscard = isSparse && pageLength <= log.termLength;
     this.#ratePosition = use.writtenPosition();
     this.#rateNs = nowNs;
@@ -83,17 +93,27 @@ export class LogMemory {
     return this.#peakLength - this.#heldLength;
   }
 
+  /** Whether the publishers wait for the next step. */
+  get isHolding(): boolean {
+    return this.#holdEndNs !== undefined;
+  }
+
   /** Gives back the next pages, if the stream is slow. @returns their length in bytes. */
   step(nowNs: number): number {
     if (this.#hasFailed) {
       return 0;
     }
+    const holdEndNs = this.#holdEndNs;
+    this.#holdEndNs = undefined;
     try {
       const needed = this.#fields.use.neededPosition();
       const written = this.#fields.use.writtenPosition();
       this.#measure(written, nowNs);
       this.#show(written);
-      const length = this.#canDiscard && !this.#isFast ? this.#discard(Math.min(needed, written), written) : 0;
+      const isSlow = this.#canDiscard && !this.#isFast;
+      const length = isSlow
+        ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
+        : 0;
       this.#show(written);
       return length;
     } catch (error) {
@@ -101,6 +121,10 @@ export class LogMemory {
       this.isBusy = false;
       this.#fields.onError(toError(error));
       return 0;
+    } finally {
+      if (this.isHolding !== (holdEndNs !== undefined)) {
+        this.#fields.hold?.(this.isHolding);
+      }
     }
   }
 
@@ -108,18 +132,18 @@ export class LogMemory {
     const length = written - this.#ratePosition;
     const intervalNs = nowNs - this.#rateNs;
     if (intervalNs < MIN_RATE_INTERVAL_NS) {
-      this.#isFast ||= length > FAST_BYTES_PER_SECOND;
+      this.#isFast ||= length > this.#fastBytesPerSecond;
       return;
     }
     const rate = (length * NS_PER_SECOND) / intervalNs;
-    this.#isFast = rate > FAST_BYTES_PER_SECOND;
+    this.#isFast = rate > this.#fastBytesPerSecond;
     this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
     this.#ratePosition = written;
     this.#rateNs = nowNs;
   }
 
-  #discard(needed: number, written: number): number {
-    const { log, use, discardAhead } = this.#fields;
+  #discard(needed: number, written: number, nowNs: number, holdEndNs: number): number {
+    const { log, use, discardAhead, hold } = this.#fields;
     const { termLength } = log;
     const ringLength = this.#ringLength;
     const marginEnd = this.#pageUp(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
@@ -134,6 +158,10 @@ export class LogMemory {
       return 0;
     }
     if (start + ringLength < use.reachPosition()) {
+      if (hold !== undefined && nowNs < holdEndNs && start + ringLength - written < NEAR_LENGTH) {
+        this.#holdEndNs = holdEndNs;
+        return 0;
+      }
       if (!discardAhead(start + ringLength, end + ringLength)) {
         return 0;
       }
@@ -223,7 +251,7 @@ export class LogMemories {
     return this.#due.size === 0 ? 0 : this.#stepDue(now.ns);
   }
 
-  #makeDue(memories: ReadonlySet<LogMemory>): void {
+  #makeDue(memories: Iterable<LogMemory>): void {
     for (const memory of memories) {
       this.#due.add(memory);
     }
@@ -231,11 +259,14 @@ export class LogMemories {
 
   #stepDue(nowNs: number): number {
     let total = 0;
+    const holding: LogMemory[] = [];
     for (const memory of this.#due) {
       const length = memory.step(nowNs);
       this.#due.delete(memory);
       if (length > 0) {
         this.#due.add(memory); // behind the others
+      } else if (memory.isHolding) {
+        holding.push(memory);
       }
       this.#busy[memory.isBusy ? 'add' : 'delete'](memory);
       total += length;
@@ -243,6 +274,7 @@ export class LogMemories {
         break;
       }
     }
+    this.#makeDue(holding);
     return Math.sign(total);
   }
 }

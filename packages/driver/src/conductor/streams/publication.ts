@@ -115,6 +115,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         isSparse: params.isSparse,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
+        hold: (isHeld) => this.#hold(isHeld),
         onError: (error) => void (this.isCorrupt || this.#onCorrupt(error)),
       },
       clock.nanoTime(),
@@ -300,6 +301,11 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     const isDone = this.flow.discardAhead(this.log, start, end);
     this.#topics.window.signal(); // a publisher may have found the window closed
     return isDone;
+  }
+
+  #hold(isHeld: boolean): void {
+    this.flow.hold(isHeld);
+    this.#topics.window.signal();
   }
 
   #countSilent(change: number): void {

@@ -32,6 +32,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   private readonly terms: readonly AtomicBuffer[];
   private readonly publisherPosition: AtomicCounter;
   private readonly publisherLimit: AtomicCounter;
+  private isHeld = false;
 
   constructor({ log, initialTermId, windowLength, publisherPosition, publisherLimit }: PublisherFlowFields) {
     super();
@@ -69,6 +70,13 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner.skip(start, end);
   }
 
+  /** @cold Back pressures the publishers whatever their window is, or ends that. */
+  hold(isHeld: boolean): void {
+    this.isHeld = isHeld;
+    this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
+    this.publisherLimit.getAndAdd(0); // a full barrier before the next sample
+  }
+
   /**
    * @cold Gives back pages in front of the publishers, which are back pressured meanwhile.
    * @returns false if they have moved since the last sample. Then nothing was done.
@@ -76,8 +84,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
    */
   discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
     const published = this.producers.value;
-    this.publisherLimit.set(Math.min(this.limit.value, published));
-    this.publisherLimit.getAndAdd(0); // a full barrier before the next sample
+    this.hold(true);
     try {
       if (this.samplePublisherPosition() !== published) {
         return false;
@@ -91,7 +98,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
       }
       return true;
     } finally {
-      this.publisherLimit.setFrom(this.limit);
+      this.hold(false);
     }
   }
 
@@ -131,7 +138,9 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   /** Sets the limit `length` bytes after the slowest consumer. */
   protected setWindow(length: number): void {
     this.limit.value = this.slowest + length;
-    this.publisherLimit.setFrom(this.limit);
+    if (!this.isHeld) {
+      this.publisherLimit.setFrom(this.limit);
+    }
   }
 
   /** Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit moves again. */
