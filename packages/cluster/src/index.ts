@@ -31,6 +31,7 @@ export { type ClusterClientSettings, clusterClientSettings } from './client/conf
 export type { IngressEndpoints } from './client/config/ingress-endpoints.ts';
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress/egress-listener.ts';
 export { ClusterMessage } from './client/egress/egress-stream.ts';
+export type { Envelope, RequestLimits } from './client/requests/pending-requests.ts';
 export type { RequestKey } from './client/requests/request-list.ts';
 export type { SessionLossCause } from './client/session-loss.ts';
 export type { AppVersionValidator } from './config/app-version.ts';

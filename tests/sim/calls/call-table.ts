@@ -230,6 +230,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         cluster.request('x', () => true),
   ),
+  'ClusterClient.addRequest': none('it is the call below request and query, and leaves fairness to its caller'),
   'ClusterClient.query': call(
     ({ cluster }) =>
       () =>

@@ -27,7 +27,7 @@ import {
 import type { ClusterAdminResponse } from './egress/egress-listener.ts';
 import { ClusterMessage } from './egress/egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
-import { PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
+import { type Envelope, PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
 import type { RequestKey } from './requests/request-list.ts';
 import type { SessionLossCause } from './session-loss.ts';
 
@@ -91,8 +91,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #pump: Pump;
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
-  /** @internal */
-  readonly requests: PendingRequests;
+  readonly #requests: PendingRequests;
   /** The pending admin requests, by correlation id. */
   readonly #adminRequests = new Map<number | bigint, (response: ClusterAdminResponse) => void>();
   #aeron: Aeron;
@@ -120,11 +119,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
         this.#lossReason = reason;
-        this.requests.onSessionLost(reason, isClosedByService);
+        this.#requests.onSessionLost(reason, isClosedByService);
         this.emit('sessionLost', reason);
       },
     });
-    this.requests = new PendingRequests({
+    this.#requests = new PendingRequests({
       clock: config.platform.clock,
       keyOf,
       onError: config.errorHandler,
@@ -302,7 +301,20 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#aeron.poller.turns.pass(this.addRequest(message, match, limits));
   }
 
-  /** @internal Also for the typed client. */
+  /** For a protocol that packs several requests into one message. Set it before the first request. */
+  useEnvelope(envelope: Envelope): void {
+    this.#requests.envelope = envelope;
+  }
+
+  /** Whether the item of an envelope with this key still waits for its answer. */
+  hasItem(key: RequestKey): boolean {
+    return this.#requests.hasItem(key);
+  }
+
+  /**
+   * The call below `request` and `query`, for libraries: it has no defaults, and gives timers and I/O no turn. With an
+   * `itemLength`, the message is an item for the envelope, and the answer is what that has unpacked.
+   */
   addRequest<Answer>(
     message: unknown,
     match: RequestKey | ((message: ClusterMessage) => boolean),
@@ -311,8 +323,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (this.#isClosed) {
       return Promise.reject(closedError());
     }
-    const answer = this.requests.add<Answer>(message, match, limits);
-    if (!this.#isPollDue && this.requests.size > 0) {
+    const answer = this.#requests.add<Answer>(message, match, limits);
+    if (!this.#isPollDue && this.#requests.size > 0) {
       this.#isPollDue = true;
       this.#pump.wake();
     }
@@ -422,15 +434,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (!this.#offers.isEmpty && this.isConnected && deliveries.closeTimeoutNs > 0) {
       await deliveries.until(this.#offers.mark());
     }
-    this.requests.send();
+    this.#requests.send();
     const ingress = this.isConnected && !this.#aeron.isClosed ? this.#link.session?.ingressPublication : undefined;
-    if (ingress !== undefined && (this.#hasOffered || this.requests.hasUnansweredCommands)) {
+    if (ingress !== undefined && (this.#hasOffered || this.#requests.hasUnansweredCommands)) {
       deliveries.include(ingress);
     }
     this.#isClosed = true;
     this.#pump.stop();
     this.#offers.close();
-    this.requests.failAll(closedError());
+    this.#requests.failAll(closedError());
     for (const queue of this.#queues) {
       queue.end();
     }
@@ -449,12 +461,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     this.#isPollDue = false;
-    const workCount = this.#link.poll() + this.requests.poll();
+    const workCount = this.#link.poll() + this.#requests.poll();
     this.#offers.retry();
     const failure = this.#driverFailure();
     if (failure !== undefined) {
       this.#offers.close(failure);
-      this.requests.failAll(failure);
+      this.#requests.failAll(failure);
       for (const queue of this.#queues) {
         queue.end({ reason: failure });
       }
@@ -486,7 +498,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   get isAwaited(): boolean {
     return (
       this.#offerCount > 0 ||
-      this.requests.size > 0 ||
+      this.#requests.size > 0 ||
       this.listenerCount('message') > 0 ||
       [...this.#queues].some((queue) => queue.isAwaited)
     );
@@ -494,10 +506,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** @internal */
   get nextPollNs(): number {
-    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.requests.hasUnsent) {
+    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent) {
       return RETRY_SOON;
     }
-    return Math.min(this.#link.nextPollNs, this.requests.nextDeadlineNs);
+    return Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs);
   }
 
   /** @internal */
@@ -528,7 +540,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   #onNewLeader(): void {
-    this.requests.repeat();
+    this.#requests.repeat();
     if (this.session !== undefined) {
       this.emit('leaderChanged', this.session);
     }
@@ -538,7 +550,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Whether the queue of a `messages` loop is full. The loop may be waiting for an answer that follows its messages.
    */
   #isHeldBack(): boolean {
-    const awaitsAnswer = this.requests.size > 0 || this.#adminRequests.size > 0;
+    const awaitsAnswer = this.#requests.size > 0 || this.#adminRequests.size > 0;
     for (const queue of this.#queues) {
       if (awaitsAnswer ? queue.isAtLimit : queue.isFull) {
         return true;
@@ -561,14 +573,14 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (this.#isHeldBack()) {
       return ControlledAction.ABORT; // delivered again when the loop has made room
     }
-    if (this.#queues.size > 0 || this.requests.size > 0 || this.listenerCount('message') > 0) {
+    if (this.#queues.size > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);
       buffer.getBytes(offset, data, 0, length);
       const message = new ClusterMessage(data, timestamp);
       for (const queue of this.#queues) {
         queue.push(message);
       }
-      this.requests.onMessage(message);
+      this.#requests.onMessage(message);
       this.emit('message', message);
     }
     return ControlledAction.CONTINUE;

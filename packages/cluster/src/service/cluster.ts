@@ -4,6 +4,7 @@ import { type Aeron, type MessageBytes, type MessageParts, NULL_COUNTER_ID } fro
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicCounter, type ErrorHandler } from '@aeron/core/internal';
 import { viewOf } from '../copy-of.ts';
+import { readCopies } from '../files/member-record.ts';
 import { ControlToggle } from '../module/control-toggle.ts';
 import { findClusterCounter } from '../status/find-cluster-counter.ts';
 import type { ClaimWriter } from './claims.ts';
@@ -79,6 +80,15 @@ export class Cluster {
    */
   get historyId(): string | undefined {
     return this.#state.historyId;
+  }
+
+  /**
+   * Whether this member has restarted because its state differed from that of the others. A service must then discard
+   * what it has cached from the last run. It reads the disk, so call it in `onStart`.
+   */
+  wasOutvoted(): boolean {
+    const copies = readCopies(this.aeron.platform.files, this.context.config.clusterDirectoryName);
+    return copies.some((record) => record?.divergence !== undefined);
   }
 
   /** The role of this member. The replicated state must not depend on it. */

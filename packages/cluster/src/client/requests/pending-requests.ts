@@ -29,10 +29,16 @@ interface RequestPort {
   obstacle(): string;
 }
 
-export type RequestLimits = Pick<
-  PendingRequest,
-  'signal' | 'timeoutMs' | 'isRepeatable' | 'isQuery' | 'onSent' | 'itemLength'
->;
+/** The options of `ClusterClient.addRequest`. See `ClusterRequestOptions`. */
+export interface RequestLimits {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
+  readonly onSent: (() => void) | undefined;
+  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
+  readonly itemLength: number;
+}
 
 export class PendingRequests {
   /** With an envelope, requests by key resolve with what it unpacks. */

@@ -79,7 +79,7 @@ export class Calls {
   constructor(client: ClusterClient, nowMs: () => number) {
     this.#nowMs = nowMs;
     this.#client = client;
-    client.requests.envelope = ENVELOPE;
+    client.useEnvelope(ENVELOPE);
   }
 
   /** Gets an id that outlives sessions. */
@@ -115,7 +115,7 @@ export class Calls {
       const isFirst = attempt === 1 && this.#caller !== undefined;
       const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
       const id = this.#nextId++;
-      while (this.#oldestPendingId < id && !this.#client.requests.hasItem(this.#oldestPendingId)) {
+      while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
       }
       const command = endingWith(

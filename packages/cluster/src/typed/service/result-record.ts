@@ -6,7 +6,6 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { readCopies } from '../../files/member-record.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { mix } from '../wire/frozen-copier.ts';
@@ -32,7 +31,7 @@ export class ResultRecord {
     this.#cluster = cluster;
     this.#path = `${config.clusterDirectoryName}/typed-results.dat`;
     try {
-      this.#open(config.clusterDirectoryName);
+      this.#open();
     } catch (cause) {
       const text = `a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
@@ -72,10 +71,10 @@ export class ResultRecord {
     this.#file = undefined;
   }
 
-  #open(directory: string): void {
+  #open(): void {
     const { files, mapper } = this.#cluster.aeron.platform;
     // A member that the others have outvoted replays in order to get other results.
-    const wasOutvoted = readCopies(files, directory).some((record) => record?.divergence !== undefined);
+    const wasOutvoted = this.#cluster.wasOutvoted();
     if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);
     }
