@@ -3,6 +3,7 @@
 import { closeSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
 import { StorageStage, type TestRecording } from './testing/storage-stage.ts';
@@ -125,10 +126,11 @@ describe('a recording', () => {
     expect(stage.recorderReplies).toEqual([{ type: 'recordingStopped', recordingId: 3, position: publisher.position }]);
   });
 
-  it('ends when its image is gone, and leaves the counter to its next owner', () => {
+  it('ends when its image is gone, and leaves the counter to its next owner', async () => {
     const publisher = newPublisher();
     const recordingPosition = stage.record(publisher, RECORDING);
     publish(publisher, 1000);
+    await setTimeout(2); // a driver waits a second before it reuses an id, and the recorder looks every 100 µs
     const { counterId } = publisher.subscriberPosition;
     stage.counters.setCounterRegistrationId(counterId, 42);
     stage.counters.setCounterValue(counterId, 77);

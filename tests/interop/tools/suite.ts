@@ -28,8 +28,8 @@ const ATTEMPTS = 5;
 jest.setTimeout(120 * SECONDS);
 
 type Command = readonly string[];
-/** Replaces values that change between two runs. */
-type Mask = (line: string) => string;
+/** Replaces values that change between two runs. It returns undefined to leave a line out. */
+type Mask = (line: string) => string | undefined;
 
 export function describeTools(driverKind: DriverKind): void {
   describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
@@ -61,7 +61,7 @@ export function describeTools(driverKind: DriverKind): void {
         const ordered = (text: string) =>
           comparable(sort ? withSortedBlocks(text) : text)
             .split('\n')
-            .map(mask);
+            .flatMap((line) => mask(line) ?? []);
         const [ours, expected] = [ordered(before), ordered(reference)];
         const isStill = before === after || ours.join('\n') === expected.join('\n');
         if (isStill || attempt === ATTEMPTS) {
@@ -92,7 +92,8 @@ export function describeTools(driverKind: DriverKind): void {
     ];
     it.each(variants(filters, (_, index) => index < 4))('aeron-stat applies the same filter: %s', async (filter) => {
       await compare(['aeron-stat', 'watch=false', ...filter], ['AeronStat', 'watch=false', ...filter], (line) =>
-        withoutMovingValue(withoutHeartbeat(line)),
+        // The reference does not know that our counter `log-mem` belongs to a stream, so it can't filter it.
+        line.includes(' - log-mem: ') ? undefined : withoutMovingValue(withoutHeartbeat(line)),
       );
     });
 

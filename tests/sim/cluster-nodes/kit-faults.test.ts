@@ -68,18 +68,17 @@ it('drops the log, or long datagrams', () =>
     }
   }));
 
-it("still sees a node that has outlived the kit's own client of its driver", () =>
+it('still sees a node whose driver has paused for longer than a client may be silent', () =>
   simulate({ service, nodes: 3 }, async (cluster) => {
     const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
-    // A client closes if it does not run for 10 s. `node.aeron` pauses with the driver, so it misses 10.02 s and closes.
-    // The clients of archive, module and service pause only for the last 3.02 s, so the node stays alive.
+    // `node.aeron` pauses with the driver, so it misses 10.02 s. That would close a client in another process.
     node.pause('driver');
     await cluster.advance(7000);
     node.pause();
     await cluster.advance(3020);
     node.resume();
     await cluster.advance(15_000);
-    expect(node.errors.map(String).join()).toContain('service interval exceeded');
+    expect(node.aeron?.isClosed).toBe(false);
     const { failure, isRunning, role, isReady } = node;
     expect({ failure, isRunning, role, isReady }).toEqual({ isRunning: true, role: 'FOLLOWER', isReady: true });
   }));

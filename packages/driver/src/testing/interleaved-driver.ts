@@ -34,7 +34,7 @@ export async function launchInterleaved(options: MediaDriverOptions, random: See
   const hooks = hooksOf(plan, diagnostics, () => undefined);
   const notice = (text: string): void => hooks.notice('stderr', text);
   const socketBufferLimits = await probeSocketBuffers(config, { ...platform, warn: notice });
-  await prepareDirectory(platform, config, { notice });
+  const directory = await prepareDirectory(platform, config, { notice });
   const setup = { platform, config, hooks, socketBufferLimits, suppliers: {} };
   const driver = new AssembledDriver(setup, (resources) => new InterleavedAgents(agentsOf(resources), random));
   driver.open();
@@ -45,6 +45,7 @@ export async function launchInterleaved(options: MediaDriverOptions, random: See
     close: async () => {
       invoker.close();
       driver.close();
+      directory.release();
     },
   };
 }
