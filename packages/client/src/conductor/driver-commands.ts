@@ -52,6 +52,8 @@ export interface PendingCommand {
 
 interface Waiter {
   readonly deadlineNs: number;
+  /** How long it may wait after each answer to an earlier command; 0 if the caller has set a timeout. */
+  readonly patienceNs: number;
   resolve(result: unknown): void;
   reject(reason: unknown): void;
   /** Removes the listener from the abort signal. */
@@ -71,6 +73,8 @@ export class DriverCommands {
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
+  #lastAnsweredId = Number.POSITIVE_INFINITY;
+  #lastAnswerNs = 0;
 
   /** @param wake runs the next duty cycle soon. */
   constructor(conductor: CommandDependencies, wake: () => void) {
@@ -90,8 +94,8 @@ export class DriverCommands {
   /** When `rejectExpired` has work. */
   get nextDeadlineNs(): number {
     let nextNs = Number.POSITIVE_INFINITY;
-    for (const { waiter } of this.#pending.values()) {
-      nextNs = Math.min(nextNs, waiter?.deadlineNs ?? nextNs);
+    for (const command of this.#pending.values()) {
+      nextNs = Math.min(nextNs, this.#deadlineOf(command));
     }
     return nextNs;
   }
@@ -124,7 +128,7 @@ export class DriverCommands {
 
   /**
    * Sends a command and waits for the answer. If the driver refuses because a resource is temporarily unavailable, the command
-   * is sent again until the timeout.
+   * is sent again until the timeout. The default timeout does not run while the driver works through earlier commands.
    *
    * @param onSent called with the correlation id of each attempt, before the driver can answer it.
    * @returns the result. Rejects with AeronError CLOSED, REENTRANT_CALL or INSUFFICIENT_CAPACITY, RegistrationError when the driver
@@ -141,13 +145,18 @@ export class DriverCommands {
     checkTimeout(options);
     const timeoutMs = options.timeoutMs ?? this.#conductor.config.settings.driverTimeoutMs;
     const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
+    const patienceNs = options.timeoutMs === undefined ? timeoutMs * NS_PER_MS : 0;
     for (;;) {
       signal?.throwIfAborted();
       this.#conductor.callbacks.guard.ensureUsable();
       try {
         const correlationId = this.#conductor.proxy.send(name, fields);
         onSent?.(correlationId);
-        const answer = this.#await({ correlationId, name, channel: channelOf(fields) }, deadlineNs, signal);
+        const answer = this.#await(
+          { correlationId, name, channel: channelOf(fields) },
+          { deadlineNs, patienceNs },
+          signal,
+        );
         this.#wake();
         return (await answer) as CommandResult<Name>;
       } catch (error) {
@@ -170,6 +179,10 @@ export class DriverCommands {
       return undefined;
     }
     this.#pending.delete(correlationId);
+    if (event !== undefined) {
+      this.#lastAnsweredId = correlationId;
+      this.#lastAnswerNs = this.#conductor.config.platform.clock.nanoTime();
+    }
     if (command.waiter !== undefined) {
       this.#waiterCount--;
       command.waiter.dispose();
@@ -181,7 +194,7 @@ export class DriverCommands {
   rejectExpired(nowNs: number): number {
     let count = 0;
     for (const command of this.#waiterCount === 0 ? [] : [...this.#pending.values()]) {
-      if (command.waiter !== undefined && nowNs > command.waiter.deadlineNs) {
+      if (nowNs > this.#deadlineOf(command)) {
         this.#abandon(command.correlationId, noResponse(command));
         count++;
       }
@@ -196,14 +209,22 @@ export class DriverCommands {
     }
   }
 
+  #deadlineOf({ correlationId, waiter }: PendingCommand): number {
+    if (waiter === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
+    const isQueued = waiter.patienceNs > 0 && this.#lastAnsweredId < correlationId;
+    return Math.max(waiter.deadlineNs, isQueued ? this.#lastAnswerNs + waiter.patienceNs : 0);
+  }
+
   #await(
     command: Pick<PendingCommand, 'correlationId' | 'name' | 'channel'>,
-    deadlineNs: number,
+    limits: Pick<Waiter, 'deadlineNs' | 'patienceNs'>,
     signal: AbortSignal | undefined,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const dispose = onAbort(signal, () => this.#abandon(command.correlationId, signal?.reason));
-      const waiter = { deadlineNs, resolve, reject, dispose };
+      const waiter = { ...limits, resolve, reject, dispose };
       this.#pending.set(command.correlationId, { ...command, waiter, isWithdrawal: false });
       this.#waiterCount++;
     });

@@ -129,6 +129,28 @@ describe('adding publications', () => {
     expect(harness.errors).toEqual([]);
   });
 
+  it('waits beyond the driver timeout while the driver answers earlier commands', async () => {
+    const harness = ClientHarness.open({ driverTimeoutMs: 500 });
+    harness.driver.silentOn.add('ADD_PUBLICATION');
+    const ids: number[] = [];
+    const results: Promise<unknown>[] = [];
+    for (const streamId of [1, 2, 3, 4]) {
+      results.push(
+        harness.aeron.addPublication(CHANNEL, streamId).then(
+          () => 'added',
+          ({ code }) => code,
+        ),
+      );
+      await harness.advance(2);
+      ids.push(harness.driver.last('ADD_PUBLICATION')['correlationId'] as number);
+    }
+    for (const id of ids.slice(0, 3)) {
+      await harness.advance(400);
+      harness.driver.publicationReady(id, harness.driver.addStream(id));
+    }
+    expect(await harness.settle(Promise.all(results))).toEqual(['added', 'added', 'added', 'DRIVER_TIMEOUT']);
+  });
+
   it('waits for the timeout of the call', async () => {
     const harness = ClientHarness.open();
     harness.driver.silentOn.add('ADD_PUBLICATION');

@@ -2,6 +2,7 @@
 /** Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting can select one of them. */
 import { AeronError } from '../../../errors/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import { needsArena } from './arenas.ts';
 import { KoffiMapper } from './koffi-mapper.ts';
 import { requestedLength } from './mapped-path.ts';
 import { loadMmapIo, MMAP_IO_LIMIT, MmapIoMapper } from './mmap-io-mapper.ts';
@@ -41,7 +42,7 @@ function firstLine(error: Error): string {
   return error.message.split('\n', 1)[0] ?? '';
 }
 
-/** Uses mmap-io for ranges below its limit, and koffi for the others. */
+/** Uses mmap-io for ranges below its limit, and koffi for the others and for those that belong in an arena. */
 class FallbackMapper implements FileMapper {
   readonly name: string;
   readonly #small: FileMapper;
@@ -55,11 +56,11 @@ class FallbackMapper implements FileMapper {
 
   map(path: string, options: MapOptions): MappedFile {
     const length = requestedLength(path, options) ?? 0;
-    const isSmall = length < MMAP_IO_LIMIT && (options.offset ?? 0) < MMAP_IO_LIMIT;
+    const isSmall = length < MMAP_IO_LIMIT && (options.offset ?? 0) < MMAP_IO_LIMIT && !needsArena(length);
     return (isSmall ? this.#small : this.#large).map(path, options);
   }
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
-    return (length < MMAP_IO_LIMIT ? this.#small : this.#large).create(path, length, options);
+    return (length < MMAP_IO_LIMIT && !needsArena(length) ? this.#small : this.#large).create(path, length, options);
   }
 }

@@ -2,13 +2,13 @@
 /**
  * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which can't, empty pages
+ * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which can't, and in an arena, empty pages
  * take its place until the garbage collector finds that no view is left.
  */
 import { AeronError } from '../../../errors/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
-import { unmapAtThreadEnd } from '../thread-end.ts';
+import { countSingle, type Slot, takeSlot, unmapWith } from './arenas.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 import type { NativeMemory } from './memory-calls.ts';
@@ -18,14 +18,6 @@ interface Region {
   readonly native: NativeMemory;
   readonly address: bigint;
   readonly length: number;
-}
-
-// Views refer to their ArrayBuffer. Once that was collected, no view of the pages is left.
-const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
-
-/** Not a method, because its closure must not refer to the mapping. */
-function unmapperOf({ native, address, length }: Region): () => void {
-  return unmapAtThreadEnd(address, length) ?? (() => void native.unmap(address, length));
 }
 
 /**
@@ -58,13 +50,15 @@ export class KoffiMapper implements FileMapper {
 
   #mapRange(path: string, range: FileRange, access: MapOptions['access']): MappedFile {
     const native = this.#native;
-    const address = native.map(range.length, { isWritable: access === 'read-write' }, range.descriptor, range.offset);
+    const slot = takeSlot(range.length);
+    const isWritable = access === 'read-write';
+    const address = native.map(range.length, { isWritable }, range.descriptor, range.offset, slot?.address);
     if (address === undefined) {
       const where = `path=${path} offset=${range.offset} length=${range.length}`;
       throw new AeronError('MAPPING', `mmap failed: ${native.errorCode()} ${where}`);
     }
     try {
-      return new KoffiMappedFile(path, { native, address, length: range.length });
+      return new KoffiMappedFile(path, { native, address, length: range.length }, slot);
     } catch (cause) {
       native.unmap(address, range.length);
       const message = `this version of Node does not support views of mapped memory: path=${path} length=${range.length}`;
@@ -76,18 +70,26 @@ export class KoffiMapper implements FileMapper {
 class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
-  readonly memoryOffset = 0;
-  readonly #unmapMemory: () => void;
+  /** Undefined in an arena, which is unmapped as a whole. */
+  readonly #unmapMemory: (() => void) | undefined;
+  #memoryOffset: number;
   #memory: ArrayBuffer;
   #region: Region | undefined;
 
-  constructor(path: string, region: Region) {
+  constructor(path: string, region: Region, slot: Slot | undefined) {
     this.path = path;
     this.length = region.length;
-    this.#memory = region.native.view(region.address, region.length);
+    this.#memory = slot?.memory ?? region.native.view(region.address, region.length);
+    this.#memoryOffset = slot?.memoryOffset ?? 0;
     this.#region = region;
-    this.#unmapMemory = unmapperOf(region);
-    collected.register(this.#memory, this.#unmapMemory, this);
+    if (slot === undefined) {
+      countSingle(region.length);
+      this.#unmapMemory = unmapWith(this.#memory, region.native, region.address, region.length);
+    }
+  }
+
+  get memoryOffset(): number {
+    return this.#memoryOffset;
   }
 
   get memory(): ArrayBuffer {
@@ -122,12 +124,12 @@ class KoffiMappedFile implements MappedFile {
       return;
     }
     this.#region = undefined;
-    if (detach(this.#memory)) {
-      collected.unregister(this);
+    if (this.#unmapMemory !== undefined && detach(this.#memory)) {
       this.#unmapMemory();
     } else {
       region.native.release(region.address, region.length); // the empty pages are unmapped when the last view was collected
     }
+    this.#memoryOffset = 0;
     this.#memory = new ArrayBuffer(0); // otherwise this object would keep the pages from being collected
   }
 }

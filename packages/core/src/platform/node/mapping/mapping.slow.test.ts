@@ -170,3 +170,29 @@ describe('the mapping provider', () => {
     expect(chooseMapper({ provider: 'mmap-io', mmapIoModule }).name).toBe('mmap-io');
   });
 });
+
+(isLinux ? it : it.skip)('many long mappings share few ArrayBuffers, and each is released on its own', () => {
+  const length = 48 * 2 ** 20 + 4096;
+  const mapper = chooseMapper({ mmapIoModule });
+  const files = Array.from({ length: 100 }, (_, index) =>
+    mapper.create(join(directory, `${index}.log`), length, { sparse: true }),
+  );
+  const views = files.map(({ memory, memoryOffset }) => new Uint8Array(memory, memoryOffset, length));
+  expect(new Set(files.map(({ memory }) => memory)).size).toBeLessThan(20);
+  for (const [index, view] of views.entries()) {
+    view[0] = index + 1;
+    view[length - 1] = index + 1;
+  }
+  files[50]?.unmap();
+  expect([49, 50, 51].map((index) => isMapped(join(directory, `${index}.log`)))).toEqual([true, false, true]);
+  expect([49, 50, 51].map((index) => [views[index]?.[0], views[index]?.[length - 1]])).toEqual([
+    [50, 50],
+    [0, 0],
+    [52, 52],
+  ]);
+  expect(readFileSync(join(directory, '99.log')).at(-1)).toBe(100);
+  for (const file of files) {
+    file.unmap();
+  }
+  expect(isMapped(directory)).toBe(false);
+});

@@ -3,8 +3,19 @@
 
 /** Functions of the C library. Addresses are bigints. Failures are returned, not thrown. */
 export interface NativeMemory {
-  /** @returns the address; undefined if it failed, see `errorCode`. */
-  map(length: number, access: { readonly isWritable: boolean }, descriptor: number, offset: number): bigint | undefined;
+  /**
+   * @param at an address from `reserveAddresses`, whose pages the file replaces.
+   * @returns the address; undefined if it failed, see `errorCode`.
+   */
+  map(
+    length: number,
+    access: { readonly isWritable: boolean },
+    descriptor: number,
+    offset: number,
+    at?: bigint,
+  ): bigint | undefined;
+  /** Takes addresses that can't be accessed, and no memory. Absent or undefined where that is not possible. */
+  reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**
    * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the memory stay valid, but read

@@ -8,6 +8,7 @@ import { AeronError } from '../../../errors/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { loadOptionalModule } from '../optional-module.ts';
+import { countSingle } from './arenas.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 import { nativeMemory } from './native-memory.ts';
@@ -91,6 +92,7 @@ export class MmapIoMapper implements FileMapper {
     assertWithinLimit(path, range);
     try {
       const buffer = this.#mmapIo.map(range.length, protection, flags, range.descriptor, range.offset);
+      countSingle(range.length);
       return new MmapIoMappedFile(this.#mmapIo, path, buffer);
     } catch (cause) {
       const where = `path=${path} offset=${range.offset} length=${range.length}`;

@@ -12,6 +12,7 @@ const PROTECTION_READ = 1;
 const PROTECTION_WRITE = 2;
 const MAP_SHARED = 1;
 const MAP_PRIVATE = 2;
+const MAP_FIXED = 0x10;
 /** Linux only. */
 const MADV_REMOVE = 9;
 /** Linux only: reserves no swap space. Omitted on processors where it has another value. */
@@ -91,10 +92,22 @@ function bind(koffi: Koffi): NativeMemory {
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
   return {
-    map: (length, { isWritable }, descriptor, offset) => {
+    map: (length, { isWritable }, descriptor, offset, at) => {
       const { protection, flags } = protectionAndFlags(isWritable);
-      const address = mmap(null, length, protection, flags, descriptor, offset);
+      const address = mmap(
+        at ?? null,
+        length,
+        protection,
+        at === undefined ? flags : flags | MAP_FIXED,
+        descriptor,
+        offset,
+      );
       return isFailed(address) ? undefined : (address as bigint); // MAP_FAILED is -1
+    },
+    reserveAddresses: (length) => {
+      const flags = MAP_PRIVATE | (replaceFlags & ~MAP_FIXED) | noReserve;
+      const address = replaceFlags === 0 || addressBits < 64 ? null : mmap(null, length, 0, flags, -1, 0);
+      return isFailed(address) ? undefined : (address as bigint);
     },
     unmap: (address, length) => munmap(address, length) === 0,
     release: (memory, length) => {

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets many long mappings share one ArrayBuffer. V8 takes each new ArrayBuffer for allocated memory, and answers each 64 MiB with a full
+ * garbage collection. With one for each log, 1,000 streams would cost 1,000 collections of a growing heap. See ADR 189.
+ */
+import { unmapAtThreadEnd } from '../thread-end.ts';
+import type { NativeMemory } from './memory-calls.ts';
+import { nativeMemory } from './native-memory.ts';
+
+/** Offsets in an arena stay 32-bit integers. */
+const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
+const MIN_LENGTH = 8 * 1024 * 1024;
+/** The first long mappings of a thread get their own ArrayBuffer, so most programs never reserve an arena. */
+const SINGLE_COUNT = 16;
+/** A multiple of all page sizes, also of those of hugetlbfs. */
+const SLOT_ALIGNMENT = 2 * 1024 * 1024;
+
+/** Reserved addresses, and the ArrayBuffer that covers them. */
+export interface Slot {
+  readonly address: bigint;
+  readonly memory: ArrayBuffer;
+  readonly memoryOffset: number;
+}
+
+// Views refer to their ArrayBuffer. Once that was collected, no view of the pages is left.
+const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
+
+let singleCount = 0;
+/** The free rest of the newest arena. A slot is never used again, because old views of it may be left. */
+let free: Slot | undefined;
+
+/** Unmaps the addresses when `memory` was collected or the thread ends. @returns a function that does so now. */
+export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
+  const unmap = unmapperOf(native, address, length);
+  collected.register(memory, unmap, unmap);
+  return cancelling(unmap);
+}
+
+// These two are functions of their own, because their closures must not refer to the memory.
+function unmapperOf(native: NativeMemory, address: bigint, length: number): () => void {
+  return unmapAtThreadEnd(address, length) ?? (() => void native.unmap(address, length));
+}
+
+function cancelling(unmap: () => void): () => void {
+  return () => {
+    collected.unregister(unmap);
+    unmap();
+  };
+}
+
+/** Whether the next mapping of this length belongs in an arena. */
+export function needsArena(length: number): boolean {
+  return isLong(length) && singleCount >= SINGLE_COUNT;
+}
+
+/** Notes a mapping that has got its own ArrayBuffer. */
+export function countSingle(length: number): void {
+  singleCount += isLong(length) ? 1 : 0;
+}
+
+/** @returns undefined if the mapping needs no arena, or if none can be reserved. */
+export function takeSlot(length: number): Slot | undefined {
+  if (!needsArena(length)) {
+    return undefined;
+  }
+  const slotLength = Math.ceil(length / SLOT_ALIGNMENT) * SLOT_ALIGNMENT;
+  const slot = free !== undefined && free.memoryOffset + slotLength <= ARENA_LENGTH ? free : newArena();
+  free = slot && advanced(slot, slotLength);
+  return slot;
+}
+
+function newArena(): Slot | undefined {
+  const native = nativeMemory();
+  const address = native instanceof Error ? undefined : native.reserveAddresses?.(ARENA_LENGTH);
+  if (native instanceof Error || address === undefined) {
+    return undefined;
+  }
+  const memory = native.view(address, ARENA_LENGTH);
+  unmapWith(memory, native, address, ARENA_LENGTH);
+  return advanced({ address, memory, memoryOffset: 0 }, Number(-address & BigInt(SLOT_ALIGNMENT - 1)));
+}
+
+function advanced({ address, memory, memoryOffset }: Slot, length: number): Slot {
+  return { address: address + BigInt(length), memory, memoryOffset: memoryOffset + length };
+}
+
+function isLong(length: number): boolean {
+  return length >= MIN_LENGTH && length <= ARENA_LENGTH / 4;
+}
