@@ -29,7 +29,7 @@ interface SweptWay {
 
 const IPC = { medium: 'ipc', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
 const UDP = { medium: 'udp', maxLength: 2 * MIB, maxStreamCount: 1000 } as const;
-const ARCHIVE = { medium: 'archive', maxLength: 8 * MIB, maxStreamCount: 10 } as const;
+const ARCHIVE = { medium: 'archive', maxLength: 8 * MIB, maxStreamCount: 1000 } as const;
 
 export const SWEPT_WAYS = {
   await: { ...IPC, name: 'offerAsync, for await' },

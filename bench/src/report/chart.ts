@@ -54,7 +54,12 @@ export async function writeSweepChart(root: string, axis: Axis, curves: readonly
     height: 380,
     marginRight: 200,
     marginBottom: 40,
-    x: { type: 'log', label: AXES[axis].label, ticks: chosen[0]?.points.map(([x]) => x) ?? [], tickFormat: shortNumber },
+    x: {
+      type: 'log',
+      label: AXES[axis].label,
+      ticks: chosen[0]?.points.map(([x]) => x) ?? [],
+      tickFormat: shortNumber,
+    },
     y: { type: 'log', label: AXES[axis].unit, grid: true },
     color: { domain: chosen.map(({ way }) => way), scheme: 'paired' },
     marks: [
