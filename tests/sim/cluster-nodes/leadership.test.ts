@@ -128,8 +128,6 @@ it.each<[string, (scene: Scene) => void]>([
   }),
 );
 
-// The network drops the leader's long datagrams. The requests are short, so the log still reaches the followers.
-// The leader goes on committing, and does not notice that a long answer is stuck. ADR 100 accepts this limit.
 /** Sends a message every half second. @returns the time that the last one took. */
 async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
   for (const endMs = scene.cluster.nowMs + durationMs; scene.cluster.nowMs < endMs; await scene.cluster.advance(500)) {
@@ -197,11 +195,15 @@ describe('a leader that clients can not reach', () => {
     }));
 });
 
+// The requests are short, so the log still reaches the followers, and the leader goes on committing.
 describe('an MTU black hole that only an answer meets', () => {
   const LONG_ANSWER = 'x'.repeat(2000);
+  const BURST_COUNT = 100;
   const createTalker = (): ClusteredService => ({
     onSessionMessage(session, _timestamp, _buffer, _offset, length) {
-      session?.send(length === 'long'.length ? LONG_ANSWER : 'short');
+      for (let i = length === 'a burst'.length ? BURST_COUNT : 1; i > 0; i--) {
+        session?.send(length === 'long'.length ? LONG_ANSWER : 'short');
+      }
     },
   });
 
@@ -212,7 +214,16 @@ describe('an MTU black hole that only an answer meets', () => {
     });
   }
 
-  it('holds up the answers to that client until the path is repaired', () =>
+  it('lets short answers pass, although they were first sent in long datagrams', () =>
+    playBlackHole(async (cluster) => {
+      const client = await cluster.connect();
+      let answerCount = 0;
+      client.on('message', () => answerCount++);
+      client.offer('a burst');
+      await cluster.until(() => answerCount === BURST_COUNT, 1000);
+    }));
+
+  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired', () =>
     playBlackHole(async (cluster) => {
       const { leader } = cluster;
       const client = await cluster.connect();

@@ -3,6 +3,8 @@
  * Resends lost data in datagrams of up to an MTU, directly from the mapped terms. Runs in the sender. The range comes from the network and is
  * not trusted: only data that was sent before, that has not been cleaned, and that starts with the header of the requested frame is resent.
  *
+ * Some paths drop long datagrams without notice (an MTU black hole). So a range that is requested again and again is resent in short ones.
+ *
  * @hot
  * @source aeron-driver/NetworkPublication
  */
@@ -15,9 +17,15 @@ import {
   TermScanner,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { MAX_OPEN_GAPS } from '../loss/open-gaps.ts';
 import type { DataSenderOptions } from './data-sender.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
+
+/** With its headers and encryption it stays within the 576 bytes that every IP path carries. A longer frame is sent alone. */
+const SHORT_DATAGRAM_LENGTH = 512;
+/** Ordinary loss rarely takes this many retransmissions of one range. */
+const FULL_RESEND_COUNT = 3;
 
 export class Resender {
   /** Nothing below this position is resent, because its pages may have been given back. It only grows. */
@@ -32,6 +40,10 @@ export class Resender {
   readonly #scanner = new TermScanner();
   /** Distance behind the sender position within which the log has not been cleaned. */
   readonly #windowLength: number;
+  /** The starts of the latest ranges, as the low bits of their positions, and how often each was resent. */
+  readonly #starts = new Int32Array(MAX_OPEN_GAPS);
+  readonly #resendCounts = new Uint8Array(MAX_OPEN_GAPS);
+  #nextIndex = 0;
 
   constructor({ log, mtuLength, output, counters, position }: Omit<DataSenderOptions, 'maxSendsPerPass'>) {
     this.#terms = log.terms;
@@ -60,9 +72,11 @@ export class Resender {
     }
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
     const endOffset = termOffset + Math.min(length, senderPosition - position);
+    const index = this.#starts.indexOf(position | 0);
+    const isShort = index >= 0 && this.#resendCounts[index] === FULL_RESEND_COUNT;
     let offset = termOffset;
     while (offset < endOffset && isFrameOf(term, offset, termId)) {
-      const available = this.#scanner.scan(term, offset, Math.min(this.#mtuLength, endOffset - offset));
+      const available = this.#scan(term, offset, Math.min(this.#mtuLength, endOffset - offset), isShort);
       if (available <= 0) {
         break;
       }
@@ -75,6 +89,27 @@ export class Resender {
     }
     if (offset > termOffset) {
       this.#counters.onRetransmit(offset - termOffset);
+      this.#count(index, position | 0);
+    }
+  }
+
+  #scan(term: AtomicBuffer, offset: number, maxLength: number, isShort: boolean): number {
+    const available = this.#scanner.scan(
+      term,
+      offset,
+      isShort ? Math.min(maxLength, SHORT_DATAGRAM_LENGTH) : maxLength,
+    );
+    return available < 0 && -available <= maxLength ? this.#scanner.scan(term, offset, -available) : available;
+  }
+
+  /** @param index of the range; -1 if it is new. */
+  #count(index: number, start: number): void {
+    if (index >= 0) {
+      this.#resendCounts[index] = Math.min((this.#resendCounts[index] as number) + 1, FULL_RESEND_COUNT);
+    } else {
+      this.#starts[this.#nextIndex] = start;
+      this.#resendCounts[this.#nextIndex] = 1;
+      this.#nextIndex = (this.#nextIndex + 1) % MAX_OPEN_GAPS;
     }
   }
 }
