@@ -22,7 +22,6 @@ const TOPICS = {
   misdirected:
     'a handshake was sent to another address. If the network translates addresses, ' +
     'add that address to the line of this driver in its peers file. The port must stay the same',
-  tooOld: 'the handshakes of a peer are older than earlier ones. They are replayed, or its clock was set back',
   unanswered:
     'a peer does not answer handshakes. Its channel is not open, it has no keys, or a peers file lacks a key. Read its error log',
   unsent: "can't send a handshake or a keepalive",

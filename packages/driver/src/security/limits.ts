@@ -28,6 +28,8 @@ export const RETRY_MAX_MS = 500;
 export const HANDSHAKE_TIMEOUT_MS = 3000;
 /** A peer that has never answered is reported after this time. */
 export const UNANSWERED_REPORT_MS = 10_000;
+/** Of the initiations of one key that are older than its window, one is answered in this time. */
+export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 /** Lifetime of the secret behind cookies. */
 export const COOKIE_LIFETIME_MS = 120_000;
 export const KEY_FILE_CHECK_MS = 1000;

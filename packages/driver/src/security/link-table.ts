@@ -69,7 +69,10 @@ export class LinkTable {
   /** Makes a session the one that sends. Call it when the peer has proved that it has the keys. */
   establish(session: Session): Link {
     const { dependencies } = this;
-    const { renews, address, peer, isInitiator } = session.facts;
+    const { renews, address, peer, isInitiator, timestamp } = session.facts;
+    if (timestamp !== undefined) {
+      peer.timestamps.confirm(timestamp);
+    }
     const link = renews === undefined || renews.isClosed ? this.linkTo(address, false) : renews;
     session.link = link;
     link.sessions.push(session);

@@ -116,6 +116,8 @@ export interface SessionFacts {
   readonly peer: Peer;
   readonly peerSendsForClients: boolean;
   readonly isInitiator: boolean;
+  /** Of the peer's initiation. Only a responder has it. */
+  readonly timestamp?: number;
   /** Where the peer was during the handshake. */
   readonly address: SocketAddress;
   /** The link whose session this one renews. */

@@ -106,8 +106,9 @@ export class Responder {
       dependencies.counters.forged.increment();
       return;
     }
-    const peerSendsForClients = offer.sendsForClients;
-    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, renews, createdMs: dependencies.nowMs };
+    const { sendsForClients: peerSendsForClients, timestamp } = offer;
+    const createdMs = dependencies.nowMs;
+    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
     table.addSession(facts, response.keys);
     const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
@@ -130,14 +131,11 @@ export class Responder {
       dependencies.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
       return false;
     }
-    const age = peer.timestamps.accept(offer.timestamp);
-    if (age !== 'fresh') {
+    const isNew = peer.timestamps.accept(offer.timestamp, dependencies.nowMs);
+    if (!isNew) {
       dependencies.counters.replayed.increment();
     }
-    if (age === 'too-old') {
-      dependencies.explain('tooOld', who);
-    }
-    return age === 'fresh';
+    return isNew;
   }
 
   /** Indexes are no secret. So a peer must have the key of the session or, after it has changed its key, the address. */

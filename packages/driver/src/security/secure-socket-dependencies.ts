@@ -14,6 +14,7 @@ const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const RUN_LIMIT = 64;
 const INTERFACES_LIFETIME_MS = 1000;
+const SET_BACK_US = 1_000_000;
 
 export type SecurityCounters = Readonly<
   Record<keyof typeof SECURITY_COUNTERS, Pick<AtomicCounter, 'increment' | 'set'>>
@@ -70,11 +71,13 @@ export class SecureSocketDependencies {
     this.nowMs = Math.floor((this.#platform.clock.nanoTime() - this.#startNs) / NS_PER_MS);
   }
 
-  /** Rises, also if the clock is set back. The random microseconds keep agents apart that share a key. */
+  /** Rises, unless the clock is set back by more than a second. The random microseconds keep agents apart that share a key. */
   nextTimestamp(): number {
     const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
     const epochMs = Math.floor(this.#platform.clock.epochMs());
-    this.#lastTimestamp = Math.max(this.#lastTimestamp + 1, epochMs * 1000 + microseconds);
+    const timestamp = epochMs * 1000 + microseconds;
+    const isSetBack = this.#lastTimestamp - timestamp > SET_BACK_US;
+    this.#lastTimestamp = isSetBack ? timestamp : Math.max(this.#lastTimestamp + 1, timestamp);
     return this.#lastTimestamp;
   }
 

@@ -3,9 +3,11 @@
 import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
+import { decodeKey } from './key-text.ts';
 import { Peer } from './keyring.ts';
 import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './link.ts';
+import { TIMESTAMPS_KEPT } from './timestamp-window.ts';
 import {
   bytesOf,
   header,
@@ -17,6 +19,7 @@ import {
   kindOf,
 } from './wire.ts';
 
+const YEAR_MS = 365 * 86_400_000;
 const ELSEWHERE: SocketAddress = { family: 'IPv4', address: '10.9.9.9', port: 999 };
 
 function pair(seed = 1, aOptions?: EndOptions, bOptions?: EndOptions) {
@@ -101,13 +104,24 @@ describe('a session', () => {
     expect(again.received.length).toBeGreaterThan(0);
   });
 
-  it('comes back after a restart with a clock that was set back', () => {
+  it.each([
+    ['was a year ahead', YEAR_MS, -YEAR_MS],
+    ['is a year behind', 0, -YEAR_MS],
+  ])('comes back after a restart with a clock that %s', (_, firstStepMs, secondStepMs) => {
     const { scene, keys, a, b } = connected();
+    const host = scene.world.host('a');
+    const { timestamps } = b.security.socketDependencies.keyring.find(decodeKey(keys.a.key)) as Peer;
+    host.setClockBy(firstStepMs);
+    for (let i = 0; i <= TIMESTAMPS_KEPT; i++) {
+      timestamps.accept(a.security.socketDependencies.nextTimestamp(), 0); // as by the handshakes of some hours
+    }
     scene.kill(a);
-    scene.world.host('a').setClockBy(-3_600_000);
-    scene.open('a', [keys.a, keys.b]).send('again', b.address);
-    scene.elapse(5);
-    expect(b.received).toEqual(['again']);
+    host.setClockBy(secondStepMs);
+    for (const port of [4000, 4001, 4002]) {
+      scene.open('a', [keys.a, keys.b], { port }).send('again', b.address);
+      scene.elapse(5);
+    }
+    expect(b.received).toEqual(['again', 'again', 'again']);
   });
 
   it('works if both ends begin at once, on a bad network', () => {

@@ -24,13 +24,13 @@ it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps
   expect(seen.size).toBeGreaterThan(2000);
 });
 
-it('the timestamp window takes each timestamp once, also after it has forgotten it', () => {
+it('the timestamp window takes each timestamp once, and one in a second of those that it has forgotten', () => {
   const window = new TimestampWindow();
-  expect([20, 10, 20, 10].map((each) => window.accept(each))).toEqual(['fresh', 'fresh', 'seen', 'seen']);
-  for (let i = 0; i < TIMESTAMPS_KEPT; i++) {
-    window.accept(100 + i);
-  }
-  expect([10, 15, 20, 100, 21, 21].map((each) => window.accept(each)).join()).toBe(
-    'too-old,too-old,too-old,seen,fresh,too-old',
-  );
+  const accept = (nowMs: number, ...timestamps: number[]) => timestamps.map((each) => window.accept(each, nowMs));
+  expect(accept(0, 20, 10, 20, 10)).toEqual([true, true, false, false]);
+  accept(0, ...Array.from({ length: TIMESTAMPS_KEPT }, (_, i) => 100 + i));
+  expect(accept(0, 10, 15, 20, 100, 21, 21)).toEqual([true, false, false, false, true, false]);
+  expect([...accept(999, 10), ...accept(1000, 10, 11)]).toEqual([false, true, false]);
+  window.confirm(10);
+  expect(accept(1000, 10, 11, 12, 11)).toEqual([false, true, true, false]);
 });
