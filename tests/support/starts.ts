@@ -35,7 +35,7 @@ export async function expectToSurvivePauses(
   );
   await new Promise((resolve) => setTimeout(resolve, pauseMs));
   program.signal('SIGCONT');
-  expect(await program.ended).toMatchObject({ code: 0, stderr: expect.not.stringMatching(/error/i) });
+  expect(await program.ended).toMatchObject({ code: 0, stderr: expect.not.stringMatching(/error|wall clock/i) });
 }
 
 /** Searches take turns, because two at once would never find ports in a row. */

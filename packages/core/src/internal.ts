@@ -50,6 +50,7 @@ export type * from './mark-file/mark-file.ts';
 export * from './mark-file/mark-file-header.ts';
 export * from './mark-file/mark-file-link.ts';
 export * from './platform/durable-files.ts';
+export { elapsedNs } from './platform/elapsed-ns.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';
 export * from './platform/node/mapping/choose-mapper.ts';

@@ -36,3 +36,10 @@ describe('the agreed time of three members', () => {
     expect(clocks.agreedMs(10, true)).toBe(WALL_MS + 10);
   });
 });
+
+it('cluster time runs on during a pause that timeouts leave out', () => {
+  let pausedMs = 0;
+  const clock = new ClusterClock({ nanoTime: () => 0, elapsedNs: () => pausedMs * 1e6 });
+  pausedMs = 5000;
+  expect(clock.timeMs()).toBe(5000);
+});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Cluster time, and the wall clocks from which it comes. No single wrong clock can move it. See ADR 185. */
-import { type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { type Clock, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
 import { quorumSize } from '../consensus/quorum.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
@@ -18,12 +18,12 @@ const WRONG_FOR_MS = 1000;
 
 /**
  * The time in the entries of the log. It counts from 1970, never goes back, and never stands still: it runs on from
- * the latest time that it was given, by the monotonic clock. Timeouts do not use it.
+ * the latest time that it was given, by the monotonic clock, also while the process is paused. Timeouts do not use it.
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
 export class ClusterClock {
-  readonly #clock: Pick<Clock, 'nanoTime'>;
+  readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
   /** The time was `#baseTime` plus `#elapsedUnits` at `#readAtNs`. A time in ns is too large to add small steps to. */
   #baseTime = 0;
@@ -32,14 +32,14 @@ export class ClusterClock {
   #givenTime = 0;
   #rate = 1;
 
-  constructor(clock: Pick<Clock, 'nanoTime'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
+  constructor(clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>, timeUnit: keyof typeof UNITS_PER_MS = 'MILLIS') {
     this.#clock = clock;
     this.#unitsPerMs = UNITS_PER_MS[timeUnit];
-    this.#readAtNs = clock.nanoTime();
+    this.#readAtNs = elapsedNs(clock);
   }
 
   time(): number {
-    const nowNs = this.#clock.nanoTime();
+    const nowNs = elapsedNs(this.#clock);
     this.#elapsedUnits += ((nowNs - this.#readAtNs) / NS_PER_MS) * this.#unitsPerMs * this.#rate;
     this.#readAtNs = nowNs;
     if (this.#givenTime > this.#baseTime + this.#elapsedUnits) {
@@ -92,7 +92,7 @@ export interface ClockFinding {
   readonly isWrong: boolean;
 }
 
-/** The wall clocks of all members, as one member sees them. Each `nowMs` is a time of its monotonic clock. */
+/** The wall clocks of all members, as one member sees them. Each `nowMs` is a time of its `elapsedNs`. */
 export class WallClocks {
   readonly #memberId: number;
   readonly #quorum: number;

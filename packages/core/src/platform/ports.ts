@@ -25,6 +25,8 @@ export interface Clock {
    * @returns a function that ends the request.
    */
   leaveOutPauses?(): () => void;
+  /** Like `nanoTime`, but with the pauses that it leaves out. Absent if the clock has no such pauses. */
+  elapsedNs?(): number;
 }
 
 /** What a path names. */

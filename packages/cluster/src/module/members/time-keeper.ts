@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
 
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
@@ -26,7 +26,7 @@ export class TimeKeeper {
   onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {
     const { clusterClock, platform } = this.#dependencies;
     if (memberId !== undefined && wallMs !== undefined) {
-      this.#clocks.onReading(memberId, wallMs, platform.clock.nanoTime() / NS_PER_MS);
+      this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
     }
     if (message.type === 'NewLeadershipTerm') {
       clusterClock.advanceTo(message.timestamp); // a follower stores the term before it reads an entry of it
@@ -44,7 +44,7 @@ export class TimeKeeper {
   poll(): void {
     const { clusterClock, config, counters, platform } = this.#dependencies;
     const wallMs = platform.clock.epochMs();
-    const nowMs = platform.clock.nanoTime() / NS_PER_MS;
+    const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
     this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
     const isLeader = this.#view.role === 'LEADER';
     clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer()) : undefined);

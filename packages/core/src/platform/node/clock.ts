@@ -61,7 +61,7 @@ export class NodeClock implements Clock {
 
   nanoTime(): number {
     const times = this.#times;
-    const realNs = this.#realNs();
+    const realNs = this.elapsedNs();
     if (realNs < (times[1] as number)) {
       return realNs - (times[0] as number);
     }
@@ -79,7 +79,7 @@ export class NodeClock implements Clock {
     const pauses = this.#pauses;
     for (;;) {
       const leftOut = Atomics.load(pauses, LEFT_OUT);
-      const realNs = this.#realNs();
+      const realNs = this.elapsedNs();
       const now = (Math.floor(realNs / TICK_NS) - leftOut) | 0;
       const last = Atomics.load(pauses, LAST_READING);
       if (Atomics.load(pauses, LEFT_OUT) !== leftOut) {
@@ -95,7 +95,7 @@ export class NodeClock implements Clock {
     }
   }
 
-  #realNs(): number {
+  elapsedNs(): number {
     reading[0] = readClock();
     const low = (readingWords[0] as number) - (this.#zero[0] as number);
     const high = (readingWords[1] as number) - (this.#zero[1] as number);
