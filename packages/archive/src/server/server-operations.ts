@@ -9,6 +9,7 @@ import { ReplayTokens } from './replay/replay-tokens.ts';
 import { Replays } from './replay/replays.ts';
 import { Replications } from './replication/replications.ts';
 import { Deletions } from './segments/deletions.ts';
+import { SegmentTimes } from './segments/segment-times.ts';
 import { Segments } from './segments/segments.ts';
 
 export interface ServerOperations {
@@ -21,6 +22,7 @@ export interface ServerOperations {
   readonly replications: Replications;
   readonly listings: Listings;
   readonly segments: Segments;
+  readonly segmentTimes: SegmentTimes;
 }
 
 export function createOperations(dependencies: ConductorDependencies): ServerOperations {
@@ -39,5 +41,6 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
     replications: new Replications(dependencies, recordings),
     listings: new Listings(dependencies, recordings),
     segments: new Segments(dependencies, { recordings, replays, deletions }),
+    segmentTimes: new SegmentTimes(dependencies.store, platform.clock),
   });
 }

@@ -20,7 +20,7 @@ export interface RetentionLimits {
 /** A segment file of a recording. */
 export interface RetainedSegment {
   readonly basePosition: number;
-  /** Milliseconds since 1970. */
+  /** By the same clock as the `nowMs` of `planRetention`. */
   readonly modifiedMs: number;
 }
 

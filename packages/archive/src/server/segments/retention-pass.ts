@@ -33,21 +33,21 @@ export interface RetentionOutcome extends RetentionCut {
 export type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
 
 export function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
-  const { catalog, platform, store } = archive.dependencies;
-  const { clock } = platform;
+  const { catalog } = archive.dependencies;
+  const { segmentTimes } = archive;
   // Both at the same moment: a recording that has grown since its segments were listed would lose the new ones, too.
-  const segments = store.list();
+  const segments = segmentTimes.list();
   const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
   const recordings = new Map<number, RetainedRecording>();
   for (const descriptor of descriptors) {
     const { recordingId, startPosition } = descriptor;
-    const modifiedMs = (basePosition: number): number => store.modifiedMs(recordingId, basePosition);
+    const modifiedMs = (basePosition: number): number => segmentTimes.writtenMs(recordingId, basePosition);
     if (catalog.find(recordingId)?.startPosition === startPosition) {
       recordings.set(recordingId, retainedRecording(descriptor, segments.get(recordingId), modifiedMs));
     }
     yield;
   }
-  for (const cut of planRetention([...recordings.values()], rules, clock.epochMs())) {
+  for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
     // It may have been extended or changed since it was looked at.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
       yield rules.isDryRun ? { ...cut, isDeleted: false } : carryOut(archive, cut);

@@ -9,6 +9,7 @@ import type { ArchiveOptions } from '../archive-options.ts';
 const SEGMENT_LENGTH = 256 * 1024;
 const ARCHIVE_DIRECTORY = '/data/archive';
 const INTERVAL_MS = 1000;
+const YEAR_MS = 365 * 86_400_000;
 /** A recording with four segments. */
 const MESSAGES = 2000;
 const ALL = ['0-0.rec', '0-262144.rec', '0-524288.rec', '0-786432.rec'];
@@ -71,6 +72,23 @@ describe('an archive with limits', () => {
     await client.ask('StopReplayRequest', { replaySessionId });
     subscription.close();
     await stage.until(() => segmentNames().length === 0);
+  });
+
+  it.each([
+    ['ahead', YEAR_MS],
+    ['behind', -YEAR_MS],
+  ])('keeps data for its time, although the clock is a year %s for a while', async (_, stepMs) => {
+    const { stage, client, segmentNames } = await open({ retentionMaxAgeNs: '10s' });
+    const { host } = stage.platform().process;
+    await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+    host.setClockBy(stepMs);
+    await recordStream(stage, client, { messageCount: 1, streamId: 7 });
+    await stage.advance(3 * INTERVAL_MS);
+    host.setClockBy(-stepMs);
+    await stage.advance(3 * INTERVAL_MS);
+    expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']);
+    await stage.advance(7 * INTERVAL_MS);
+    expect(segmentNames()).toEqual([]);
   });
 
   it('only says what it would delete in a dry run', async () => {
