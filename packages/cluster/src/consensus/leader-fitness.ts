@@ -18,6 +18,7 @@ export class DiskRace {
   /** Whether most entries of the last period were late. */
   isLost = false;
   #entry: { readonly position: number; readonly appendedMs: number; othersMs?: number } | undefined;
+  #endPosition = Number.POSITIVE_INFINITY;
   #periodStartMs: number | undefined;
   #entryCount = 0;
   #lateCount = 0;
@@ -26,8 +27,10 @@ export class DiskRace {
     return this.#entry !== undefined;
   }
 
-  onAppended(nowMs: number, position: number): void {
-    this.#entry ??= { position, appendedMs: nowMs };
+  /** Times the first of the new entries. Flow control may keep the last one from the others until the leader commits. */
+  onAppended(nowMs: number, endPosition: number): void {
+    this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
+    this.#endPosition = endPosition;
   }
 
   onRecorded(nowMs: number, ownPosition: number, othersPosition: number): void {
