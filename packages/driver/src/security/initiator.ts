@@ -2,12 +2,15 @@
 /**
  * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for each key that may
  * be there, the likeliest first. The receiver drops those for other keys by their mac1.
+ *
+ * A silent peer may only be slow, and new initiations would make it slower. So attempts repeat the earlier ones, and a response to any counts.
  */
 import { hasMac, putMac, readCookie } from './handshake-macs.ts';
 import type { OwnKey, Peer } from './keyring.ts';
 import {
   HANDSHAKE_TIMEOUT_MS,
   INITIATIONS_PER_TICK,
+  REPEAT_MS,
   RETRY_MAX_MS,
   RETRY_MIN_MS,
   UNANSWERED_REPORT_MS,
@@ -178,6 +181,12 @@ export class Initiator {
   #initiate(link: Link, own: OwnKey, peer: Peer): void {
     const table = this.#table;
     const { dependencies } = table;
+    const last = this.pending.get(link.initiations.get(peer) ?? 0);
+    const isUsable = last?.link === link && last.own === own && last.replyCount < REPLIES_MAX;
+    if (isUsable && dependencies.nowMs - last.sentMs < REPEAT_MS) {
+      this.#send(last);
+      return;
+    }
     const index = table.newIndex(this.pending);
     const start = header(Kind.INITIATION, index);
     const offer = encodeOffer({
@@ -196,6 +205,7 @@ export class Initiator {
     putMac(dependencies.crypto, peer.macKey, datagram, INITIATION_MAC1_OFFSET);
     const pending = { link, own, peer, noise, datagram, sentMs: dependencies.nowMs, replyCount: 0 };
     this.pending.set(index, pending);
+    link.initiations.set(peer, index);
     this.#send(pending);
   }
 

@@ -25,7 +25,11 @@ export const DEMAND_MS = 3000;
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
 /** How long an initiation waits for its response, and a response for the first data. */
-export const HANDSHAKE_TIMEOUT_MS = 3000;
+export const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** For this long an attempt repeats the same initiation, which costs neither side a key agreement. */
+export const REPEAT_MS = 3000;
+/** Responses to one initiation and its repetitions. */
+export const RESPONSES_MAX = 10;
 /** A peer that has never answered is reported after this time. */
 export const UNANSWERED_REPORT_MS = 10_000;
 /** Of the initiations of one key that are older than its window, one is answered in this time. */

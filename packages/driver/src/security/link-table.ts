@@ -85,6 +85,7 @@ export class LinkTable {
     link.attemptCount = 0;
     link.nextAttemptMs = 0;
     link.candidates = [];
+    link.initiations.clear();
     if (link.sessions.length > SESSIONS_PER_LINK) {
       this.endSession(link.sessions[0] as Session);
     }

@@ -51,6 +51,8 @@ export class Link {
   nextAttemptMs = 0;
   /** The keys that this attempt still has to try. The next one is last. */
   candidates: Peer[] = [];
+  /** The index of the latest initiation for each key. */
+  readonly initiations = new Map<Peer, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];

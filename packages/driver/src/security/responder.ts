@@ -4,8 +4,8 @@ import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
 import { fingerprintOf } from './key-text.ts';
 import type { OwnKey } from './keyring.ts';
-import { SESSIONS_PER_KEY } from './limits.ts';
-import { type Link, type SessionFacts, socketAddress } from './link.ts';
+import { RESPONSES_MAX, SESSIONS_PER_KEY } from './limits.ts';
+import { type Link, type Session, type SessionFacts, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
@@ -18,6 +18,7 @@ import {
   hostOf,
   hostText,
   INITIATION_MAC1_OFFSET,
+  INITIATION_MAC2_OFFSET,
   IPV4_HOST,
   joined,
   Kind,
@@ -30,7 +31,18 @@ import {
 const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
 const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
+/** A response whose session waits for its first data. */
+interface Sent {
+  /** Without mac2, which changes with a cookie. */
+  readonly initiation: Uint8Array;
+  readonly response: Uint8Array;
+  readonly session: Session;
+  count: number;
+}
+
 export class Responder {
+  /** By the index in the initiation. */
+  readonly #sent = new Map<number, Sent>();
   readonly #table: LinkTable;
   readonly #initiator: Initiator;
 
@@ -42,7 +54,7 @@ export class Responder {
   onInitiation(datagram: Uint8Array, address: string, port: number): void {
     const { dependencies } = this.#table;
     const { own } = dependencies.keyring;
-    if (own === undefined || !this.#mayRead(datagram, own, address, port)) {
+    if (own === undefined || this.#repeat(datagram, address, port) || !this.#mayRead(datagram, own, address, port)) {
       return;
     }
     const prologue = prologueOf(datagram.subarray(0, HEADER_LENGTH));
@@ -60,7 +72,36 @@ export class Responder {
       );
       return;
     }
-    this.#answer(initiation, { own, peer, remoteIndex: getInt32(datagram, 0), address: socketAddress(address, port) });
+    const origin = { own, peer, remoteIndex: getInt32(datagram, 0), address: socketAddress(address, port) };
+    this.#answer(initiation, origin, Uint8Array.from(datagram.subarray(0, INITIATION_MAC2_OFFSET)));
+  }
+
+  onTick(): void {
+    for (const [index, { session }] of this.#sent) {
+      if (!this.#isUnconfirmed(session)) {
+        this.#sent.delete(index);
+      }
+    }
+  }
+
+  /** Sends the response again, which may be lost. @returns whether the initiation was a repetition. */
+  #repeat(datagram: Uint8Array, address: string, port: number): boolean {
+    const sent = this.#sent.get(getInt32(datagram, 0));
+    if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
+      return false;
+    }
+    const origin = sent.session.facts.address;
+    const isSame =
+      origin.address === address && origin.port === port && sent.initiation.every((byte, i) => byte === datagram[i]);
+    if (isSame) {
+      sent.count++;
+      this.#table.send(sent.response, sent.response.length, origin);
+    }
+    return isSame;
+  }
+
+  #isUnconfirmed(session: Session): boolean {
+    return session.link === undefined && this.#table.sessions.get(session.facts.index) === session;
   }
 
   #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
@@ -91,7 +132,7 @@ export class Responder {
     return verdict === 'read';
   }
 
-  #answer(initiation: ReceivedInitiation, origin: Origin): void {
+  #answer(initiation: ReceivedInitiation, origin: Origin, bytes: Uint8Array): void {
     const table = this.#table;
     const { dependencies } = table;
     const { peer, address, remoteIndex } = origin;
@@ -109,10 +150,11 @@ export class Responder {
     const { sendsForClients: peerSendsForClients, timestamp } = offer;
     const createdMs = dependencies.nowMs;
     const facts = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
-    table.addSession(facts, response.keys);
+    const session = table.addSession(facts, response.keys);
     const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
     table.send(datagram, datagram.length, address);
+    this.#sent.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
   }
 
   #isAcceptable(offer: Offer, { own, peer, address }: Origin, renews: Link | undefined): boolean {

@@ -5,7 +5,7 @@ import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/secu
 import { putMac, readCookie } from './handshake-macs.ts';
 import { decodeKey } from './key-text.ts';
 import { Peer } from './keyring.ts';
-import { HANDSHAKE_BURST, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
+import { HANDSHAKE_BURST, HANDSHAKE_TIMEOUT_MS, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './link.ts';
 import { TIMESTAMPS_KEPT } from './timestamp-window.ts';
 import {
@@ -124,6 +124,21 @@ describe('a session', () => {
     expect(b.received).toEqual(['again', 'again', 'again']);
   });
 
+  it('begins although the round trip takes eight seconds', () => {
+    const { scene, a, b } = pair();
+    scene.world.network.setDefaultLink({ delayNs: 4000e6 });
+    scene.elapse(13_000, () => a.send('x', b.address), 50);
+    expect(b.received.length).toBeGreaterThan(0);
+  });
+
+  it('begins with one key agreement if responses are lost', () => {
+    const { scene, tap, a, b } = pair();
+    let lostCount = 0;
+    tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE && lostCount++ < 3 ? 'drop' : 'pass');
+    scene.elapse(400, () => a.send('x', b.address), 5);
+    expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
+  });
+
   it('works if both ends begin at once, on a bad network', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { scene, a, b } = pair(seed);
@@ -211,7 +226,7 @@ describe('bad datagrams', () => {
       tap.inject(datagram);
       scene.elapse(2);
     }
-    scene.elapse(3100);
+    scene.elapse(HANDSHAKE_TIMEOUT_MS + 100, undefined, 10);
     expect(
       ends.map(({ received, sessionCount, counts }) => [received.length, sessionCount, counts.handshakes]),
     ).toEqual([

@@ -187,6 +187,7 @@ export class SecureSocket implements DatagramSocket {
     }
     this.#table.onTick(nowMs);
     this.#initiator.onTick(nowMs);
+    this.#responder.onTick();
   }
 
   /** Finds the link of a datagram that is about to be sent. */
