@@ -142,6 +142,33 @@ describe('a ClusterClient', () => {
     expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
+  it('takes the late answer of a member, after it has asked another one', async () => {
+    const client = connecting();
+    const { correlationId } = await first().awaitConnectRequest();
+    await second().awaitConnectRequest();
+    await first().answer(correlationId, 'OK');
+    expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
+  });
+
+  it('counts its timeout from the last progress', async () => {
+    const client = connecting({ messageTimeoutNs: '500ms' });
+    const { correlationId } = await first().awaitConnectRequest();
+    await stage.advance(300);
+    await first().answer(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
+    const request = await second().awaitConnectRequest();
+    await stage.advance(300);
+    await second().answer(request.correlationId, 'OK');
+    expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
+  });
+
+  it('keeps its attempt beyond the message timeout while it may keep trying', async () => {
+    const client = connecting({ messageTimeoutNs: '300ms', connectTimeoutMs: 2000 });
+    const { correlationId } = await first().awaitConnectRequest();
+    await stage.advance(1000);
+    await first().answer(correlationId, 'OK');
+    expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
+  });
+
   it('names the members and a loopback egress channel when nobody answers', async () => {
     const client = connecting({
       ingressEndpoints: '0=10.0.0.1:9002',

@@ -16,7 +16,7 @@ import {
   type Subscription,
 } from '@aeron/client';
 import { OfferQueue, Pump, RETRY_SOON } from '@aeron/client/internal';
-import { AeronError, type AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { aeronOptions } from './aeron-cluster.ts';
 import { ClusterLink } from './cluster-link.ts';
 import {
@@ -49,7 +49,7 @@ export interface ClusterClientEvents {
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
   sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
-  /** An attempt to open another session has failed. The next one follows by itself. */
+  /** An attempt to open another session has failed, or is overdue. The client keeps trying. */
   connectError: [error: Error];
 }
 
@@ -65,6 +65,11 @@ export interface ClusterWaitOptions {
 export type ClusterConnectOptions = ClusterClientOptions & {
   /** Ends the wait for the first session. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
+   * longer than the message timeout ends the wait. Default 0.
+   */
+  readonly connectTimeoutMs?: number | undefined;
   /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
   readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
@@ -158,16 +163,20 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * signal.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
-    const { signal, keyOf, ...others } = options;
+    const { signal, keyOf, connectTimeoutMs = 0, ...others } = options;
     const config = resolveClusterClientOptions(others);
     const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
     const client = new ClusterClient(config, aeron, keyOf);
+    const { clock } = config.platform;
+    const endNs = clock.nanoTime() + connectTimeoutMs * NS_PER_MS;
     try {
       await client.#until(
         'a session with the cluster',
         () => {
-          if (client.#connectError !== undefined) {
-            throw client.#connectError;
+          const error = client.#connectError;
+          client.#connectError = undefined;
+          if (error !== undefined && !(isAeronError(error, 'TIMEOUT') && clock.nanoTime() < endNs)) {
+            throw error;
           }
           return client.session;
         },

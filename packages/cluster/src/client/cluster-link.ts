@@ -24,7 +24,7 @@ const POLLS_PER_TURN = 16;
 export interface ClusterLinkListener extends EgressListener {
   /** @param cause why the session before was lost; undefined for the first one. */
   onConnected(cause: SessionLossCause | undefined): void;
-  /** An attempt to connect has failed. The next one follows by itself. */
+  /** An attempt to connect has failed, or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
 }
@@ -147,7 +147,10 @@ export class ClusterLink {
     const step = this.#connecting?.step;
     try {
       const aeron = this.#aeron();
-      this.#connecting ??= new AsyncConnect(aeron, this.#config, this.#lastSession);
+      if (this.#connecting === undefined) {
+        this.#connecting = new AsyncConnect(aeron, this.#config, this.#lastSession);
+        this.#connecting.onTimeout = (error) => this.#listener.onConnectError(error);
+      }
       const opened = this.#connecting.poll();
       if (opened !== undefined) {
         this.#connecting = undefined;

@@ -67,7 +67,7 @@ export const archiveClientSettings = settingsTable(
       debugFactor: 1,
       default: '10s',
       min: '1ms',
-      doc: 'How long to wait for a response of the archive, and for the whole connect.',
+      doc: 'How long to wait for a response of the archive, and for each step of connecting.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     messageRetryAttempts: integer({

@@ -23,8 +23,10 @@ import { Handshake } from './handshake.ts';
 export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ArchiveClientConfig;
-  readonly #deadlineNs: number;
   readonly #streams: ControlStreams;
+  #deadlineNs: number;
+  /** Each step counts as progress once, however often the archive sends a challenge. */
+  readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
   #handshake: Handshake | undefined;
   #session: ArchiveSession | undefined;
   #archiveId: ArchiveRequest | undefined;
@@ -57,13 +59,18 @@ export class AsyncConnect {
    * One step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT after
-   * the message timeout. Everything is closed then.
+   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT if one
+   * step takes longer than the message timeout. Everything is closed then.
    */
   poll(): ArchiveSession | undefined {
     try {
       this.#work();
-      if (!this.#isDone && this.#config.platform.clock.nanoTime() >= this.#deadlineNs) {
+      const nowNs = this.#config.platform.clock.nanoTime();
+      if (!this.#reachedSteps.has(this.step)) {
+        this.#reachedSteps.add(this.step);
+        this.#deadlineNs = nowNs + this.#config.settings.messageTimeoutNs;
+      }
+      if (!this.#isDone && nowNs >= this.#deadlineNs) {
         throw this.#timeoutError();
       }
     } catch (error) {

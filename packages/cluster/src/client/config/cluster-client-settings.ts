@@ -58,7 +58,7 @@ export const clusterClientSettings = settingsTable(
       debugFactor: 1,
       default: '5s',
       min: '1ms',
-      doc: 'How long to wait for a response of the cluster, and for the whole connect.',
+      doc: 'How long to wait for a response of the cluster, and for each step of connecting.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({

@@ -7,6 +7,9 @@
  *                                     ↑                                  ├→ challenge ⇄ its response ─┘
  *                                     └── another member leads ──────────┘
  * ```
+ *
+ * The timeout counts from the last progress. A member that does not answer may only be slow, so its answer still counts
+ * after another member was asked. See ADR 187.
  */
 
 import {
@@ -15,11 +18,10 @@ import {
   ControlledFragmentAssembler,
   type Image,
   NULL_CREDENTIALS,
-  type Publication,
   type Subscription,
 } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
-import { CLUSTER_SCHEMA, type SessionEventFlyweight } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
@@ -35,11 +37,8 @@ import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
-/**
- * The time to wait for a member's answer. A member that starts an election drops requests silently. The time doubles
- * with each attempt, because the member may only be slow.
- */
-const FIRST_RESPONSE_TIMEOUT_NS = 3e9;
+/** After this time without an answer, the next member is asked. One that starts an election drops requests silently. */
+const RESPONSE_TIMEOUT_NS = 3e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
@@ -60,27 +59,31 @@ export interface OpenedSession {
   readonly leaderHeartbeatTimeoutNs: number;
 }
 
-/** The cluster's answer to a connect request. */
-type Answer =
+/** The cluster's answer to a connect request, or to the response to a challenge. */
+type Answer = { readonly member: ConnectedMember } & (
   | { readonly challenge: { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array } }
   | {
       readonly challenge?: undefined;
       readonly event: ClusterSessionEvent;
       readonly image: Image;
       readonly leaderHeartbeatTimeoutNs: number;
-    };
+    }
+);
 
 /** Opens a session without waiting. Call `poll` until it returns the session. */
 export class AsyncConnect {
+  /** @internal If it is set, it gets each TIMEOUT in place of the caller of `poll`, and the attempt goes on. */
+  onTimeout: ((error: AeronError) => void) | undefined;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  readonly #deadlineNs: number;
   readonly #replaced: SessionName | undefined;
   readonly #members: IngressMembers;
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
-  #responseTimeoutNs = FIRST_RESPONSE_TIMEOUT_NS;
+  #deadlineNs = 0;
+  /** What has happened so far. Each thing counts as progress once, so that members can't keep a client busy for ever. */
+  readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the member that it asked. */
   #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
@@ -94,7 +97,7 @@ export class AsyncConnect {
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
-    this.#deadlineNs = config.platform.clock.nanoTime() + config.settings.messageTimeoutNs;
+    this.#reach(this.#step);
     this.#members = new IngressMembers(aeron, config);
     this.#task = this.#run();
   }
@@ -117,19 +120,23 @@ export class AsyncConnect {
    * One step.
    *
    * @returns the session once it is open; undefined until then.
-   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT after the message timeout;
-   * RegistrationError. Everything is closed then.
+   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT if nothing has advanced for the
+   * message timeout; CLOSED; RegistrationError. Everything is closed then.
    */
   poll(): OpenedSession | undefined {
     if (this.#session !== undefined) {
       return this.#session;
     }
     try {
+      if (this.#aeron.isClosed) {
+        throw this.#aeron.closeReason ?? new AeronError('CLOSED', 'the Aeron client is closed');
+      }
       const { done, value } = this.#task.next();
       if (done) {
         this.#session = value;
       } else {
         this.#step = value;
+        this.#reach(value);
         this.#checkDeadline();
       }
     } catch (error) {
@@ -152,19 +159,22 @@ export class AsyncConnect {
   *#run(): Task<OpenedSession, ConnectStep> {
     const subscription = yield* this.#subscribe();
     const responseChannel = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
+    const answers = new AnswerReader(subscription);
+    let answer: Answer | undefined;
     for (;;) {
-      const member = yield* until('AWAIT_INGRESS_CONNECTED', () => this.#members.poll());
-      const answer = yield* this.#requestSession(member, subscription, responseChannel);
+      answer = answer?.challenge
+        ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
+        : yield* this.#requestSession(responseChannel, answers);
       if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
-        this.#members.startOver(); // the member has gone, or takes part in an election
-        continue;
+        continue; // CLOSED comes from a member that takes part in an election
       }
-      const { event, image, leaderHeartbeatTimeoutNs } = answer;
+      const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
       switch (event.code) {
         case 'OK':
           this.#members.close(member.ingress);
           return { ...event, subscription, image, ingress: member.ingress, leaderHeartbeatTimeoutNs };
         case 'REDIRECT':
+          this.#reach('REDIRECT');
           this.#members.redirect(event.detail, event.leaderMemberId);
           break;
         case 'AUTHENTICATION_REJECTED':
@@ -183,30 +193,31 @@ export class AsyncConnect {
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }
 
-  /** @returns undefined if the member has gone before it has answered. */
-  *#requestSession(
-    { publication }: ConnectedMember,
-    subscription: Subscription,
-    responseChannel: string,
-  ): Task<Answer | undefined, ConnectStep> {
-    const correlationId = this.#nextCorrelationId();
-    const request = { correlationId, responseChannel, replaced: this.#replaced };
-    const isSent = yield* this.#send('SEND_CONNECT_REQUEST', publication, () =>
-      offerConnectRequest(publication, this.#config, request),
-    );
-    let answer = isSent
-      ? yield* this.#awaitAnswer('AWAIT_CONNECT_RESPONSE', publication, subscription, correlationId)
-      : undefined;
-    while (answer?.challenge !== undefined) {
-      const { clusterSessionId, encodedChallenge } = answer.challenge;
-      const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
-      const nextCorrelationId = this.#nextCorrelationId();
-      yield* this.#send('SEND_CHALLENGE_RESPONSE', publication, () =>
-        offerChallengeResponse(publication, nextCorrelationId, { clusterSessionId, encodedCredentials }),
-      );
-      answer = yield* this.#awaitAnswer('AWAIT_CHALLENGE_RESPONSE', publication, subscription, nextCorrelationId);
+  /** Asks the next member. @returns the answer of any member; undefined if this one has gone or is overdue. */
+  *#requestSession(responseChannel: string, answers: AnswerReader): Task<Answer | undefined, ConnectStep> {
+    const member = yield* until('AWAIT_INGRESS_CONNECTED', () => answers.poll() ?? this.#members.next());
+    if ('member' in member) {
+      return member;
     }
-    return answer;
+    // By the same id, a member recognises a request that it is still working on.
+    const correlationId = answers.pendingIdOf(member) ?? this.#nextCorrelationId();
+    const request = { correlationId, responseChannel, replaced: this.#replaced };
+    answers.expect(correlationId, member);
+    const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
+    return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, answers);
+  }
+
+  *#answerChallenge(
+    member: ConnectedMember,
+    { clusterSessionId, encodedChallenge }: NonNullable<Answer['challenge']>,
+    answers: AnswerReader,
+  ): Task<Answer | undefined, ConnectStep> {
+    const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
+    const correlationId = this.#nextCorrelationId();
+    answers.expect(correlationId, member);
+    const offer = (): number =>
+      offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
+    return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, answers);
   }
 
   #nextCorrelationId(): number {
@@ -214,28 +225,37 @@ export class AsyncConnect {
     return credentialsSupplier === NULL_CREDENTIALS ? this.#aeron.nextCorrelationId() : newSessionSecret(platform.host);
   }
 
-  /** @returns false if the member has gone. */
-  *#send(step: ConnectStep, publication: Publication, offer: () => number): Task<boolean, ConnectStep> {
-    return yield* until(step, () => (offer() > 0 ? true : publication.isConnected ? undefined : false));
+  *#exchange(
+    [sendStep, awaitStep]: readonly [ConnectStep, ConnectStep],
+    { publication }: ConnectedMember,
+    offer: () => number,
+    answers: AnswerReader,
+  ): Task<Answer | undefined, ConnectStep> {
+    const { clock } = this.#config.platform;
+    this.#overdueNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
+    for (let isSent = false; ; yield isSent ? awaitStep : sendStep) {
+      isSent ||= offer() > 0;
+      const answer = answers.poll();
+      if (answers.hasImage) {
+        this.#reach('IMAGE');
+      }
+      if (answer !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
+        return answer;
+      }
+    }
   }
 
-  *#awaitAnswer(
-    step: ConnectStep,
-    publication: Publication,
-    subscription: Subscription,
-    correlationId: number,
-  ): Task<Answer | undefined, ConnectStep> {
-    const answers = new AnswerReader(subscription, correlationId);
-    const { clock } = this.#config.platform;
-    const retryAtNs = clock.nanoTime() + this.#responseTimeoutNs;
-    // Near the deadline, a slow answer has a better chance than another attempt.
-    this.#overdueNs = retryAtNs + FIRST_RESPONSE_TIMEOUT_NS <= this.#deadlineNs ? retryAtNs : Number.POSITIVE_INFINITY;
-    const isOverdue = (): boolean => clock.nanoTime() >= this.#overdueNs;
-    yield* until(step, () => answers.poll() !== undefined || !publication.isConnected || isOverdue() || undefined);
-    if (isOverdue()) {
-      this.#responseTimeoutNs *= 2;
+  #reach(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
+    // After a redirect, the same steps are taken with the leader.
+    const milestone = event !== 'REDIRECT' && this.#milestones.has('REDIRECT') ? `${event} again` : event;
+    if (!this.#milestones.has(milestone)) {
+      this.#milestones.add(milestone);
+      this.#restartDeadline();
     }
-    return answers.poll();
+  }
+
+  #restartDeadline(): void {
+    this.#deadlineNs = this.#config.platform.clock.nanoTime() + this.#config.settings.messageTimeoutNs;
   }
 
   #checkDeadline(): void {
@@ -246,29 +266,35 @@ export class AsyncConnect {
     const facts =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
       `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}`;
-    throw new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
+    const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
+    if (this.onTimeout === undefined) {
+      throw error;
+    }
+    this.#restartDeadline();
+    this.onTimeout(error);
   }
 }
 
-/** Reads messages up to the answer to one request, and no further. */
+/** Reads messages up to the next answer to any request of this attempt, and no further. */
 class AnswerReader {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
+  /** The members that owe an answer, by correlation id. */
+  readonly #pending = new Map<number | bigint, ConnectedMember>();
   #answer: Answer | undefined;
 
-  constructor(subscription: Subscription, correlationId: number) {
+  constructor(subscription: Subscription) {
     this.#subscription = subscription;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>(CLUSTER_SCHEMA, {
       SessionEvent: (message, image) => {
-        if (message.correlationId === correlationId) {
-          this.#answer = answerOf(message, image);
-        }
+        const member = this.#take(message.correlationId);
+        const { leaderHeartbeatTimeoutNs } = message;
+        this.#answer = member && { member, event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs };
       },
-      Challenge: (message) => {
-        if (message.correlationId === correlationId) {
-          const { clusterSessionId, encodedChallenge } = message;
-          this.#answer = { challenge: { clusterSessionId, encodedChallenge: encodedChallenge.slice() } };
-        }
+      Challenge: ({ clusterSessionId, correlationId, encodedChallenge }) => {
+        const member = this.#take(correlationId);
+        const challenge = { clusterSessionId, encodedChallenge: encodedChallenge.slice() };
+        this.#answer = member && { member, challenge };
       },
     });
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) => {
@@ -282,14 +308,32 @@ class AnswerReader {
     });
   }
 
-  poll(): Answer | undefined {
-    if (this.#answer === undefined) {
-      this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
-    }
-    return this.#answer;
+  /** Whether a member has reached the egress channel. */
+  get hasImage(): boolean {
+    return this.#subscription.isConnected;
   }
-}
 
-function answerOf(message: SessionEventFlyweight, image: Image): Answer {
-  return { event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs: message.leaderHeartbeatTimeoutNs };
+  expect(correlationId: number | bigint, member: ConnectedMember): void {
+    this.#pending.set(correlationId, member);
+  }
+
+  /** The id of the message that this member has not answered yet, if any. */
+  pendingIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
+    return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
+  }
+
+  /** @returns each answer once. */
+  poll(): Answer | undefined {
+    this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    const answer = this.#answer;
+    this.#answer = undefined;
+    return answer;
+  }
+
+  /** A session is bound to the publication that has asked for it. */
+  #take(correlationId: number | bigint): ConnectedMember | undefined {
+    const member = this.#pending.get(correlationId);
+    this.#pending.delete(correlationId);
+    return member?.ingress.isClosed ? undefined : member;
+  }
 }

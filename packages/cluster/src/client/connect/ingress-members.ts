@@ -1,14 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The members that a connecting client tries. The first one that is connected gets the connect request. */
+/**
+ * The members that a connecting client asks in turn. Their publications stay open while it does, because on a slow
+ * machine or network a new one takes longer to connect than the client waits for one member.
+ */
 import type { Aeron, Publication } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
-import { type IngressEndpoints, parseEndpoints } from '../config/ingress-endpoints.ts';
+import { parseEndpoints } from '../config/ingress-endpoints.ts';
 import { MemberIngress } from './member-ingress.ts';
 
-const ONLY_MEMBER = -1;
 /** Followers keep redirecting to a dead leader until its heartbeat times out. */
 const REDIRECT_TIMEOUT_NS = 2e9;
+/** A member may refuse a stream for good once that has timed out. So one that does not connect is replaced after this time. */
+const RENEWAL_NS = 20e9;
+/** A stream that was connected is replaced as soon as it is not. */
+const AT_ONCE = Number.NEGATIVE_INFINITY;
+
+interface Candidate {
+  ingress: MemberIngress;
+  renewAtNs: number;
+}
 
 /** A member that takes messages. */
 export interface ConnectedMember {
@@ -19,81 +30,71 @@ export interface ConnectedMember {
 export class IngressMembers {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  #members: ReadonlyMap<number, MemberIngress> = new Map();
-  #attemptCount = 0;
-  #startOverAtNs = Number.POSITIVE_INFINITY;
+  /** The next one to ask is first. */
+  #candidates: Candidate[];
+  /** The member that a follower has named. No other one is asked until `#redirectEndNs`. */
+  #leader: Candidate | undefined;
+  #redirectEndNs = Number.POSITIVE_INFINITY;
 
   constructor(aeron: Aeron, config: ClusterClientConfig) {
     this.#aeron = aeron;
     this.#config = config;
-    this.startOver();
+    this.#candidates = [...(config.channels.endpoints?.values() ?? [undefined])].map((each) => this.#open(each));
   }
 
-  /**
-   * Tries all members with new publications. Another one comes first each time, so that a member that never answers is
-   * passed over.
-   */
-  startOver(): void {
-    const { endpoints } = this.#config.channels;
-    this.close();
-    this.#startOverAtNs = Number.POSITIVE_INFINITY;
-    if (endpoints === undefined) {
-      this.#members = new Map([[ONLY_MEMBER, new MemberIngress(this.#aeron, this.#config)]]);
-      return;
-    }
-    const all = [...endpoints];
-    const first = this.#attemptCount++ % all.length;
-    this.#members = this.#open(new Map([...all.slice(first), ...all.slice(0, first)]));
-  }
-
-  /** The time at which `poll` has work that no wake-up announces. */
+  /** The time at which `next` has work that no wake-up announces. */
   get nextPollNs(): number {
-    return Math.min(this.#startOverAtNs, ...[...this.#members.values()].map(({ nextPollNs }) => nextPollNs));
+    const times = this.#candidates.map(({ ingress, renewAtNs }) =>
+      Math.min(ingress.nextPollNs, renewAtNs === AT_ONCE ? Number.POSITIVE_INFINITY : renewAtNs),
+    );
+    return Math.min(this.#redirectEndNs, ...times);
   }
 
-  /** The first member that takes messages. */
-  poll(): ConnectedMember | undefined {
-    for (const ingress of this.#members.values()) {
-      const publication = ingress.poll();
-      if (publication?.isConnected) {
-        return { ingress, publication };
-      }
+  /** The member to ask now, if one takes messages. It then comes last, so that one that never answers is passed over. */
+  next(): ConnectedMember | undefined {
+    const nowNs = this.#config.platform.clock.nanoTime();
+    if (nowNs >= this.#redirectEndNs) {
+      this.#endRedirect();
     }
-    if (this.#config.platform.clock.nanoTime() >= this.#startOverAtNs) {
-      this.startOver();
+    const connected = this.#candidates.filter((candidate) => this.#poll(candidate, nowNs));
+    const chosen = connected.find((candidate) => candidate === (this.#leader ?? candidate));
+    const publication = chosen?.ingress.poll();
+    if (chosen === undefined || publication === undefined) {
+      return undefined;
     }
-    return undefined;
+    this.#endRedirect();
+    this.#candidates = [...this.#candidates.filter((candidate) => candidate !== chosen), chosen];
+    return { ingress: chosen.ingress, publication };
   }
 
   /** Offers a message to each member that takes one now. */
   offerToAll(buffer: AtomicBuffer, length: number): void {
-    for (const ingress of this.#members.values()) {
+    for (const { ingress } of this.#candidates) {
       ingress.poll()?.offer(buffer, 0, length);
     }
   }
 
   /**
-   * Follows a redirect: from now on only the leader is tried.
+   * Follows a redirect: the leader is asked next.
    *
-   * @param list the endpoints of all members. If it lacks the leader's, all members are tried.
+   * @param list the endpoints of all members. If it lacks the leader's, all of them are asked in turn.
    */
   redirect(list: string, leaderMemberId: number): void {
-    this.#startOverAtNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
     const all = parseEndpoints(list);
-    const leader = all.get(leaderMemberId);
-    const old = this.#members.get(leaderMemberId);
-    const isKnown = old !== undefined && old.endpoint === leader;
-    this.close(isKnown ? old : undefined);
-    if (isKnown) {
-      this.#members = new Map([[leaderMemberId, old]]);
-    } else {
-      this.#members = this.#open(leader === undefined ? all : new Map([[leaderMemberId, leader]]));
+    const endpoint = all.get(leaderMemberId);
+    if (endpoint !== undefined) {
+      this.#leader = this.#include(endpoint);
+      this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
+      return;
+    }
+    for (const each of all.values()) {
+      this.#include(each);
     }
   }
 
   /** Closes the publications to all members. @param kept stays open. */
   close(kept?: MemberIngress): void {
-    for (const ingress of this.#members.values()) {
+    for (const { ingress } of this.#candidates) {
       if (ingress !== kept) {
         ingress.close();
       }
@@ -102,15 +103,38 @@ export class IngressMembers {
 
   /** Lists the members, each with the media driver's last error, if any. */
   toString(): string {
-    const texts = [...this.#members.values()].map(
-      ({ channel, error }) => `${channel}${error === undefined ? '' : ` (${error.message})`}`,
+    const texts = this.#candidates.map(
+      ({ ingress: { channel, error } }) => `${channel}${error === undefined ? '' : ` (${error.message})`}`,
     );
     return texts.join(', ');
   }
 
-  #open(endpoints: IngressEndpoints): ReadonlyMap<number, MemberIngress> {
-    return new Map(
-      [...endpoints].map(([memberId, endpoint]) => [memberId, new MemberIngress(this.#aeron, this.#config, endpoint)]),
-    );
+  /** @returns whether the member takes messages. */
+  #poll(candidate: Candidate, nowNs: number): boolean {
+    if (candidate.ingress.poll()?.isConnected) {
+      candidate.renewAtNs = AT_ONCE;
+      return true;
+    }
+    if (nowNs >= candidate.renewAtNs) {
+      candidate.ingress.close();
+      Object.assign(candidate, this.#open(candidate.ingress.endpoint));
+    }
+    return false;
+  }
+
+  #endRedirect(): void {
+    this.#leader = undefined;
+    this.#redirectEndNs = Number.POSITIVE_INFINITY;
+  }
+
+  #include(endpoint: string): Candidate {
+    const candidate = this.#candidates.find(({ ingress }) => ingress.endpoint === endpoint) ?? this.#open(endpoint);
+    this.#candidates = [...new Set([...this.#candidates, candidate])];
+    return candidate;
+  }
+
+  #open(endpoint: string | undefined): Candidate {
+    const renewAtNs = this.#config.platform.clock.nanoTime() + RENEWAL_NS;
+    return { ingress: new MemberIngress(this.#aeron, this.#config, endpoint), renewAtNs };
   }
 }

@@ -71,6 +71,10 @@ export class MemberIngress {
     return this.#unproven === undefined ? this.#publication : this.#prove(this.#unproven);
   }
 
+  get isClosed(): boolean {
+    return this.#retryAtNs === Number.POSITIVE_INFINITY;
+  }
+
   close(): void {
     this.#pending?.cancel();
     this.#pending = undefined;

@@ -8,7 +8,7 @@ import { type SessionName, withReplacedSession } from '../../state/replaced-sess
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 
 export interface ConnectFacts {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly responseChannel: string;
   /** The last session of this client, which the cluster may end at once. */
   readonly replaced: SessionName | undefined;

@@ -47,13 +47,19 @@ export class ConnectingClients {
     nowMs: number,
   ): void {
     const { config, state, view } = this.#dependencies;
+    const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
+    const known = this.#clients.find((client) => client.isRepeatedBy(request));
+    if (known !== undefined) {
+      // The client still waits. One that has missed its challenge gets another only after the deadline.
+      known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
+      return;
+    }
     if (this.#clients.length >= config.maxConcurrentSessions + REFUSED_CLIENTS_MAX) {
       return;
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const requester = request.sourceIdentity === 'aeron:ipc' ? 'client' : 'new-remote-client';
     const stream = new ResponseStream(this.#dependencies, request.responseChannel, request.responseStreamId, requester);
-    const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
@@ -239,7 +245,7 @@ export class ConnectingClient implements SessionProxy {
   readonly request: ConnectRequest;
   readonly authentication: Authentication;
   readonly stream: ResponseStream;
-  readonly deadlineMs: number;
+  deadlineMs: number;
   /** Changes with each challenge. */
   correlationId: number | bigint;
   refusal: Refusal | undefined;
@@ -264,6 +270,17 @@ export class ConnectingClient implements SessionProxy {
 
   get sessionId(): number {
     return this.request.clusterSessionId;
+  }
+
+  /** Whether the client asks again because it has no answer yet. */
+  isRepeatedBy(other: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
+    const { imageId, responseChannel, responseStreamId } = this.request;
+    return (
+      other.imageId === imageId &&
+      other.correlationId === this.correlationId &&
+      other.responseChannel === responseChannel &&
+      other.responseStreamId === responseStreamId
+    );
   }
 
   /** Only the publication that has sent the request may answer. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The object that has a function for each command and query of a service. */
-import { isAeronError } from '@aeron/core';
 import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-client.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, OutputOf } from '../definition/schema.ts';
@@ -53,8 +52,7 @@ export type ServiceClient<S extends Shape> = ClientBase<S> &
   CallFunctions<S['queries'], CallOptions>;
 
 export interface ClientPlan {
-  /** Makes one attempt. */
-  readonly open: (options: Pick<ClusterConnectOptions, 'signal'>) => Promise<ClusterClient>;
+  readonly open: (options: Pick<ClusterConnectOptions, 'connectTimeoutMs' | 'signal'>) => Promise<ClusterClient>;
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -72,12 +70,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     await plan.onClose?.();
   };
   try {
-    while (opened === undefined) {
-      // The members may still be starting.
-      opened = await plan
-        .open({ signal })
-        .catch((error) => (isAeronError(error, 'TIMEOUT') && nowMs() < deadlineMs ? undefined : Promise.reject(error)));
-    }
+    opened = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
     const cluster = opened;
     const calls = new Calls(cluster, nowMs);
     const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);

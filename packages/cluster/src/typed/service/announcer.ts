@@ -17,7 +17,7 @@ import { ANNOUNCE, type AnnounceRequest } from '../wire/envelope.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
-/** An election can make this many attempts time out. */
+/** An election can cause this many timeouts. */
 const QUIET_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
@@ -58,7 +58,7 @@ export class Announcer {
         return 0;
       }
       return this.#session === undefined
-        ? this.#connect(this.#membership, nowNs)
+        ? this.#connect(this.#membership, next, nowNs)
         : this.#announce(this.#session, this.#membership, next, nowNs);
     } catch (error) {
       this.close();
@@ -85,13 +85,14 @@ export class Announcer {
     return { ...membership, config: resolveClusterClientOptions({ ...membership.clientOptions, credentialsSupplier }) };
   }
 
-  #connect({ config }: ResolvedMembership, nowNs: number): number {
+  #connect({ config }: ResolvedMembership, next: NextVersion, nowNs: number): number {
     if (nowNs < this.#dueNs) {
       return 0;
     }
     const { aeron } = this.#cluster;
     const step = this.#connecting?.step;
     this.#connecting ??= new AsyncConnect(aeron, config);
+    this.#connecting.onTimeout = (error) => this.#report(next, error);
     const opened = this.#connecting.poll();
     if (opened !== undefined) {
       const onNewLeader = (): void => {
