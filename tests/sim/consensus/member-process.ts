@@ -89,6 +89,7 @@ export class MemberProcess {
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
       isStorageLow: this.disk.isLow,
       hasHeardClient: false,
+      hasSnapshotAdvanced: false,
       publishedPosition: this.publication?.log.endPosition ?? 0,
       receivesLiveLog: this.#image?.hasLiveLog === true,
     });
@@ -320,6 +321,9 @@ export class MemberProcess {
         return undefined;
       }
       const { endPosition } = publication.log;
+      if (endPosition > position) {
+        return { type: 'liveLogMissed' };
+      }
       return endPosition === position
         ? begin(publication)
         : { type: 'logFailed', reason: `the live log is at ${endPosition}, not at ${position}`, isEndOfStream: false };

@@ -164,6 +164,9 @@ export class ReferenceRules implements ConsensusView {
         }
         break;
       }
+      case 'liveLogMissed':
+        this.#restart('the live log has gone on');
+        break;
       case 'logFailed':
         this.#restart(input.reason);
         break;

@@ -96,7 +96,7 @@ export interface JoinLogAsLeader {
  * Log operation. Subscribes to the log of the leader by its session id, extends the recording, and lets module and
  * services read from `position`. The image must begin exactly there. With `isCatchup` the destination is the catch-up
  * endpoint, which is reported first by `catchupEndpointReady`, and the live log follows with `addLiveLog`; otherwise it
- * is the live log. Ends with `logJoined`.
+ * is the live log. Ends with `logJoined` or `liveLogMissed`.
  */
 export interface JoinLogAsFollower {
   readonly type: 'joinLogAsFollower';

@@ -41,6 +41,8 @@ export interface LocalStatus {
   readonly isStorageLow: boolean;
   /** A client has sent this member a message since the last status. */
   readonly hasHeardClient: boolean;
+  /** More of a snapshot was recorded or read back since the last status. */
+  readonly hasSnapshotAdvanced: boolean;
   /** End of what a leader has appended. Its archive may not have all of it yet. */
   readonly publishedPosition: number;
   /** A follower that catches up receives the live log as well as the replay. */
@@ -89,6 +91,11 @@ export interface CatchupEndpointReady {
  */
 export interface LogJoined {
   readonly type: 'logJoined';
+}
+
+/** `joinLogAsFollower` has found that the live log is already beyond the local one, and has closed it again. */
+export interface LiveLogMissed {
+  readonly type: 'liveLogMissed';
 }
 
 /** `appendTermEvent` is done; the entry ends at `logPosition`. */
@@ -180,6 +187,7 @@ export type LocalInput =
   | ReplayEnded
   | CatchupEndpointReady
   | LogJoined
+  | LiveLogMissed
   | TermEventAppended
   | LogFailed
   | CatchupReplayFailed

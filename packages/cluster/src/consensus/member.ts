@@ -32,7 +32,7 @@ export class Member {
   readonly backoff: Backoff;
   /** The last leader has named a transferee. */
   announcedTransfer: { readonly message: LeadershipTransfer; readonly deadlineMs: number } | undefined;
-  /** The term in which the live log had advanced before this member could join it. */
+  /** The term in which this member has failed to join the live log. */
   missedLiveLogTermId = NULL_VALUE;
 
   readonly #electionState = electionStates();
@@ -203,7 +203,10 @@ export class Member {
     this.enter('CLOSED', isLeader ? 'leads' : `follows member ${leaderMemberId}`);
   }
 
-  onLocalStatus({ intervalMs, isStorageLow }: LocalStatus): void {
+  onLocalStatus({ hasSnapshotAdvanced, intervalMs, isStorageLow }: LocalStatus): void {
+    if (hasSnapshotAdvanced) {
+      this.onProgress();
+    }
     this.#isStorageLow = isStorageLow;
     if (this.electionState === 'CLOSED') {
       this.detector.onDelay(this.#nowMs, intervalMs);

@@ -18,7 +18,7 @@ export type PeerDisk = LogEnd &
   Pick<DiskReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
 export interface Survey<Disk = PeerDisk> {
-  /** One for each other member that has answered within the last election timeout. */
+  /** One for each other member that has answered the last survey. */
   readonly disks: readonly Disk[];
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */

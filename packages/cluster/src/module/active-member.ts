@@ -44,6 +44,7 @@ import type { MemberProgresses } from './services/service-requests.ts';
 import { LeaderWork } from './services/service-requests.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import { Queries } from './sessions/queries.ts';
+import { SnapshotProgress } from './snapshots/snapshot-progress.ts';
 import { SnapshotSchedule } from './snapshots/take-snapshot.ts';
 import { StatusDisplay } from './status-display.ts';
 import { StorageReserve } from './storage-reserve.ts';
@@ -80,6 +81,7 @@ export class ActiveMember {
   readonly #backups: BackupRequests;
   readonly #divergence: DivergenceGuard;
   readonly #snapshotSchedule: SnapshotSchedule;
+  readonly #snapshotProgress: SnapshotProgress;
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
   readonly #nodeControl: NodeControl;
@@ -146,6 +148,7 @@ export class ActiveMember {
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
     this.#queries = new Queries(sessionDependencies, settings, { links: this.#links, serviceLink, hasReferencePeer });
     this.#clients = new ClientSide(sessionDependencies, this.#queries, trySnapshot);
+    this.#snapshotProgress = new SnapshotProgress(shared);
     this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
     this.#divergence = new DivergenceGuard(shared, {
       view: this.view,
@@ -289,7 +292,9 @@ export class ActiveMember {
       this.#clients.pollSessions(nowNs);
     }
     this.#logDependencies.extension?.slowWork(nowNs);
-    this.submit(this.#watch.status(nowNs, this.#reserve.isReached, this.#hasHeardClient));
+    const hasSnapshotAdvanced = this.view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
+    const isStorageLow = this.#reserve.isReached;
+    this.submit(this.#watch.status(nowNs, { hasHeardClient: this.#hasHeardClient, hasSnapshotAdvanced, isStorageLow }));
     this.#hasHeardClient = false;
     this.#status.showStates();
     this.#status.showProblem();

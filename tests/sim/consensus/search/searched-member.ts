@@ -121,6 +121,7 @@ export class SearchedMember {
         intervalMs: 0,
         isStorageLow: false,
         hasHeardClient: false,
+        hasSnapshotAdvanced: false,
         publishedPosition: 0,
         receivesLiveLog: true,
       });

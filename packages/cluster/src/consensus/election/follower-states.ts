@@ -126,6 +126,8 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
+  // The leader does not wait for a follower that it does not need, so it may append while that one subscribes.
+  liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log has gone on'),
   logFailed: (member, { reason }) => {
     member.missedLiveLogTermId = member.leadershipTermId;
     failElection(member, reason);

@@ -6,7 +6,7 @@
  *     its disk is much slower than the others'        ─▶ leadership transfer
  *     clients reach only the others                   ─▶ leadership transfer
  *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
- *     the others have ended their snapshots long ago  ─▶ the same
+ *     its snapshot stands still, the others' are done ─▶ the same
  */
 import type { LocalStatus } from '../inputs.ts';
 import type { Member } from '../member.ts';

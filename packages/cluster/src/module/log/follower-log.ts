@@ -5,7 +5,7 @@ import type { Subscription } from '@aeron/client';
 import { addSubscription } from '@aeron/client/internal';
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import type { JoinLogAsFollower, ReplicateLog } from '../../consensus/effects.ts';
-import type { LogJoined, ReplicationEnded } from '../../consensus/inputs.ts';
+import type { LiveLogMissed, LogJoined, ReplicationEnded } from '../../consensus/inputs.ts';
 import { memberSource, replicate } from '../../recordings/replicate.ts';
 import { logEvent } from '../member-events.ts';
 import { joinServices, NO_LIMIT } from './join-services.ts';
@@ -40,7 +40,10 @@ export function* replicateLog(dependencies: LogDependencies, effect: ReplicateLo
 }
 
 /** Subscribes to the leader's log, or first to a replay of it with the same session id. */
-export function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFollower): Task<LogJoined> {
+export function* joinLogAsFollower(
+  dependencies: LogDependencies,
+  effect: JoinLogAsFollower,
+): Task<LiveLogMissed | LogJoined> {
   const { config, platform, reader, recording, streams, submit } = dependencies;
   const { logSessionId, position, isCatchup, isStartup } = effect;
   const subscription = yield* subscribe(dependencies, logSessionId);
@@ -62,6 +65,12 @@ export function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLo
     }
     return subscription.imageBySessionId(logSessionId);
   });
+  if (!isCatchup && image.joinPosition > position) {
+    streams.destinations.closeAll();
+    subscription.close();
+    streams.subscription = undefined;
+    return { type: 'liveLogMissed' };
+  }
   if (image.joinPosition !== position) {
     const facts = `joinPosition=${image.joinPosition} expected=${position}`;
     throw new AeronError('LOG_GAP', `the log image does not begin at this member's append position: ${facts}`, {

@@ -8,7 +8,7 @@
  * | openLogPublication | logPublicationOpened |
  * | replicateLog | replicationEnded |
  * | replayLog | replayEnded |
- * | joinLogAsLeader, joinLogAsFollower | logJoined |
+ * | joinLogAsLeader, joinLogAsFollower | logJoined, liveLogMissed |
  * | appendTermEvent | termEventAppended |
  */
 

@@ -43,7 +43,10 @@ export class LogWatch {
     return { type: 'logAppended', publishedPosition };
   }
 
-  status(nowNs: number, isStorageLow: boolean, hasHeardClient: boolean): LocalStatus {
+  status(
+    nowNs: number,
+    facts: Pick<LocalStatus, 'hasHeardClient' | 'hasSnapshotAdvanced' | 'isStorageLow'>,
+  ): LocalStatus {
     const { image } = this.#dependencies.reader;
     const { publication } = this.#dependencies.streams;
     const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
@@ -51,8 +54,7 @@ export class LogWatch {
     return {
       type: 'localStatus',
       intervalMs,
-      isStorageLow,
-      hasHeardClient,
+      ...facts,
       publishedPosition: publication?.position ?? 0,
       receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
     };

@@ -2,6 +2,7 @@
 /** Asks the other members what they have on their disks, and tells them what this one has. */
 import type { Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -11,6 +12,8 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /** The limit keeps a report with ten services within one message at the shortest term length. */
 const NEWEST_SETS = 10;
+/** The wait for answers doubles up to this many election timeouts, as that of a ballot does. */
+const LONGEST_WAIT = 2 ** MOST_BALLOT_DOUBLINGS;
 
 const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   type: 'DiskReport',
@@ -40,22 +43,27 @@ export class DiskSurvey {
   readonly #links: MemberLinks;
   /** The answers by member, for each survey that runs. */
   readonly #surveys = new Map<number, Map<number, DiskReport>>();
+  /** The latest surveys that have ended without all answers, and how long they have waited. */
+  #expired: { correlationId: number; reports: ReadonlyMap<number, DiskReport>; waitNs: number }[] = [];
+  #waitNs: number;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
     this.#dependencies = dependencies;
     this.#links = links;
+    this.#waitNs = dependencies.config.electionTimeoutNs;
   }
 
-  /** @returns the answers of this cluster, when all have come or an election timeout has passed. */
+  /** @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait longer. */
   *ask(): Task<readonly DiskReport[]> {
     const { config, memberFiles, platform } = this.#dependencies;
-    const { clusterMemberId: memberId, electionStatusIntervalNs, electionTimeoutNs } = config;
+    const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
     const others = config.members.filter(({ id }) => id !== memberId);
     // Random, because an answer to an earlier process of this member must not count.
     const correlationId = platform.host.randomInt32() >>> 0;
     const reports = new Map<number, DiskReport>();
     let sendAtNs = platform.clock.nanoTime();
-    const deadlineNs = sendAtNs + electionTimeoutNs;
+    const waitNs = this.#waitNs;
+    const deadlineNs = sendAtNs + waitNs;
     this.#surveys.set(correlationId, reports);
     try {
       while (reports.size < others.length && platform.clock.nanoTime() < deadlineNs) {
@@ -70,12 +78,20 @@ export class DiskSurvey {
     } finally {
       this.#surveys.delete(correlationId);
     }
+    if (reports.size < others.length) {
+      this.#expired = [...this.#expired.slice(1 - LONGEST_WAIT), { correlationId, reports, waitNs }];
+    }
     return ofHistory([...reports.values()], memberFiles.record.historyId);
   }
 
   onMessage(message: DiskReport | MemberMessage): void {
     if (message.type === 'DiskReport') {
       this.#surveys.get(message.correlationId)?.set(message.memberId, message);
+      const expired = this.#expired.find(({ correlationId }) => correlationId === message.correlationId);
+      if (expired?.reports.has(message.memberId) === false) {
+        const longestNs = LONGEST_WAIT * this.#dependencies.config.electionTimeoutNs;
+        this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), longestNs);
+      }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
       // A reference member reports nothing more.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;

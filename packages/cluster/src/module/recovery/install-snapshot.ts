@@ -33,13 +33,12 @@ import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-
 import type { MemberInbox } from '../members/member-inbox.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
+import { snapshotStreamIds } from '../snapshots/snapshot-progress.ts';
 import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 
 /** The topic of `Readiness` from the discovery of a lack until the member has caught up. */
 export const REPAIR_TOPIC = 'repair';
 
-/** The default of the containers. If the setting is given, it applies to module and services alike. */
-const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
@@ -308,7 +307,7 @@ function namedRecordings({ recordingLog }: Disk): number[] {
 
 /** An id from a damaged file may name a recording of the application, or one that the archive will create later. */
 function* ofCluster({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
-  const streamIds = [config.logStreamId, config.snapshotStreamId, SERVICE_SNAPSHOT_STREAM_ID];
+  const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];
   const ids: number[] = [];
   for (const id of new Set(recordingIds)) {
     const descriptor = yield* describeRecording(archive, id);
