@@ -36,12 +36,13 @@ export function describeTools(driverKind: DriverKind): void {
     const setting = new Setting(version);
     let driver: InteropDriver;
     let directory: string;
+    let node: InteropClient;
     const comparable = (output: string) => (version === NEWEST_VERSION ? output : withoutNewerDetails(output));
 
     beforeAll(async () => {
       driver = await setting.driver(driverKind, LOSSES);
       directory = driver.directory;
-      const node = await setting.client('node', driver);
+      node = await setting.client('node', driver);
       const reference = await setting.client('reference', driver);
       await streamOverIpc(node, reference);
       await streamOverUdp(reference, node);
@@ -163,6 +164,7 @@ export function describeTools(driverKind: DriverKind): void {
     });
 
     it.each(['publications', 'images'])('log-inspector prints the same %s', async (kind) => {
+      await leaveUnread(node, kind === 'images' ? `aeron:udp?endpoint=127.0.0.1:${await freePort()}|` : 'aeron:ipc?');
       const folder = join(directory, kind);
       const logs = readdirSync(folder).map((name) => join(folder, name));
       expect(logs.length).toBeGreaterThan(0);
@@ -223,6 +225,15 @@ async function streamOverUdp(publisher: InteropClient, subscriber: InteropClient
   await publisher.awaitConnected('udp');
   await subscriber.awaitImages('udp', 1);
   await Promise.all([publisher.publish('udp', RUN), subscriber.consume('udp', { ...RUN, count: RUN.count - 5 })]);
+}
+
+/** The driver cleans what has been read, so only unread messages are sure to be in a log. */
+async function leaveUnread(client: InteropClient, channelPrefix: string): Promise<void> {
+  const channel = `${channelPrefix}term-length=64k`;
+  await client.addSubscription(channel, channel, STREAM + 2);
+  await client.addPublication(channel, channel, STREAM + 2);
+  await client.awaitConnected(channel);
+  await client.publish(channel, { ...RUN, count: 10 });
 }
 
 /** Sorts the streams, because the reference prints them in any order. */
