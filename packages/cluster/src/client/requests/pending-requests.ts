@@ -15,6 +15,7 @@ const CLOSE_LIMIT = 3;
 export interface Envelope {
   /** The greatest sum of the lengths of items that share a message. */
   readonly maxListLength: number;
+  /** Makes one message of the items. */
   pack(items: unknown[]): MessageBytes;
   /** Calls `onAnswer` for each answer in a message. */
   unpack(data: Buffer, onAnswer: (key: RequestKey, answer: unknown) => void): void;
@@ -35,6 +36,7 @@ export interface RequestLimits {
   readonly timeoutMs: number;
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
+  /** Called each time that the request has been sent. */
   readonly onSent: (() => void) | undefined;
   /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
   readonly itemLength: number;
