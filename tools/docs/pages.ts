@@ -5,6 +5,7 @@ import { countersPage } from './counters-page.ts';
 import { diagnosticsPage } from './diagnostics-page.ts';
 import { errorsPage } from './errors-page.ts';
 import { eventsPage } from './events-page.ts';
+import { limitsPage } from './limits-page.ts';
 import { settingsPage } from './settings-page.ts';
 
 export const PAGES: Readonly<Record<string, () => string>> = {
@@ -14,4 +15,5 @@ export const PAGES: Readonly<Record<string, () => string>> = {
   'DIAGNOSTICS.md': diagnosticsPage,
   'ERRORS.md': errorsPage,
   'EVENTS.md': eventsPage,
+  'LIMITS.md': limitsPage,
 };

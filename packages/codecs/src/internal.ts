@@ -68,6 +68,8 @@ export * from './status/cluster-codes.ts';
 export * from './status/counter-identity.ts';
 export * from './status/generated/index.ts';
 export * from './status/heartbeat-timestamp.ts';
+export * from './status/ledger.ts';
+export * from './status/limits.ts';
 export * from './status/local-socket-address.ts';
 export * from './status/security-counters.ts';
 export * from './uri/parameter-kinds.ts';

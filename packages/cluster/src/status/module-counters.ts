@@ -5,7 +5,7 @@
  */
 
 import type { Aeron, Counter } from '@aeron/client';
-import { pollUntil } from '@aeron/client/internal';
+import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
@@ -14,6 +14,7 @@ import { CLUSTER_COUNTERS } from './cluster-counters.ts';
 import { findClusterCounter } from './find-cluster-counter.ts';
 
 export interface ModuleCounters {
+  readonly limits: LimitCounters<'module'>;
   readonly moduleState: Counter;
   readonly role: Counter;
   readonly controlToggle: Counter;
@@ -66,7 +67,7 @@ const NAMES = {
   wrongClocks: 'WRONG_CLOCKS',
   // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
-} as const satisfies Record<keyof ModuleCounters, keyof typeof CLUSTER_COUNTERS>;
+} as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;
 
 /** Adds all of them at once. */
 export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleConfig): Promise<ModuleCounters> {
@@ -75,13 +76,14 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
     snapshotDurationThresholdExceeded: config.totalSnapshotDurationThresholdNs,
   };
   const names = Object.entries(NAMES).filter(([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots);
+  const limits = addLimitCounters(aeron, 'module', `clusterId=${config.clusterId}`).then((all) => ['limits', all]);
   const added = names.map(async ([key, name]) => {
     const thresholdNs = thresholds[key as keyof ModuleCounters];
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
     const details = clusterCounter(name, config.clusterId, `${CLUSTER_COUNTERS[name].label}${suffix}`);
     return [key, await aeron.addCounter(details.typeId, details)] as const;
   });
-  return Object.fromEntries(await Promise.all(added)) as unknown as ModuleCounters;
+  return Object.fromEntries(await Promise.all([limits, ...added])) as unknown as ModuleCounters;
 }
 
 /**

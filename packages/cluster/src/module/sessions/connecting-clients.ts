@@ -213,7 +213,11 @@ export class ConnectingClients {
       return { code: EventCode.ERROR, detail: `invalid client version ${versions}` };
     }
     const pendingCount = this.#clients.filter(({ refusal }) => refusal === undefined).length;
-    return state.sessions.hasRoom(pendingCount, replacedId) ? undefined : SESSION_LIMIT;
+    if (!state.sessions.hasRoom(pendingCount, replacedId)) {
+      this.#dependencies.counters.limits.SESSIONS.increment();
+      return SESSION_LIMIT;
+    }
+    return undefined;
   }
 }
 

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The counters of the limits that an archive, a consensus module or a service enforces. */
+import { LIMIT_COUNTER_TYPE_ID, type LimitOf, type LimitOwner, limitLabel, limitsOf } from '@aeron/codecs/internal';
+import type { Aeron } from '../aeron.ts';
+import type { Counter } from './counter.ts';
+
+export type LimitCounters<Owner extends LimitOwner> = Readonly<Record<LimitOf<Owner>, Counter>>;
+
+/** @param suffix of the labels, such as `clusterId=0`. */
+export async function addLimitCounters<Owner extends LimitOwner>(
+  aeron: Pick<Aeron, 'addCounter'>,
+  owner: Owner,
+  suffix: string,
+): Promise<LimitCounters<Owner>> {
+  const added = limitsOf(owner).map(async (name) => [
+    name,
+    await aeron.addCounter(LIMIT_COUNTER_TYPE_ID, { label: `${limitLabel(name)} - ${suffix}` }),
+  ]);
+  return Object.fromEntries(await Promise.all(added));
+}

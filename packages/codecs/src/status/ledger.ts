@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What each identity holds of something that has a row in `LIMITS`. Ask before the cost arises. See ADR 193. */
+import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
+
+/** Members and local clients can do worse than spend memory, so nothing is gained by limiting them. */
+const TRUSTED = /^(member|local):/;
+const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
+const DEFAULT_SHARE = 0.9;
+
+/** The values of a row's settings. A fixed number comes from the row itself. */
+export interface LedgerBounds {
+  readonly each?: number | undefined;
+  readonly all?: number | undefined;
+  /** Whether `each` leaves out the clients on the loopback interface. */
+  readonly exemptsLoopback?: boolean;
+}
+
+/**
+ * The bounds for places of which there is a fixed number. By default one identity leaves a tenth to the others. The clients on
+ * the loopback interface may take all, because they have one address.
+ */
+export function shareOf(placeCount: number, each: number | undefined): LedgerBounds {
+  return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_SHARE), exemptsLoopback: true } : { each };
+}
+
+export function isTrusted(identity: string): boolean {
+  return TRUSTED.test(identity);
+}
+
+export class Ledger {
+  readonly each: number;
+  readonly all: number;
+  readonly #row: LimitRow;
+  readonly #exemptsLoopback: boolean;
+  readonly #counter: { increment(): unknown };
+  readonly #held = new Map<string, number>();
+  #total = 0;
+  #periodEndMs = Number.NEGATIVE_INFINITY;
+
+  /** @param counter counts the refusals. */
+  constructor(name: LimitName, counter: { increment(): unknown }, bounds: LedgerBounds = {}) {
+    const row: LimitRow = LIMITS[name];
+    this.each = bounds.each ?? fixed(row.each);
+    this.all = bounds.all ?? fixed(row.all);
+    this.#row = row;
+    this.#exemptsLoopback = bounds.exemptsLoopback ?? false;
+    this.#counter = counter;
+  }
+
+  get total(): number {
+    return this.#total;
+  }
+
+  heldBy(identity: string): number {
+    return this.#held.get(identity) ?? 0;
+  }
+
+  /** @returns undefined if the amount was taken. Otherwise the reason, for the peer and the error log. */
+  tryTake(identity: string, amount = 1): string | undefined {
+    const refusal = this.refusal(identity, this.heldBy(identity) + amount, this.#total + amount);
+    if (refusal === undefined) {
+      this.take(identity, amount);
+    }
+    return refusal;
+  }
+
+  /** For a row with a period: takes one, which is released when the period ends. @returns whether the limit allows it. */
+  spend(identity: string, nowMs: number): boolean {
+    if (nowMs >= this.#periodEndMs) {
+      this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
+      this.#held.clear();
+      this.#total = 0;
+    }
+    if (!isTrusted(identity) && (this.heldBy(identity) >= this.each || this.#total >= this.all)) {
+      this.count();
+      return false;
+    }
+    this.take(identity);
+    return true;
+  }
+
+  /**
+   * Judges amounts that the caller has counted itself, and counts a refusal. The text leaves out what changes, so that the error
+   * log has it only once.
+   *
+   * @param wanted what the identity would hold afterwards.
+   * @returns undefined if the limit allows it.
+   */
+  refusal(identity: string, wanted: number, wantedTotal = wanted): string | undefined {
+    const isExempt = this.#exemptsLoopback && LOOPBACK.test(identity);
+    const scope = wanted > this.each && !isExempt ? 'each' : wantedTotal > this.all ? 'all' : undefined;
+    if (scope === undefined || isTrusted(identity)) {
+      return undefined;
+    }
+    this.count();
+    const value = this.#row[scope];
+    const whose = scope === 'each' ? 'one peer' : 'all peers together';
+    const advice = typeof value === 'object' ? `: use less, or raise ${value.setting} at the other end` : '';
+    return `the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
+  }
+
+  /** Notes a cost that can't be refused any more. A negative amount releases it. */
+  take(identity: string, amount = 1): void {
+    const held = this.heldBy(identity) + amount;
+    this.#total += amount;
+    if (held === 0) {
+      this.#held.delete(identity);
+    } else {
+      this.#held.set(identity, held);
+    }
+  }
+
+  release(identity: string, amount = 1): void {
+    this.take(identity, -amount);
+  }
+
+  /** Counts a refusal that the caller has decided. */
+  count(): void {
+    this.#counter.increment();
+  }
+}
+
+function fixed(value: LimitValue | undefined): number {
+  return typeof value === 'number' ? value : Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The page docs/reference/LIMITS.md, generated from the table of limits and from the tables of their settings. */
+import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
+import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
+import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
+import {
+  LIMIT_COUNTER_TYPE_ID,
+  LIMITS,
+  type LimitName,
+  type LimitOwner,
+  type LimitRow,
+  type LimitValue,
+  limitLabel,
+} from '../../packages/codecs/src/status/limits.ts';
+import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
+import { GENERATED, markdownTable } from './markdown.ts';
+
+const INTRODUCTION = `# What a peer can make a node spend
+
+${GENERATED}
+
+Each limit is checked before the cost arises, and is counted for each identity. An identity is the name of a [key](../guides/security.md), or an IP address on a
+channel without keys. Addresses can be forged, so only keys keep peers apart for certain. Members with keys and local clients have no limits of their own.
+
+Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. [Limits](../limits.md) lists the fixed sizes of tables and buffers.`;
+
+const OWNERS: Readonly<Record<LimitOwner, string>> = {
+  driver: 'media driver',
+  archive: 'archive',
+  module: 'consensus module',
+  service: 'service',
+};
+
+const SETTINGS = [driverSettings, archiveSettings, consensusModuleSettings, containerSettings].flatMap(({ rows }) =>
+  Object.values<{ readonly property?: string | undefined; readonly defaultText?: string | undefined }>(rows),
+);
+
+export function limitsPage(): string {
+  const rows = Object.entries<LimitRow>(LIMITS).map(([name, { owner, each, all, periodMs, doc }]) => [
+    OWNERS[owner],
+    `\`${limitLabel(name as LimitName)}\``,
+    valueText(each, periodMs),
+    valueText(all, periodMs),
+    doc,
+  ]);
+  const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
+  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n`;
+}
+
+/** @throws Error if the setting does not exist, or nothing describes its default. */
+function valueText(value: LimitValue | undefined, periodMs: number | undefined): string {
+  const period = periodMs === undefined ? '' : ` in ${periodMs / 1000} s`;
+  if (typeof value !== 'object') {
+    return value === undefined ? '' : `${value}${period}`;
+  }
+  const row = SETTINGS.find(({ property }) => property === value.setting);
+  const text = value.fallback ?? row?.defaultText;
+  if (row === undefined || text === undefined) {
+    throw new Error(`a limit names a setting that is unknown or has no default: setting=${value.setting}`);
+  }
+  return `${text}${period} (\`${value.setting}\`)`;
+}
