@@ -69,6 +69,20 @@ it('follows a quorum forward, runs on when all clocks go back, and ends no sessi
     expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
+it('makes up for a downtime at once, although one member is missing and another has lost its clock', () =>
+  play(3, async (cluster, error) => {
+    const [first, second] = cluster.nodes as [SimulatedNode, SimulatedNode];
+    await error();
+    for (const node of cluster.nodes) {
+      node.losePower();
+      node.stepClock(node === first ? -DAY_MS : DAY_MS); // a day passes
+    }
+    first.start();
+    second.start();
+    await cluster.awaitLeader();
+    expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
+  }));
+
 it('a single member follows a step only when it has lasted for a minute', () =>
   play(1, async (cluster, error) => {
     const leader = await cluster.awaitLeader();

@@ -18,6 +18,17 @@ it.each(['MILLIS', 'NANOS'] as const)(
   },
 );
 
+it('a follower whose monotonic clock is fast is not ahead of its leader after an idle month', () => {
+  const MONTH_MS = 30 * 86_400_000;
+  let nowMs = 0;
+  const clock = new ClusterClock({ nanoTime: () => nowMs * 1.0002 * 1e6 });
+  clock.advanceTo(WALL_MS);
+  clock.follow(undefined);
+  nowMs = MONTH_MS;
+  clock.follow(WALL_MS + MONTH_MS);
+  expect(clock.timeMs()).toBe(WALL_MS + MONTH_MS);
+});
+
 describe('the agreed time of three members', () => {
   it('is unknown while only the own clock is known, and when the last reading of a peer is old', () => {
     const clocks = new WallClocks(0, 3);
@@ -27,6 +38,15 @@ describe('the agreed time of three members', () => {
     expect(clocks.agreedMs(0, false)).toBe(WALL_MS - 5);
     clocks.onReading(0, WALL_MS + 6000, 6000);
     expect(clocks.agreedMs(6000, false)).toBeUndefined();
+  });
+
+  it('leaves out one clock that is before the time of the log, but not two', () => {
+    const clocks = new WallClocks(0, 3);
+    clocks.onReading(0, 0, 0);
+    clocks.onReading(1, WALL_MS, 0);
+    expect([clocks.agreedMs(0, false), clocks.agreedMs(0, false, WALL_MS - 9000)]).toEqual([0, WALL_MS]);
+    clocks.onReading(2, 5, 0);
+    expect(clocks.agreedMs(0, false, WALL_MS - 9000)).toBe(5);
   });
 
   it('is the own clock without its recent steps, if the others are members of the reference', () => {

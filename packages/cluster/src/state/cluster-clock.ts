@@ -5,7 +5,7 @@ import { quorumSize } from '../consensus/quorum.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
-/** Cluster time runs this much slower while it is ahead of the wall clocks. It is the rate at which NTP slews. */
+/** Cluster time runs this much slower while it may be ahead of the wall clocks. It is the rate at which NTP slews. */
 const SLEW_RATE = 0.0005;
 /** A member's clock may have been set since its last message, so an older reading does not count. */
 const READING_LIFE_MS = 5000;
@@ -67,10 +67,11 @@ export class ClusterClock {
    * Call it every few milliseconds.
    *
    * @param wallMs the wall time to follow. Undefined on a follower, which takes its time only from the leader.
+   * It runs slower then. Otherwise it would keep all that its monotonic clock gains, and jump by that when it leads.
    */
   follow(wallMs: number | undefined): void {
     this.advanceTo(Math.floor(wallMs ?? 0) * this.#unitsPerMs);
-    const aheadMs = this.timeMs() - (wallMs ?? Number.POSITIVE_INFINITY);
+    const aheadMs = this.timeMs() - (wallMs ?? 0);
     this.#rate = aheadMs > WRONG_OFFSET_MS / 2 ? 1 - SLEW_RATE : 1;
   }
 }
@@ -95,6 +96,7 @@ export interface ClockFinding {
 /** The wall clocks of all members, as one member sees them. Each `nowMs` is a time of its `elapsedNs`. */
 export class WallClocks {
   readonly #memberId: number;
+  readonly #memberCount: number;
   readonly #quorum: number;
   readonly #readings = new Map<number, Reading>();
   /** The offset of this member's clock, without the steps forward that have not lasted yet. */
@@ -103,6 +105,7 @@ export class WallClocks {
 
   constructor(memberId: number, memberCount: number) {
     this.#memberId = memberId;
+    this.#memberCount = memberCount;
     this.#quorum = quorumSize(memberCount);
   }
 
@@ -125,9 +128,10 @@ export class WallClocks {
    * The latest time that the clocks of a quorum have reached.
    *
    * @param hasSilentClocks whether there are members that never tell their time, as those of the reference.
+   * @param loggedMs a time that has certainly passed. A minority of clocks that are before it hold nobody back.
    * @returns undefined if too few members were heard.
    */
-  agreedMs(nowMs: number, hasSilentClocks: boolean): number | undefined {
+  agreedMs(nowMs: number, hasSilentClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
     const offsets: number[] = [];
     for (const { offsetMs, atMs } of this.#readings.values()) {
       if (nowMs - atMs < READING_LIFE_MS) {
@@ -135,7 +139,9 @@ export class WallClocks {
       }
     }
     if (this.#quorum > 1 && offsets.length >= this.#quorum) {
-      return nowMs + (offsets.sort((left, right) => right - left)[this.#quorum - 1] as number);
+      const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - WRONG_OFFSET_MS).length;
+      const usableCount = offsets.length - (lateCount <= this.#memberCount - this.#quorum ? lateCount : 0);
+      return nowMs + (offsets.sort((left, right) => right - left)[Math.min(this.#quorum, usableCount) - 1] as number);
     }
     const isAlone = (this.#quorum === 1 || hasSilentClocks) && offsets.length > 0;
     return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;

@@ -15,6 +15,7 @@ export class TimeKeeper {
   readonly #view: ConsensusView;
   readonly #hasReferencePeer: () => boolean;
   readonly #clocks: WallClocks;
+  #isStarting = true;
 
   constructor(dependencies: ModuleDependencies, view: ConsensusView, hasReferencePeer: () => boolean) {
     this.#dependencies = dependencies;
@@ -47,7 +48,10 @@ export class TimeKeeper {
     const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
     this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
     const isLeader = this.#view.role === 'LEADER';
-    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer()) : undefined);
+    // The downtime must be made up for before the first entry. A later step would expire new timers and keys early.
+    const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
+    this.#isStarting &&= this.#view.electionState !== 'CLOSED';
+    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer(), loggedMs) : undefined);
     const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
     if (finding !== undefined) {
       this.#report(finding);
