@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Disks in the wrong place or from the wrong time. No member gives up what it knows to be committed. */
+import { ClusterTool } from '@aeron/cluster';
 import { type FileCopy, type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
+import { count, createCounter, expectCount, hasReported, TOGGLE } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
 type Cluster = SimulatedCluster<Counter>;
@@ -67,6 +68,47 @@ it('refuses the volume of an earlier cluster, and that of another member, and na
     await expectCount(cluster, 2);
   });
 });
+
+it('neither uses nor deletes the log of another cluster, if only the archive is the wrong volume', async () => {
+  let archive: FileCopy[] = [];
+  await run(1001, async (cluster, [leader]) => {
+    const client = await cluster.connect();
+    for (let index = 0; index < 8; index++) {
+      await count(client);
+    }
+    await leader.stop();
+    archive = copyOf(leader, '/data/archive/');
+  });
+  await run(1, async (cluster, [node]) => {
+    await expectCount(cluster, await count(await cluster.connect()));
+    cluster.nodes.map((each) => each.kill());
+    mount(node, archive, '/data/archive/');
+    await expectCount(cluster, 1);
+    expect(hasReported(node, 'the archive has another log')).toBe(true);
+    await cluster.advance(2000);
+    expect(node.disk.files()).toContain('/data/archive/0-0.rec');
+  });
+});
+
+it('a log that begins anew from a snapshot is not mixed with the old log of a member that was left out', () =>
+  run(1, async (cluster, [leader, second, forgotten]) => {
+    await expectCount(cluster, await count(await cluster.connect()));
+    leader.counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
+    await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
+    for (const { host, properties } of [leader, second]) {
+      properties['aeron.cluster.leader.heartbeat.timeout'] = '2s';
+      properties['aeron.cluster.startup.canvass.timeout'] = '4s'; // with an empty log they wait this long for the third
+      const options = { platform: cluster.world.platform(host.name), print: () => undefined };
+      expect(await new ClusterTool('/data/cluster', options).run('reconfigure')).toBe(0);
+    }
+    cluster.permitLoss();
+    cluster.nodes.map((each) => each.start());
+    await cluster.until(() => leader.isReady && second.isReady);
+    expect([leader.service.count, second.service.count, forgotten.isReady]).toEqual([1, 1, false]);
+    expect(hasReported(forgotten, 'belongs to another cluster')).toBe(true);
+    forgotten.wipeDisk();
+    await expectCount(cluster, 1);
+  }));
 
 /** The leader is killed. The only other member with the last answers has gone back to before them. */
 async function goBack(cluster: Cluster, [leader, witness, lagging]: Node[] & [Node, Node, Node], directory: string) {

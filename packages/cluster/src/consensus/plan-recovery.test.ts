@@ -89,6 +89,7 @@ describe('the verdict on a disk', () => {
   const reason = 'a reason';
   /** For each row: facts that lead to it, and what the member then lacks. The type demands all rows. */
   const cases: Record<Verdict['row'], readonly [Partial<DiskFacts>, string | undefined][]> = {
+    LOG_FOREIGN: [[{ logOrigins: { stored: '5/1', found: '5/2' } }, 'LOST']],
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
     LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, lack: { kind: 'OUTDATED', reason } }, 'LOST']],
     RECORDED: [[{ lack: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
@@ -115,7 +116,7 @@ describe('the verdict on a disk', () => {
       [{ lostSnapshotPosition: 400 }, 'OUTDATED'],
     ],
     WHOLE: [
-      [{}, undefined],
+      [{ logOrigins: { stored: '5/1', found: '5/1' } }, undefined],
       [{ lostSnapshotPosition: 400, base: { logPosition: 400, recordingIds: [5] } }, undefined],
     ],
   };

@@ -58,6 +58,8 @@ export interface Lack {
    * - `OUTDATED`: the same, and the member can start from it if no other member has something better.
    */
   readonly kind: 'EMPTY' | 'LOST' | 'DAMAGED' | 'OUTDATED';
+  /** The recordings may belong to another cluster or member, so the repair does not delete them. */
+  readonly isForeign?: true;
 }
 
 /** What a member has found on its disk. `inspectDisk` gathers it. */
@@ -71,6 +73,8 @@ export interface DiskFacts {
   readonly isImported: boolean;
   /** Undefined if the archive does not have it. Before the first term, the log is empty. */
   readonly log: LogExtent | undefined;
+  /** What identifies the recording of the log, in the record and in the archive. Undefined unless both name it. */
+  readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
   /** The newest intact starting point; undefined if there is none. The facts below are about the log after it. */
   readonly base: RecoveryBase | undefined;
   /** The newer ones, and what is wrong with them. */
@@ -103,11 +107,16 @@ const MAX_UNSTORED_TERMS = 1024;
 const lacks = (kind: Lack['kind'], reason: string) => ({ lack: { kind, reason } });
 
 const ROWS = {
+  RECORDED: ({ lack }) => lack?.kind === 'LOST' && { lack },
+  // All archives count their recordings from 0, and all clusters their terms, so a foreign log can pass the other rows.
+  LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
+    const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
+    return stored !== found && { lack: { kind: 'LOST', reason, isForeign: true } };
+  },
   LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', 'the archive does not have the log'),
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
     lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
-  RECORDED: ({ lack }) => lack?.kind === 'LOST' && { lack },
   // A vote proves nothing here. It may be all that is left of a member that has confirmed entries.
   EMPTY: ({ entries, lack }) =>
     lack === undefined &&

@@ -78,11 +78,21 @@ describe('the history of a member with disk id 1', () => {
       'is new after a restore',
       { isRestored: true },
       [
-        [2, 9],
+        [2, 7],
         [4, 9],
       ],
       false,
       7,
+    ],
+    [
+      'is not founded by a restored minority',
+      { isRestored: true },
+      [
+        [2, 9],
+        [4, 9],
+      ],
+      false,
+      undefined,
     ],
     [
       'is none beside a member of the reference',

@@ -71,9 +71,17 @@ export function chooseHistory(
     return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.historyId;
   }
   if (disks.filter(({ diskId }) => diskId !== 0).length === memberCount - 1) {
-    return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
+    const id = disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
+    // Members that are restored one after the other would otherwise each begin a history of their own.
+    const founderCount = 1 + disks.filter(({ historyId }) => historyId === NO_HISTORY || historyId === id).length;
+    return founderCount >= quorumSize(memberCount) ? id : undefined;
   }
   return hasReferenceMember ? NO_HISTORY : own.historyId;
+}
+
+/** The history whose log begins anew from the snapshots at this position. All members that do so get the same id. */
+export function seededHistory(historyId: number | undefined, logPosition: number): number | undefined {
+  return historyId && ((historyId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
 }
 
 /** The form in which people and services see a history id. */

@@ -10,6 +10,7 @@
 import { createChecksum } from '@aeron/archive/internal';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { isSeed, type Lack } from '../consensus/plan-recovery.ts';
+import { seededHistory } from '../consensus/plan-rejoin.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
@@ -32,6 +33,8 @@ export interface MemberRecord {
   readonly vote: Vote;
   /** The terms and snapshots, as recording.log holds them. */
   readonly recordingLog: Uint8Array;
+  /** Ties the archive to this record: the recording of the log, and what tells it from others with the same id. */
+  readonly logOrigin?: { readonly recordingId: number; readonly origin: string } | undefined;
   /** The latest term that recording.log has ever had. */
   readonly latestTermId: number;
   /** The log of this member is committed and durable up to here, or further. */
@@ -114,8 +117,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     ...(hasVoted && { vote }),
     ...(change === 'edited' && { recordingLog }),
     ...(change === 'continued' && importLog(recordingLog)),
-    // Seeded directories are equal on all members, so one may be copied to another.
-    ...(change === 'seeded' && { ...importLog(recordingLog), memberId: undefined, lostSnapshotPosition: undefined }),
+    ...(change === 'seeded' && importSeed(known, recordingLog)),
   };
   if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
     return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
@@ -223,8 +225,17 @@ function checksumOf(buffer: AtomicBuffer, start: number, end: number): number {
   return checksum(buffer, start, end - start);
 }
 
-function importLog(recordingLog: Uint8Array): Pick<MemberRecord, 'recordingLog' | 'latestTermId' | 'commitPosition'> {
-  return { recordingLog, latestTermId: lastTermId(plausibleEntries(recordingLog) ?? []), commitPosition: 0 };
+function importLog(recordingLog: Uint8Array) {
+  const latestTermId = lastTermId(plausibleEntries(recordingLog) ?? []);
+  return { recordingLog, latestTermId, commitPosition: 0, logOrigin: undefined };
+}
+
+/** Positions begin at 0 again, so this is a new history. All members have the same files, so one may copy another's. */
+function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
+  const seedIds = (plausibleEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
+  const source = plausibleEntries(known.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
+  const historyId = seededHistory(known.historyId, source?.logPosition ?? 0);
+  return { ...importLog(recordingLog), historyId, memberId: undefined, lostSnapshotPosition: undefined };
 }
 
 function termsOf(entries: Entries): Entries {

@@ -82,6 +82,32 @@ describe('cluster-tool', () => {
   );
 
   it(
+    'begins one history if the members are restored and started one after the other',
+    () =>
+      onStage({ nodes: 3, stepMs: 4 }, async (stage) => {
+        const { cluster } = stage;
+        await stage.send(2);
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.send(1);
+        await stage.disconnect();
+        cluster.permitLoss();
+        for (const node of cluster.nodes) {
+          node.wipeDisk();
+          await stage.restore(node);
+          node.start();
+          await cluster.advance(4000);
+        }
+        const [first, second, last] = cluster.nodes;
+        await cluster.until(() => first?.isReady === true && second?.isReady === true, 10_000);
+        expect(last && hasReported(last, 'the others already have a history')).toBe(true);
+        last?.wipeDisk();
+        await cluster.recover();
+        expect(await stage.send(1)).toBe(3);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
     'refuses to continue another log, and finds damage',
     () =>
       onStage({ nodes: 1 }, async (stage) => {

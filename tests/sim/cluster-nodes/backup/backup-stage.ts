@@ -8,7 +8,7 @@ import {
   ClusterTool,
   type ClusterToolOptions,
 } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { createTally } from '../tally-service.ts';
 
 type Tally = ReturnType<typeof createTally>;
@@ -145,13 +145,18 @@ export class BackupStage {
     for (const node of this.cluster.nodes) {
       node.wipeDisk();
     }
-    for (const { host } of this.cluster.nodes) {
-      this.#carry(BACKUP, host.name);
-      expect(await this.tool(host.name, BACKUP, ['restore', '/data/cluster', '/data/archive'])).toMatch(
-        /^0 member is restored/,
-      );
+    for (const node of this.cluster.nodes) {
+      await this.restore(node);
     }
     await this.cluster.recover();
+  }
+
+  /** The member must have an empty disk. */
+  async restore({ host }: SimulatedNode): Promise<void> {
+    this.#carry(BACKUP, host.name);
+    expect(await this.tool(host.name, BACKUP, ['restore', '/data/cluster', '/data/archive'])).toMatch(
+      /^0 member is restored/,
+    );
   }
 
   /** A turn of its event loop takes 1 ms, as a duty cycle of the members does. */

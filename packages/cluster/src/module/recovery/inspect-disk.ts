@@ -4,7 +4,7 @@
  * after it. Each file may be intact by itself, so it also reads what the record says about them. It writes nothing.
  */
 
-import { ArchiveError } from '@aeron/archive';
+import { ArchiveError, type RecordingDescriptor } from '@aeron/archive';
 import { listDamage, verifyRecording } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { CLUSTER_SCHEMA, NewLeadershipTermEventFlyweight } from '@aeron/codecs/cluster';
@@ -45,10 +45,15 @@ export function* inspectDisk(disk: Disk): Task<DiskFacts> {
   const { entries, terms } = disk.recordingLog;
   const { record } = disk.memberFiles;
   const recordingId = terms.at(-1)?.recordingId;
-  const log = recordingId === undefined ? EMPTY_LOG : yield* describeRecording(disk.archive, recordingId);
+  const descriptor = recordingId === undefined ? undefined : yield* describeRecording(disk.archive, recordingId);
+  const log = recordingId === undefined ? EMPTY_LOG : descriptor;
+  const logOrigins =
+    descriptor !== undefined && record.logOrigin?.recordingId === descriptor.recordingId
+      ? { stored: record.logOrigin.origin, found: originOf(descriptor) }
+      : undefined;
   const unusable: DiskFacts['unusable'][number][] = [];
   const isImported = record.historyId === undefined && record.isRestored !== true;
-  const facts = { ...record, entries, isImported, log, base: undefined, unusable, terms: [] };
+  const facts = { ...record, entries, isImported, log, logOrigins, base: undefined, unusable, terms: [] };
   for (const base of log === undefined ? [] : recoveryBases(entries, log, disk.config.serviceCount)) {
     const reason = yield* checkSnapshots(disk, base);
     if (reason === undefined) {
@@ -58,6 +63,11 @@ export function* inspectDisk(disk: Disk): Task<DiskFacts> {
     unusable.push({ logPosition: base.logPosition, reason });
   }
   return facts;
+}
+
+/** When a recording was created, and the random session id of its first stream. An extension changes neither. */
+export function originOf({ originalChannel, startTimestamp }: RecordingDescriptor): string {
+  return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
 
 /** @returns the first problem. */

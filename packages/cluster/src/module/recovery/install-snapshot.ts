@@ -192,7 +192,7 @@ export class Installer {
   }
 
   #explainWait(lack: Lack | undefined, disks: readonly DiskReport[]): void {
-    const { config, notice, onError, readiness } = this.#disk;
+    const { config, memberFiles, notice, onError, readiness } = this.#disk;
     const silentIds = config.members
       .map(({ id }) => id)
       .filter((id) => id !== config.clusterMemberId && !disks.some(({ memberId }) => memberId === id));
@@ -205,7 +205,11 @@ export class Installer {
       return;
     }
     this.#lastText = text;
-    if (lack === undefined || lack.kind === 'EMPTY') {
+    if (lack === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
+      const problem = `this member was restored, but the others already have a history: historyIds=${[...ids].map(historyText)}`;
+      const advice = 'To join them, give it empty directories. To go back to the backup, restore the others too';
+      onError(new AeronError('CLUSTER_PEER_REFUSED', `${problem}. ${advice}`));
+    } else if (lack === undefined || lack.kind === 'EMPTY') {
       notice(
         `member ${config.clusterMemberId} has ${lack ? 'an empty' : 'a restored or imported'} directory and ${text}`,
       );
@@ -224,10 +228,8 @@ export class Installer {
     if (lack.kind !== 'EMPTY') {
       memberFiles.change({ lack }); // an archive that has lost recordings may give their ids to the copies
     }
-    const retiredRecordingIds = yield* ofCluster(this.#disk, [
-      ...memberFiles.record.retiredRecordingIds,
-      ...namedRecordings(this.#disk),
-    ]);
+    const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(this.#disk)];
+    const retiredRecordingIds = lack.isForeign ? [] : yield* ofCluster(this.#disk, oldIds);
     const start = yield* this.#fetch(disks, plan.logPosition);
     if (start === undefined) {
       return false;
@@ -235,7 +237,7 @@ export class Installer {
     const candidateTermId = Math.max(plan.candidateTermId, memberFiles.candidateTermId);
     const vote = { candidateTermId, logPosition: 0, timestamp: Math.floor(platform.clock.epochMs()) };
     const isRejoining = plan.isRejoining || memberFiles.record.isRejoining;
-    const cleared = { lack: undefined, lostSnapshotPosition: undefined, commitPosition: 0 };
+    const cleared = { lack: undefined, lostSnapshotPosition: undefined, logOrigin: undefined, commitPosition: 0 };
     memberFiles.change({ ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
       const { snapshots, logRecordingId: recordingId } = start;
       recordingLog.truncate(NULL_VALUE, 0);

@@ -38,7 +38,7 @@ import type { ServiceLink } from '../services/service-link.ts';
 import { ServiceProgress, ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { DiskSurvey } from './disk-survey.ts';
-import { inspectDisk } from './inspect-disk.ts';
+import { inspectDisk, originOf } from './inspect-disk.ts';
 import { canRepair, createLog, Installer, joinHistory, type Peers, REPAIR_TOPIC } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 
@@ -90,7 +90,7 @@ export function* startMember(
   const peers = { inbox: new MemberInbox(consensusSubscription, disk), links, survey: new DiskSurvey(disk, links) };
   const installer = new Installer(disk, peers);
   yield* recoverDisk(disk, installer);
-  const { recording, startPosition } = yield* polling(archive, openLog(disk));
+  const { recording, startPosition } = yield* polling(archive, openLog(disk, syncLevel !== undefined));
   invalidateLostSnapshots(dependencies, recording.position);
   yield* polling(archive, fetchStandbySnapshots(dependencies, archive));
   yield* polling(archive, sweepCopies(archive, memberFiles));
@@ -207,12 +207,23 @@ function acceptDisk(disk: Disk, { unusable }: DiskFacts, { isUnproven, unstoredT
   invalidateSnapshots(disk, unusable);
 }
 
-/** Finds the recording of the log, or creates an empty one: a term can only be stored with a recording. */
-function* openLog(disk: Disk): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
-  const { archive, recordingLog } = disk;
+/**
+ * Finds the recording of the log, or creates an empty one: a term can only be stored with a recording.
+ *
+ * @param keepsOrigin false for an archive of the reference, whose replication replaces the entry of an empty recording.
+ */
+function* openLog(
+  disk: Disk,
+  keepsOrigin: boolean,
+): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {
+  const { archive, memberFiles, recordingLog } = disk;
   const recordingId = recordingLog.terms.at(-1)?.recordingId ?? (yield* createLog(disk));
   const descriptor = yield* describeRecording(archive, recordingId);
   assert(descriptor !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
+  const logOrigin = keepsOrigin ? { recordingId, origin: originOf(descriptor) } : undefined;
+  if (JSON.stringify(logOrigin) !== JSON.stringify(memberFiles.record.logOrigin)) {
+    memberFiles.change({ logOrigin });
+  }
   const { initialTermId, termBufferLength, mtuLength, startPosition } = descriptor;
   const format = { initialTermId, termBufferLength, mtuLength };
   explainOtherFormat(disk, format);
