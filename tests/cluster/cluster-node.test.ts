@@ -54,6 +54,19 @@ it('takes properties files and presets, and names sync level 0', async () => {
   expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
 });
 
+it('deletes old snapshots by default, because its service takes snapshots', async () => {
+  await using nodes = await ClusterNodes.plan(OPTIONS);
+  await nodes.startNode(0, {
+    'aeron.cluster.snapshot.log.length': '32',
+    'aeron.cluster.retention.interval': '100ms',
+  });
+  const child = nodes.node(0);
+  const client = await nodes.connect();
+  while (!/retention deleted snapshot sets.*kept snapshot sets: count=2/.test(child.stdout + child.stderr)) {
+    await ask(client, 'hello');
+  }
+});
+
 it('runs each part in a process of its own', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.startNode(0, {}, ['--parts', 'driver']);
