@@ -181,6 +181,22 @@ describe('a leader that clients can not reach', () => {
     }),
   );
 
+  it('gives leadership back to a slow member that they do reach, which keeps it', () =>
+    play(async (scene) => {
+      const { cluster, leader } = scene;
+      leader.disk.slowSyncs(200);
+      for (const node of cluster.nodes.filter((other) => other !== leader)) {
+        cluster.cut('clients', node);
+      }
+      const firstTermId = leader.leadershipTermId;
+      while (cluster.leader !== leader || leader.leadershipTermId === firstTermId) {
+        await count(scene.client);
+      }
+      const termId = leader.leadershipTermId;
+      await keepAsking(scene, 15_000);
+      expect([cluster.leader?.id, leader.leadershipTermId]).toEqual([leader.id, termId]);
+    }));
+
   it('stays while clients come and go through the followers', () =>
     play(async ({ cluster, client, leader, follower }) => {
       const termId = leader.leadershipTermId;

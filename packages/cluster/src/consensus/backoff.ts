@@ -6,6 +6,8 @@ export const MOST_BALLOT_DOUBLINGS = 3;
 const MOST_PAUSE_DOUBLINGS = 16;
 /** A leader that has failed stays the last choice for this many heartbeat timeouts. */
 const UNFIT_TIMEOUTS = 6;
+/** If it is chosen all the same, it bears with its slow disk for this many. */
+const LAST_RESORT_TIMEOUTS = 60;
 
 export class Backoff {
   readonly #settings: ConsensusSettings;
@@ -13,6 +15,7 @@ export class Backoff {
   #expiredBallotCount = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #unfitUntilMs = Number.NEGATIVE_INFINITY;
+  #lastResortUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(settings: ConsensusSettings) {
     this.#settings = settings;
@@ -38,6 +41,17 @@ export class Backoff {
 
   hasFailedAsLeader(nowMs: number): boolean {
     return nowMs < this.#unfitUntilMs;
+  }
+
+  /** Whether leadership has come back to this member, because the others did even worse. */
+  isLastResort(nowMs: number): boolean {
+    return nowMs < this.#lastResortUntilMs;
+  }
+
+  /** The leader transfers leadership to this member. */
+  onChosen(nowMs: number): void {
+    const durationMs = LAST_RESORT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
+    this.#lastResortUntilMs = nowMs + (this.hasFailedAsLeader(nowMs) ? durationMs : 0);
   }
 
   /** The first retry follows at once. Each further one waits twice as long, because the cause may last. */

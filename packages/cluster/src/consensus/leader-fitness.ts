@@ -4,6 +4,8 @@
  * all are slow, or when clients reach nobody. See ADR 100.
  */
 
+import { NULL_VALUE } from './messages.ts';
+
 /** An entry is late if the leader's disk takes this many times as long as network and disks of the others. */
 const LATE_FACTOR = 3;
 /** A smaller difference is not worth an election. */
@@ -64,6 +66,8 @@ export class DiskRace {
 
 /** For how long clients have come to the followers, while none has come to the leader. */
 export class MissedClients {
+  /** The follower to which a client has come last. */
+  followerId = NULL_VALUE;
   #firstMs: number | undefined;
   #lastMs = 0;
 
@@ -71,7 +75,8 @@ export class MissedClients {
     return this.#lastMs - (this.#firstMs ?? this.#lastMs);
   }
 
-  onHeardByFollower(nowMs: number): void {
+  onHeardByFollower(nowMs: number, followerId: number): void {
+    this.followerId = followerId;
     this.#firstMs ??= nowMs;
     this.#lastMs = nowMs;
   }

@@ -36,18 +36,21 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
-    transferToFitFollower(member, publishedPosition, weakness);
+    // Slow service is better than none, so in the end any member will do that clients reach.
+    const { durationMs, followerId } = leader.missedClients;
+    const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
+    transferToFitFollower(member, publishedPosition, weakness, transfereeId);
   }
   stepDownIfStalled(member);
 }
 
 /** Why another member would lead better, if one would. */
-function weaknessOf({ asLeader, detector, isStorageLow, peers }: Member): string | undefined {
+function weaknessOf({ asLeader, backoff, detector, isStorageLow, nowMs, peers }: Member): string | undefined {
   if (isStorageLow) {
     return 'its disk is nearly full';
   }
   // The reference does not sync by default, so its speed says nothing about the disks.
-  if (asLeader.diskRace.isLost && !peers.hasReference) {
+  if (asLeader.diskRace.isLost && !peers.hasReference && !backoff.isLastResort(nowMs)) {
     return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
   }
   const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;

@@ -62,10 +62,20 @@ export function announceTransfer(member: Member): void {
   }
 }
 
-/** No-op unless the leader can transfer leadership now, and a follower would do better. */
-export function transferToFitFollower(member: Member, logPosition: number, weakness: string): void {
-  const request = { type: 'transferLeadership', transfereeId: NULL_VALUE, logPosition } as const;
-  if (refusal(member, request) === undefined && candidates(member, request).some(({ isUnfit }) => !isUnfit)) {
+/**
+ * No-op unless the leader can transfer leadership now, and a follower would do better.
+ *
+ * @param transfereeId a follower that does better even if it is unfit, or -1.
+ */
+export function transferToFitFollower(
+  member: Member,
+  logPosition: number,
+  weakness: string,
+  transfereeId: number,
+): void {
+  const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
+  const isBetter = ({ isUnfit, memberId }: Progress): boolean => !isUnfit || memberId === transfereeId;
+  if (refusal(member, request) === undefined && candidates(member, request).some(isBetter)) {
     transferLeadership(member, request, weakness);
   }
 }
@@ -155,6 +165,9 @@ function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void
     leadershipTermId !== member.announcedTransfer?.message.leadershipTermId
   ) {
     member.backoff.forgetFailures(); // the log ends with the transfer, which is not a failure
+    if (message.transfereeMemberId === member.memberId) {
+      member.backoff.onChosen(member.nowMs);
+    }
     member.announcedTransfer = {
       message: { ...message },
       deadlineMs: member.nowMs + member.settings.electionTimeoutMs,

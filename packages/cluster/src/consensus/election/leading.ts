@@ -207,7 +207,7 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
   if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0) {
-    member.asLeader.missedClients.onHeardByFollower(member.nowMs);
+    member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);
   }
   const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
   if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {

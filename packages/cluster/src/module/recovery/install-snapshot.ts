@@ -218,7 +218,10 @@ export class Installer {
     } else {
       const problem = `no member is known to have an intact copy: ${lack.reason}`;
       readiness.report(REPAIR_TOPIC, problem);
-      onError(new AeronError('CLUSTER', `${problem}; restore the cluster from a backup`));
+      const advice = lack.isForeign
+        ? 'give each member its own archive directory'
+        : 'restore the cluster from a backup';
+      onError(new AeronError('CLUSTER', `${problem}; ${advice}`));
     }
   }
 
