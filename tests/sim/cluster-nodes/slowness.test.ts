@@ -86,3 +86,21 @@ it('a leader stays while it writes its snapshot, although the others have ended 
     expect([leader.role, leader.leadershipTermId]).toEqual(['LEADER', leadershipTermId]);
   });
 });
+
+it('a snapshot counts although one member is away, and the other one needs 40 s longer for its own', () => {
+  let wait: (service: ClusteredService) => Promise<void> | undefined;
+  const service = (): ClusteredService => ({
+    ...createCounter(),
+    async *onTakeSnapshot() {
+      await wait(this);
+      yield '0';
+    },
+  });
+  return simulate({ service, stepMs: 32 }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    followerOf(cluster).kill();
+    wait = (each) => (each === leader.service ? undefined : cluster.advance(40_000));
+    await cluster.snapshot();
+    expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(1);
+  });
+});

@@ -15,7 +15,7 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import { requestInstall } from '../recovery/install-snapshot.ts';
 
 const TOPIC = 'divergence';
-/** The time that a snapshot waits for the vote. Other members may need much longer to write theirs. */
+/** The time that a snapshot waits for a vote that the members who run may be unable to decide. */
 const VOTE_TIMEOUT_NS = 30e9;
 /** The timeout if some members don't vote, or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
@@ -151,12 +151,16 @@ export class DivergenceGuard {
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
+    // A quorum runs, and will get here however slow it is. Without snapshots, the faster member would fill its disk.
+    const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
+      !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
     while (this.#termination === undefined) {
       const nowNs = clock.nanoTime();
       digests.ask(open, nowNs, links);
       open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
-      if (open.length === 0 || nowNs - startNs >= (isLast ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS)) {
+      const isLate = nowNs - startNs >= (isLast ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
+      if (open.length === 0 || (isLate && !open.every(awaitsSlowMember))) {
         return open.length === 0;
       }
       onWait();
