@@ -67,14 +67,20 @@ it('deletes old snapshots by default, because its service takes snapshots', asyn
   }
 });
 
-it('runs each part in a process of its own', async () => {
+it('runs each part in a process of its own, and reports the end of a service in the words of the reference', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.startNode(0, {}, ['--parts', 'driver']);
+  const children = [];
   for (const part of ['archive', 'module', 'service']) {
     const child = nodes.spawn(0, {}, ['--parts', part]);
+    children.push(child);
     await nodes.until(() => child.stdout.includes(`parts=${part}`), `the ${part} runs`);
   }
   await ask(await nodes.connect(), 'hello');
+
+  const [, module, service] = children;
+  service?.signal('SIGTERM');
+  expect((await module?.ended)?.stderr).toContain('Aeron client in service closed unexpectedly');
 });
 
 it.each([
