@@ -30,6 +30,7 @@ export * from './logbuffer/exclusive-append.ts';
 export * from './logbuffer/frame-descriptor.ts';
 export * from './logbuffer/frame-writer.ts';
 export * from './logbuffer/generated/log-metadata.ts';
+export * from './logbuffer/identity.ts';
 export * from './logbuffer/log-buffer-descriptor.ts';
 export * from './logbuffer/log-buffers.ts';
 export * from './logbuffer/log-parameters.ts';

@@ -7,6 +7,8 @@ import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/l
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
+import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
 import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -152,7 +154,7 @@ it('a leader that knows a session only from a snapshot does not authorise it as 
 
 it.each([2n ** 63n - 1n, -(2n ** 63n) + 9n])(
   'challenge, session event and admin response have all 64 bits of the correlation id %s',
-  (firstId) => {
+  (correlationId) => {
     const module = () => ({
       ...secured(),
       authenticator: { ...secured().authenticator, onChallengedSession: ALLOW_ALL_AUTHENTICATOR.onChallengedSession },
@@ -160,12 +162,26 @@ it.each([2n ** 63n - 1n, -(2n ** 63n) + 9n])(
     });
     return simulate({ service, nodes: 1, module }, async (cluster) => {
       const client = await cluster.connect({ credentialsSupplier: NULL_CREDENTIALS });
-      let nextId = firstId;
-      client.aeron.nextCorrelationId = () => nextId-- as never;
+      client.aeron.nextCorrelationId = () => correlationId as never;
       await client.requestSnapshot();
-      const connecting = new AsyncConnect(client.aeron, client.config);
-      await cluster.until(() => connecting.poll() !== undefined);
-      expect(connecting.poll()?.correlationId).toBe(nextId + 1n);
+
+      const responseChannel = 'aeron:udp?endpoint=clients:7000|term-length=64k';
+      const egress = await client.aeron.addSubscription(responseChannel, 102);
+      const ingress = await client.aeron.addExclusivePublication(ingressOf(0), 101);
+      await cluster.until(() => ingress.isConnected);
+      const idsAt = async (idOffset: number): Promise<bigint[]> => {
+        const ids: bigint[] = [];
+        const onMessage = (buffer: AtomicBuffer, offset: number) =>
+          ids.push(Buffer.from(buffer.subarray(offset + idOffset, 8)).readBigInt64LE());
+        await cluster.until(() => egress.poll(onMessage, 1) > 0);
+        return ids;
+      };
+      const fields = { correlationId, encodedCredentials: new Uint8Array(0) };
+      const request = { responseStreamId: 102, responseChannel, version: CLUSTER_PROTOCOL_VERSION, clientInfo: '' };
+      new MessageWriter().send(ingress, 'SessionConnectRequest', { ...fields, ...request });
+      expect(await idsAt(8)).toEqual([correlationId]);
+      new MessageWriter().send(ingress, 'ChallengeResponse', { ...fields, clusterSessionId: 2 });
+      expect(await idsAt(16)).toEqual([correlationId]);
     });
   },
 );

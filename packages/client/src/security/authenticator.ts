@@ -5,6 +5,8 @@
 export interface SessionProxy {
   /** Identifies the session in every call of one authenticator. */
   readonly sessionId: number;
+  /** The name of the client's key in the peers file. Undefined on a channel without keys, and over IPC. */
+  readonly keyName?: string | undefined;
   /**
    * Asks the client for more credentials.
    *
@@ -14,7 +16,7 @@ export interface SessionProxy {
   /**
    * Accepts the client.
    *
-   * @param encodedPrincipal who the client is, for the authorisation service.
+   * @param encodedPrincipal who the client is, for the authorisation service and for services. If it is empty, `keyName` is the principal.
    * @returns false if the client has been refused.
    */
   authenticate(encodedPrincipal: Uint8Array): boolean;
@@ -45,7 +47,7 @@ export interface Authenticator {
 
 const NO_PRINCIPAL = new Uint8Array(0);
 
-/** Authenticates everybody with an empty principal. @source aeron-client/DefaultAuthenticatorSupplier */
+/** Authenticates everybody. The principal is the name of the client's key, or empty. @source aeron-client/DefaultAuthenticatorSupplier */
 export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
   onConnectRequest: () => undefined,
   onChallengeResponse: () => undefined,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal. */
+import { type Identity, keyNameOf } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, isApproved, toError } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 import { ALLOW_ALL, type AuthorisationService } from './authorisation-service.ts';
@@ -12,6 +13,11 @@ export function failClosed(service: AuthorisationService, onError: ErrorHandler)
   return {
     isAuthorised: (...request) => isApproved('isAuthorised', () => service.isAuthorised(...request), onError),
   };
+}
+
+/** The principal of a client for which no authenticator names one. */
+export function defaultPrincipal(identity: Identity): Uint8Array {
+  return new TextEncoder().encode(keyNameOf(identity) ?? '');
 }
 
 export interface AuthenticationDependencies {
@@ -36,11 +42,12 @@ export class Authentication {
   #isAwaitingResponse = false;
   #pendingCallCount = 0;
 
-  constructor(dependencies: AuthenticationDependencies, session: SessionProxy) {
+  constructor(dependencies: AuthenticationDependencies, session: SessionProxy, identity: Identity) {
     this.#dependencies = dependencies;
     this.#session = session;
     this.#proxy = {
       sessionId: session.sessionId,
+      keyName: keyNameOf(identity),
       challenge: (bytes) => {
         const isSent = this.#checkBytes('challenge', bytes) && !this.#isDecided && session.challenge(bytes);
         this.#isChallenged ||= isSent;
@@ -49,7 +56,7 @@ export class Authentication {
       },
       authenticate: (bytes) => {
         if (this.#checkBytes('authenticate', bytes)) {
-          this.#principal ??= Uint8Array.from(bytes);
+          this.#principal ??= bytes.length === 0 ? defaultPrincipal(identity) : Uint8Array.from(bytes);
         }
         return !this.#isRefused;
       },

@@ -7,6 +7,8 @@ import {
   activeTransportCount,
   consumedStepLength,
   endOfStreamPosition,
+  type Identity,
+  identityOfImage,
   isPublicationRevoked,
   type LogBuffers,
   logTopic,
@@ -65,6 +67,8 @@ export abstract class ImageState {
   readonly correlationId: number;
   /** Address of the publisher as `ip:port`, or `aeron:ipc`. */
   readonly sourceIdentity: string;
+  /** Who publishes: the name of its key, else its address, or the local client. */
+  readonly identity: Identity;
   /** Stream position at which this subscription has started to read. */
   readonly joinPosition: number;
   readonly initialTermId: number = 0;
@@ -98,6 +102,7 @@ export abstract class ImageState {
     this.sessionId = parameters.sessionId;
     this.correlationId = parameters.correlationId;
     this.sourceIdentity = parameters.sourceIdentity;
+    this.identity = identityOfImage(logBuffers.metadata, this.sourceIdentity, this.correlationId);
     this.subscriberPositionId = parameters.subscriberPositionId;
     this.logBuffers = logBuffers;
     this.initialTermId = logBuffers.initialTermId;

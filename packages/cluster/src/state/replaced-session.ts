@@ -9,6 +9,7 @@
  */
 
 import { NULL_VALUE } from '../consensus/messages.ts';
+import { isSessionSecret } from './session-owner.ts';
 import type { SessionIdentity } from './session-table.ts';
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
@@ -22,14 +23,16 @@ export function withReplacedSession(clientInfo: string, { clusterSessionId, corr
   return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
 }
 
-/** @returns the open session that the client information names. */
+/** @returns the open session that the client information names with its secret. Other correlation ids are easy to guess. */
 export function replacedSession(
   clientInfo: string,
   sessions: { get(clusterSessionId: number): SessionIdentity | undefined },
 ): SessionIdentity | undefined {
   const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
   const session = sessions.get(Number(id));
-  return String(session?.correlationId) === correlationId ? session : undefined;
+  return isSessionSecret(session?.correlationId) && String(session.correlationId) === correlationId
+    ? session
+    : undefined;
 }
 
 /** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */

@@ -5,6 +5,7 @@
  *
  * `endpointId`, `destinationId` and `registrationId` are unique in the driver.
  */
+import type { Identity } from '@aeron/codecs/internal';
 import type { ErrorData, SocketAddress } from '@aeron/core/internal';
 import type { PublicationParams } from '../conductor/rules/publication-params.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
@@ -100,6 +101,8 @@ export interface ImageSetup extends EndpointSession {
   readonly setupFlags: number;
   readonly controlAddress: SocketAddress;
   readonly sourceAddress: SocketAddress;
+  /** Who has sent the frame. */
+  readonly identity: Identity;
 }
 
 /** An image for the receiver, which maps the log itself. */

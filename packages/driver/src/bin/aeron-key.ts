@@ -21,6 +21,7 @@ import { KEY_LENGTH } from '../security/noise.ts';
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
   isClient: boolean({ default: false, doc: 'The keys are those of clients, not of members.' }),
+  keyName: text({ doc: 'The name of the key, also if another key has it. Default: that of its file.' }),
   addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
 });
 
@@ -40,7 +41,12 @@ void runProgram({
     { usage: '[names...]', doc: 'key files, or for revoke the names or fingerprints of peers' },
   ],
   settings,
-  options: { peersFile: '--peers <file>', isClient: '--client', addresses: '--addresses <list>' },
+  options: {
+    peersFile: '--peers <file>',
+    isClient: '--client',
+    keyName: '--name <name>',
+    addresses: '--addresses <list>',
+  },
   examples: [
     'aeron-key new node0.key node1.key node2.key --peers peers.txt',
     'aeron-key new shop.key --client --peers peers.txt',
@@ -70,8 +76,9 @@ function createKeys(paths: readonly string[], options: Options): string[] {
   });
   const names = [...parsePeers(before).peers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
   const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
-  if (repeated !== undefined) {
-    const advice = 'Revoking that name would remove both. Choose another name for the file';
+  if (repeated !== undefined && options.keyName === undefined) {
+    const advice =
+      'Revoking that name would remove both. Choose another name for the file, or give --name for a key that replaces the other';
     throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
   }
   for (const { path, key } of keys) {
@@ -114,13 +121,14 @@ function revokePeers(names: readonly string[], options: Options): string[] {
   return revoked.map((entry) => `revoked ${describe(entry)}`);
 }
 
-function entryOf(path: string, privateKey: Uint8Array, { isClient, addresses }: Options): PeerEntry {
+function entryOf(path: string, privateKey: Uint8Array, { isClient, keyName, addresses }: Options): PeerEntry {
   const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
-  const name = basename(path, '.key').replace(/[^\w.@-]/g, '_');
+  const name = keyName ?? basename(path, '.key').replace(/[^\w.@-]/g, '_');
   const entry: PeerEntry = { role: isClient ? 'client' : 'member', key, name, addresses };
   const parsed = parsePeer(formatPeer(entry));
-  if (typeof parsed === 'string') {
-    throw new ConfigurationError(`no valid line for the peers file: name=${name} addresses=${addresses}: ${parsed}`);
+  if (typeof parsed === 'string' || parsed?.name !== name) {
+    const problem = typeof parsed === 'string' ? parsed : 'a name is one word';
+    throw new ConfigurationError(`no valid line for the peers file: name=${name} addresses=${addresses}: ${problem}`);
   }
   return entry;
 }

@@ -5,6 +5,7 @@
  *
  * @hot
  */
+import type { Identity } from '@aeron/codecs/internal';
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 
 /** A time before any other. */
@@ -33,6 +34,8 @@ export class ImageConnection {
   /** End position of the stream, as received on this transport. */
   eosPosition: number;
   isEos: boolean;
+  /** Who has begun to send the stream on this transport. */
+  identity: Identity | undefined = undefined;
 
   constructor(controlAddress: SocketAddress, nowNs: number) {
     this.controlAddress = controlAddress;

@@ -205,6 +205,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       mtuLength: setup.mtuLength,
       controlAddress: this.controlAddressOf(datagram),
       sourceAddress: datagram.source,
+      identity: datagram.identity,
     });
     const transport = this.transports.at(transportIndex);
     if (isAsked && transport?.isMulticast && transport.multicastTtl < setup.ttl) {
@@ -288,6 +289,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       datagram.transportIndex = transportIndex;
       datagram.sourceAddress = sourceAddress;
       datagram.sourcePort = sourcePort;
+      datagram.sender = this.transports.at(transportIndex)?.secureSocket?.sender;
       if (this.#events.isOn.FRAME_IN) {
         this.#events.logFrame('FRAME_IN', sourceAddress, sourcePort, datagram.buffer, offset, length);
       }

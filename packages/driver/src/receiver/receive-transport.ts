@@ -13,6 +13,7 @@ import {
 } from '@aeron/core/internal';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
+import { SecureSocket } from '../security/secure-socket.ts';
 
 /** Interval of SETUP requests to an explicit control address. */
 const SETUP_REQUEST_INTERVAL_NS = 1_000_000_000;
@@ -40,6 +41,8 @@ export class ReceiveTransport {
   /** 0 if not set. */
   readonly multicastTtl: number;
   readonly socket: DatagramSocket;
+  /** The same socket, if the channel has keys. */
+  readonly secureSocket: SecureSocket | undefined;
   /** Current address of the `control` parameter; undefined without one. */
   explicitControl: SocketAddress | undefined;
   /** Whether its opening has been reported. */
@@ -51,6 +54,7 @@ export class ReceiveTransport {
   constructor(socket: DatagramSocket, index: number, options: TransportOptions, nowNs: number) {
     const { channel } = options;
     this.socket = socket;
+    this.secureSocket = socket instanceof SecureSocket ? socket : undefined;
     this.index = index;
     this.destinationId = options.destinationId;
     this.channel = channel;

@@ -5,7 +5,10 @@
  *
  * @hot
  */
+
+import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer, type SocketAddress } from '@aeron/core/internal';
+import type { Peer } from '../security/keyring.ts';
 
 export class ReceivedDatagram {
   buffer: AtomicBuffer;
@@ -16,6 +19,8 @@ export class ReceivedDatagram {
   transportIndex = 0;
   sourceAddress = '';
   sourcePort = 0;
+  /** Undefined on a channel without keys. */
+  sender: Peer | undefined = undefined;
   /** Transports have few receive buffers, so each is wrapped once. A simulated network uses a new one for each datagram. */
   readonly #buffers: WeakMap<Uint8Array, AtomicBuffer>;
   #bytes: Uint8Array;
@@ -43,6 +48,11 @@ export class ReceivedDatagram {
   get source(): SocketAddress {
     const { sourceAddress: address, sourcePort: port } = this;
     return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
+  }
+
+  /** @cold */
+  get identity(): Identity {
+    return this.sender?.identity ?? `address:${this.sourceAddress}`;
   }
 
   /** @cold */

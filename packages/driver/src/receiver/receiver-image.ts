@@ -89,7 +89,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
     state.onPacket(endpoint.now);
-    connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs);
+    connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs).identity = spec.identity;
   }
 
   get isEndOfStream(): boolean {
@@ -117,7 +117,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   insertPacket(datagram: ReceivedDatagram): void {
     const { feedback } = this;
-    if (feedback.isRejected) {
+    if (feedback.isRejected || this.#isForged(datagram)) {
       return;
     }
     const { buffer, offset, length } = datagram;
@@ -151,6 +151,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {
+    if (this.#isForged(datagram)) {
+      return;
+    }
     const connection = this.#trackConnection(datagram, this.endpoint.now);
     if (setup.initialTermId === this.#initialTermId && setup.termLength === this.#termLength) {
       this.#followSender(connection, datagram);
@@ -158,7 +161,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   onRttMeasurement(datagram: ReceivedDatagram): void {
-    this.feedback.onRttMeasurement(datagram);
+    if (!this.#isForged(datagram)) {
+      this.feedback.onRttMeasurement(datagram);
+    }
   }
 
   sendReceipt(): void {
@@ -215,6 +220,19 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (this.#state.isSendingEos || (this.#isEndOfStream && this.#isComplete())) {
       feedback.startSendingEos();
     }
+  }
+
+  /** Counts a frame with which a client writes into the stream of another key. Members are trusted, and may change their name. */
+  #isForged({ sender, transportIndex }: ReceivedDatagram): boolean {
+    if (sender === undefined || sender.role === 'member') {
+      return false;
+    }
+    const owner = this.#dependencies.connections.at(transportIndex)?.identity;
+    if (owner === undefined || owner === sender.identity) {
+      return false;
+    }
+    this.#dependencies.receiver.counters.invalidPackets.increment();
+    return true;
   }
 
   #isComplete(): boolean {
@@ -296,6 +314,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const connection =
       connections.at(transportIndex) ??
       connections.add(transportIndex, this.endpoint.controlAddressOf(datagram), now.ns);
+    connection.identity ??= datagram.sender?.identity;
     connection.lastActivityNs = now.ns;
     connection.lastFrameNs = now.ns;
     if (connection.nextAddress !== undefined) {

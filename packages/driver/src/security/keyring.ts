@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The keys that one agent works with, and the rules for who may use a channel. */
+import type { Identity } from '@aeron/codecs/internal';
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
 import type { Keys } from './key-files.ts';
 import { decodeKey, encodeKey, fingerprintOf, type PeerEntry, type Role } from './key-text.ts';
@@ -17,6 +18,7 @@ export class Peer {
   readonly timestamps = new TimestampWindow();
   name = '';
   role: Role = 'client';
+  identity: Identity = 'client:';
   /** Empty if the key is valid at all hosts. */
   hosts: readonly string[] = [];
   isRevoked = false;
@@ -71,13 +73,14 @@ export class Keyring {
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
     const before = this.#peers;
-    // A driver can always talk to itself.
-    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this driver', addresses: [] };
+    // A driver needs no line of its own to talk to itself.
+    const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
       const peer = this.#peers.get(key) ?? before.get(key) ?? new Peer(this.#crypto, key);
       peer.name = name;
       peer.role = key === ownKey ? 'member' : role;
+      peer.identity = `${peer.role}:${name}`;
       peer.hosts = addresses.map(hostOf);
       this.#peers.set(key, peer);
     }
@@ -121,10 +124,11 @@ export class Keyring {
       : 'the peers file does not list its key for this address';
   }
 
-  /** A key with addresses is valid only there. At a listed address, only the keys that list it are valid. */
+  /**
+   * A key with addresses is valid only there. At a listed address, only the keys that list it are valid. The own key is
+   * no exception.
+   */
   #isValidAt(peer: Peer, host: string): boolean {
-    return (
-      peer === this.own?.peer || peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host))
-    );
+    return peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host));
   }
 }

@@ -385,6 +385,11 @@ describe('keys', () => {
     expect(arrives()).toBe(false);
     a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.2'] });
     expect(arrives()).toBe(true);
+    b.setKeys(keys.a); // a copy of the key of a
+    a.setKeys(keys.a, { ...keys.a, addresses: ['10.0.0.1'] });
+    expect(arrives()).toBe(false);
+    a.setKeys(keys.a, { ...keys.a, addresses: ['10.0.0.1', '10.0.0.2'] });
+    expect(arrives()).toBe(true);
   });
 
   it.each([

@@ -31,6 +31,8 @@ import {
 const SKIPPED_MAX = 64;
 
 export class SecureSocket implements DatagramSocket {
+  /** Who has sent the datagram that is being delivered. */
+  sender: Peer | undefined = undefined;
   readonly #socket: DatagramSocket;
   readonly #dependencies: SecureSocketDependencies;
   readonly #table: LinkTable;
@@ -275,6 +277,7 @@ export class SecureSocket implements DatagramSocket {
     window.accept(counter);
     this.#openedCount++;
     const link = session.link ?? this.#table.establish(session);
+    this.sender = session.facts.peer;
     link.unansweredSinceMs = NEVER;
     if (isLatest && session === link.current && (link.address.port !== port || link.address.address !== address)) {
       link.address = socketAddress(address, port);

@@ -96,6 +96,7 @@ export function busyReceiver() {
     mtuLength: MTU_LENGTH,
     controlAddress: ipv4('10.0.0.1', 1),
     sourceAddress: ipv4('10.0.0.1', 40000),
+    identity: 'address:10.0.0.1',
   });
   harness.work();
   const term = image.log.terms[0];

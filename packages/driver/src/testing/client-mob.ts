@@ -107,6 +107,7 @@ export class Mob {
       setupFlags: this.#pick([0, 0x80, 0xff]),
       controlAddress: sender,
       sourceAddress: sender,
+      identity: `address:${sender.address}`,
     });
     const responseCorrelationId = this.#pick(this.#ids);
     agents.fromSender(

@@ -153,6 +153,7 @@ export class NetworkScene {
       transportIndex: 0,
       controlAddress: SOURCE,
       sourceAddress: SOURCE,
+      identity: `address:${SOURCE.address}`,
       ...SETUP,
       ...setup,
     });

@@ -78,7 +78,7 @@ export class ControlSession implements Session, SessionProxy {
     const { events, platform, config } = dependencies;
     this.facts = facts;
     this.order = new RequestOrder(platform.clock);
-    this.authentication = new Authentication(dependencies, this);
+    this.authentication = new Authentication(dependencies, this, facts.image.identity);
     this.#dependencies = dependencies;
     this.#onClosed = onClosed;
     this.#correlationId = facts.correlationId;

@@ -17,7 +17,6 @@ import {
   ControlledAction,
   ControlledFragmentAssembler,
   type Image,
-  NULL_CREDENTIALS,
   type Subscription,
 } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
@@ -26,7 +25,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { SessionName } from '../../state/replaced-session.ts';
-import { newSessionSecret } from '../../state/session-secret.ts';
+import { newSessionSecret } from '../../state/session-owner.ts';
 import { loopbackAdvice } from '../config/cluster-channels.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import type { ClusterSessionEvent } from '../egress/egress-listener.ts';
@@ -200,7 +199,7 @@ export class AsyncConnect {
       return member;
     }
     // By the same id, a member recognises a request that it is still working on.
-    const correlationId = answers.pendingIdOf(member) ?? this.#nextCorrelationId();
+    const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host);
     const request = { correlationId, responseChannel, replaced: this.#replaced };
     answers.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
@@ -213,16 +212,11 @@ export class AsyncConnect {
     answers: AnswerReader,
   ): Task<Answer | undefined, ConnectStep> {
     const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
-    const correlationId = this.#nextCorrelationId();
+    const correlationId = newSessionSecret(this.#config.platform.host);
     answers.expect(correlationId, member);
     const offer = (): number =>
       offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
     return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, answers);
-  }
-
-  #nextCorrelationId(): number {
-    const { credentialsSupplier, platform } = this.#config;
-    return credentialsSupplier === NULL_CREDENTIALS ? this.#aeron.nextCorrelationId() : newSessionSecret(platform.host);
   }
 
   *#exchange(

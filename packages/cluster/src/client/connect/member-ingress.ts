@@ -9,7 +9,7 @@ import { PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { SessionName } from '../../state/replaced-session.ts';
-import { isSessionSecret } from '../../state/session-secret.ts';
+import { isSessionSecret } from '../../state/session-owner.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 import { offerChallengeResponse } from './session-request.ts';
 

@@ -53,18 +53,18 @@ export class BackupRequests {
     this.#standby = new StandbyNotifications(dependencies);
   }
 
-  onMessage(message: BackupMessage, { imageId }: Origin): void {
+  onMessage(message: BackupMessage, origin: Origin): void {
     switch (message.type) {
       case 'BackupQuery': {
         const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
-        this.#add(message, imageId, (client) => this.#answerQuery(client, logPosition));
+        this.#add(message, origin, (client) => this.#answerQuery(client, logPosition));
         break;
       }
       case 'HeartbeatRequest':
-        this.#add(message, imageId, ({ stream, correlationId }) => stream.send('HeartbeatResponse', { correlationId }));
+        this.#add(message, origin, ({ stream, correlationId }) => stream.send('HeartbeatResponse', { correlationId }));
         break;
       case 'StandbySnapshot':
-        this.#add(message, imageId, (client) => {
+        this.#add(message, origin, (client) => {
           const detail = this.#standby.add(
             message.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
           );
@@ -74,7 +74,7 @@ export class BackupRequests {
         break;
       case 'ChallengeResponse': {
         const client = this.#pending.find((each) => each.client.sessionId === message.clusterSessionId)?.client;
-        client?.onChallengeResponse(message.correlationId, message.encodedCredentials, imageId);
+        client?.onChallengeResponse(message.correlationId, message.encodedCredentials, origin.imageId);
         break;
       }
     }
@@ -105,7 +105,7 @@ export class BackupRequests {
     return this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
   }
 
-  #add({ type: name, ...fields }: RequestFields, imageId: number, serve: PendingRequest['serve']): void {
+  #add({ type: name, ...fields }: RequestFields, { imageId, identity }: Origin, serve: PendingRequest['serve']): void {
     if (this.#pending.length >= MAX_PENDING) {
       return;
     }
@@ -113,7 +113,7 @@ export class BackupRequests {
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
     const client = new ConnectingClient(
       this.#dependencies,
-      { ...fields, clusterSessionId: this.#nextSessionId--, imageId, clientInfo: name },
+      { ...fields, clusterSessionId: this.#nextSessionId--, imageId, identity, clientInfo: name },
       new ResponseStream(this.#dependencies, fields.responseChannel, fields.responseStreamId, 'member'),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );

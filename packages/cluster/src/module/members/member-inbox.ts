@@ -2,7 +2,7 @@
 /** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
 import { type Aeron, FragmentAssembler, type Header, type Image, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -33,6 +33,7 @@ export type PeerMessage = OwnedMessages[Exclude<keyof OwnedMessages, 'backups'>]
 export interface Origin {
   /** Correlation id of the image. */
   readonly imageId: number;
+  readonly identity: Identity;
   /** Undefined if the message does not name its sender. */
   readonly memberId: number | undefined;
   /** The wall clock of the sender. The reference does not tell it. */
@@ -136,6 +137,7 @@ export class MemberInbox {
     if (wallMs === undefined && sender === 'leaderMemberId') {
       Object.assign(message, { isFromReference: true });
     }
-    this.owners[owner]?.(message as never, { imageId: (header.context as Image).correlationId, memberId, wallMs });
+    const { correlationId: imageId, identity } = header.context as Image;
+    this.owners[owner]?.(message as never, { imageId, identity, memberId, wallMs });
   }
 }

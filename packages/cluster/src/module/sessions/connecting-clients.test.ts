@@ -23,6 +23,7 @@ it('an authenticator that fails does not stop the leader', () => {
     responseStreamId: 102,
     responseChannel: 'no channel',
     imageId: 5,
+    identity: 'local:1' as const,
     clientInfo: '',
     version: CLUSTER_PROTOCOL_VERSION,
   };

@@ -8,7 +8,7 @@
 import type { SessionProxy } from '@aeron/client';
 import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
-import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { formatVersion, type Identity, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
@@ -58,8 +58,7 @@ export class ConnectingClients {
       return;
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
-    const requester = request.sourceIdentity === 'aeron:ipc' ? 'client' : 'new-remote-client';
-    const stream = new ResponseStream(this.#dependencies, request.responseChannel, request.responseStreamId, requester);
+    const stream = new ResponseStream(this.#dependencies, request.responseChannel, request.responseStreamId, request);
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
     const refusal = this.#refusal(request.version, replacedId);
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
@@ -196,10 +195,8 @@ export class ConnectingClients {
     if (old === undefined) {
       return true;
     }
-    const isOwn =
-      old.encodedPrincipal === undefined
-        ? principal.length === 0
-        : Buffer.compare(old.encodedPrincipal, principal) === 0;
+    // A snapshot has no principal. Then the secret alone proves whose the session is.
+    const isOwn = old.encodedPrincipal === undefined || Buffer.compare(old.encodedPrincipal, principal) === 0;
     return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasRoom(0);
   }
 
@@ -234,6 +231,7 @@ export interface ConnectRequest {
   readonly responseChannel: string;
   /** Correlation id of the image on which the request arrived. It distinguishes this client's messages from others. */
   readonly imageId: number;
+  readonly identity: Identity;
   /**
    * Session id of that image. It does not identify the sender: a publication may choose it, and UDP and IPC may have
    * the same.
@@ -266,7 +264,7 @@ export class ConnectingClient implements SessionProxy {
     deadlineMs: number,
   ) {
     this.request = request;
-    this.authentication = new Authentication(dependencies, this);
+    this.authentication = new Authentication(dependencies, this, request.identity);
     this.stream = stream;
     this.deadlineMs = deadlineMs;
     this.correlationId = request.correlationId;

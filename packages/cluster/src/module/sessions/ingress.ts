@@ -14,7 +14,7 @@ import {
   type Image,
   type Subscription,
 } from '@aeron/client';
-import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { addSubscription, defaultPrincipal, type PendingResource } from '@aeron/client/internal';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -30,7 +30,7 @@ import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { routeRequest } from '../../route-request.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
-import { isSessionSecret } from '../../state/session-secret.ts';
+import { mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../extension/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
@@ -181,9 +181,14 @@ export class ClientRequests {
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
         const { encodedCredentials, ...request } = message.toObject();
-        const { correlationId: imageId, sessionId: ingressSessionId, sourceIdentity } = header.context as Image;
+        const {
+          correlationId: imageId,
+          sessionId: ingressSessionId,
+          sourceIdentity,
+          identity,
+        } = header.context as Image;
         connecting.onConnectRequest(
-          { ...request, imageId, ingressSessionId, sourceIdentity },
+          { ...request, imageId, ingressSessionId, sourceIdentity, identity },
           encodedCredentials,
           nowMs(),
         );
@@ -196,15 +201,12 @@ export class ClientRequests {
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
         if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           dependencies.state.sessions.onActivity(clusterSessionId, nowMs());
-          open.onHeard(clusterSessionId, imageIdOf(header));
         }
       },
       ChallengeResponse: (message, header) => {
         connecting.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
         // An open session shows its secret to a new leader in this message.
-        if (dependencies.state.sessions.get(message.clusterSessionId)?.correlationId === message.correlationId) {
-          open.onHeard(message.clusterSessionId, imageIdOf(header));
-        }
+        this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
     });
@@ -259,7 +261,6 @@ export class ClientRequests {
       return ControlledAction.ABORT;
     }
     state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
-    this.#open.onHeard(clusterSessionId, imageIdOf(header));
     return ControlledAction.CONTINUE;
   }
 
@@ -284,26 +285,27 @@ export class ClientRequests {
     return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
 
-  /**
-   * Session ids are easy to guess. So with an authenticator, a session is bound to one publication in each term. After
-   * an election, that is the publication that sends the session's secret. A reference client has no secret, so its
-   * session is bound to the first publication that uses it.
-   */
+  /** Session ids are easy to guess. So a session belongs to one publication in each term. */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
-    const { authenticator, onError, state } = this.#dependencies;
-    if (authenticator === ALLOW_ALL_AUTHENTICATOR) {
+    const image = header.context as Image;
+    if (this.#open.get(clusterSessionId)?.imageId === image.correlationId || this.#tryBind(clusterSessionId, image)) {
       return true;
     }
-    const ownerId = this.#open.get(clusterSessionId)?.imageId;
-    if (
-      ownerId === imageIdOf(header) ||
-      (ownerId === undefined && !isSessionSecret(state.sessions.get(clusterSessionId)?.correlationId))
-    ) {
-      return true;
-    }
-    const text = `ingress ignored, because its session belongs to another publication: clusterSessionId=${clusterSessionId}`;
-    onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    const facts = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
+    const text = `ingress ignored, because its session belongs to another publication: ${facts}`;
+    this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
     return false;
+  }
+
+  /** Gives a session of an earlier leader to the first publication that may continue it. */
+  #tryBind(clusterSessionId: number, image: Image, shownSecret?: number | bigint): boolean {
+    const session = this.#dependencies.state.sessions.get(clusterSessionId);
+    const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
+    if (!isFree || !mayContinue(session, image.identity, shownSecret)) {
+      return false;
+    }
+    this.#open.bind(clusterSessionId, image.correlationId);
+    return true;
   }
 
   #onAdminRequest(message: AdminRequestFlyweight, header: Header): void {
@@ -312,7 +314,10 @@ export class ClientRequests {
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
-    const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal);
+    const hasAuthenticator = this.#dependencies.authenticator !== ALLOW_ALL_AUTHENTICATOR;
+    const principal =
+      client.principal ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
+    const [responseCode, text] = this.#answerAdminRequest(requestType, principal);
     this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
@@ -327,12 +332,12 @@ export class ClientRequests {
     requestType: number,
     principal: Uint8Array | undefined,
   ): [keyof typeof AdminResponseCode, string] {
-    const { authenticator, authorisationService } = this.#dependencies;
+    const { authorisationService } = this.#dependencies;
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }
     // An empty principal would slip past a rule that forbids something to one principal.
-    if (principal === undefined && authenticator !== ALLOW_ALL_AUTHENTICATOR && authorisationService !== ALLOW_ALL) {
+    if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return [
         'UNAUTHORISED_ACCESS',
         'The leader knows this session only from a snapshot, which has no principal: connect again',

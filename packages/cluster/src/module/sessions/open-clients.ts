@@ -96,7 +96,7 @@ export class OpenClients {
   }
 
   /** Binds the session to the image on which the client has sent. The session ends when that image does. */
-  onHeard(clusterSessionId: number, imageId: number): void {
+  bind(clusterSessionId: number, imageId: number): void {
     const client = this.#clients.get(clusterSessionId);
     if (client !== undefined && client.imageId === undefined) {
       client.imageId = imageId;

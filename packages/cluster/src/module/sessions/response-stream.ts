@@ -9,12 +9,13 @@
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity } from '@aeron/codecs/internal';
 import { AeronError, toError } from '@aeron/core/internal';
 import { isSecure, withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
+import { OWNER_PARAMETER, withOwner } from '../../state/session-owner.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
@@ -23,8 +24,8 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
  */
 const JOIN_DELAY_NS = 250_000_000;
 
-/** The party that named the channel. A member asks on the consensus channel. */
-type Requester = 'client' | 'new-remote-client' | 'member';
+/** The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus channel. */
+type Requester = 'client' | { readonly identity: Identity } | 'member';
 
 /**
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
@@ -35,7 +36,7 @@ const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'sparse', 'session-
 const writer = new MessageWriter();
 
 export class ResponseStream {
-  /** The client's channel with the parameters of `egressChannel`. Services get it through the log. */
+  /** The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log. */
   readonly channel: string;
   readonly #dependencies: ModuleDependencies;
   #pending: PendingResource<Publication> | undefined;
@@ -50,8 +51,11 @@ export class ResponseStream {
     try {
       const isRestricted = requester !== 'member' && isSecure(aeron);
       this.channel = responseChannel(config, requestedChannel(channel, isRestricted));
-      if (isRestricted && requester === 'new-remote-client') {
-        checkRemoteReplies(config, this.channel, streamId);
+      if (isRestricted && typeof requester === 'object') {
+        if (!requester.identity.startsWith('local:')) {
+          checkRemoteReplies(config, this.channel, streamId);
+        }
+        this.channel = withOwner(this.channel, requester.identity);
       }
       const secured = requester === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
@@ -122,13 +126,13 @@ export class ResponseStream {
 
 /**
  * The channel without the parameters that the requester must not choose. These always include the security of the
- * replies.
+ * replies, and the owner.
  */
 function requestedChannel(channel: string, isRestricted: boolean): string {
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
   uri.forEachParameter((key) => {
-    if (isRestricted ? !CLIENT_PARAMETERS.includes(key) : key === 'security') {
+    if (isRestricted ? !CLIENT_PARAMETERS.includes(key) : key === 'security' || key === OWNER_PARAMETER) {
       removed.push(key);
     }
   });

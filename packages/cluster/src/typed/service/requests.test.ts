@@ -19,6 +19,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   const sessionOf = (principal: string) =>
     ({
       id: 1,
+      responseChannel: 'aeron:ipc',
       encodedPrincipal: Buffer.from(principal),
       send: (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]),
     }) as unknown as ClientSession;

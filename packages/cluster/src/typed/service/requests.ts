@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
+
 import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
+import { ownerOf } from '../../state/session-owner.ts';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
 import type { StoredOutcome } from '../state/callers.ts';
 import type { ServiceState } from '../state/service-state.ts';
@@ -256,10 +258,15 @@ export class Requests {
     const [, memberId, memberCount, fromVersion, version, code, secret] = message;
     const { announcements, scalars } = this.#state;
     const principal = Buffer.from(session.encodedPrincipal).toString();
+    const owner = ownerOf(session.responseChannel) ?? '';
+    const hasMemberPrincipal = principal === '' || principal === MEMBER_PRINCIPAL;
+    const isMember = owner.startsWith('member:') || (hasMemberPrincipal && !owner.startsWith('client:'));
     // A forged version would stop all members, again at each replay.
-    if (secret !== scalars.memberSecret || (principal !== '' && principal !== MEMBER_PRINCIPAL)) {
+    if (secret !== scalars.memberSecret || !isMember) {
       const problem =
-        secret === scalars.memberSecret ? `its principal is not ${MEMBER_PRINCIPAL}` : 'its secret is wrong';
+        secret === scalars.memberSecret
+          ? `its principal is not ${MEMBER_PRINCIPAL}, or its key is that of a client`
+          : 'its secret is wrong';
       const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${principal}`;
       this.defect = new AeronError('CLUSTER', `an announcement of a version is ignored: ${problem}: ${facts}`);
     } else if (fromVersion === scalars.version && version > fromVersion) {

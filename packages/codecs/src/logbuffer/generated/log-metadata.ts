@@ -97,7 +97,9 @@
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3800 |                                        isDeliveredAtClose                                         |
  *       +------------------------+------------------------+------------------------+------------------------+
- *  3804 |                                       reserved (100 bytes)                                        |
+ *  3804 |                                          identityLength                                           |
+ *       +------------------------+------------------------+------------------------+------------------------+
+ *  3808 |                                        identity (96 bytes)                                        |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
  *  3904 |                                      wakeTopics (192 bytes)                                       |
@@ -172,5 +174,9 @@ export const LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET = 3792;
 export const LOG_METADATA_HAS_RECEIPTS_OFFSET = 3796;
 /** Not in the reference: 1 if a closing driver waits for this stream. */
 export const LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET = 3800;
+/** Not in the reference: the length of the next field. */
+export const LOG_METADATA_IDENTITY_LENGTH_OFFSET = 3804;
+/** Not in the reference: who publishes the stream, in ASCII (ADR 190). */
+export const LOG_METADATA_IDENTITY_OFFSET = 3808;
 /** Not in the reference: who sleeps until this log changes (ADR 110). */
 export const LOG_METADATA_WAKE_TOPICS_OFFSET = 3904;

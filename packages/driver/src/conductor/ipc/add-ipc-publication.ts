@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_PUBLICATION for IPC channels: the client shares an existing publication or gets a new one. Conductor only. */
-import { DRIVER_COUNTERS, type DriverCounterRow, initialiseLog } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, type DriverCounterRow, initialiseLog, putIdentity } from '@aeron/codecs/internal';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import {
@@ -60,6 +60,7 @@ function newPublication(
     keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
     clients.getOrAdd(clientId); // first, because it may fail, and nobody would remove a publication without a client
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
+    putIdentity(log.metadata, `local:${clientId}`);
     const newCounter = (row: DriverCounterRow) => keep(newStreamCounter(counters, row, clientId, stream));
     const publisherPosition = newCounter(
       isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ADD_PUBLICATION for UDP channels: the client shares an existing publication or gets a new one. Conductor only. */
 
-import { initialiseLog } from '@aeron/codecs/internal';
+import { initialiseLog, putIdentity } from '@aeron/codecs/internal';
 import { hasGroupSemantics, type UdpChannel } from '../../media/udp-channel.ts';
 import {
   checkSharedPublication,
@@ -69,6 +69,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     const bufferLengths = bufferLengthsOf(endpoint?.channel ?? channel, dependencies);
     const parameters = networkLogParameters(stream, hasGroupSemantics(channel), bufferLengths, resources);
     initialiseLog(log.metadata, parameters);
+    putIdentity(log.metadata, `local:${request.clientId}`);
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);

@@ -184,6 +184,7 @@ describe('an image', () => {
       setupFlags: 0,
       controlAddress: { family: 'IPv4', address: '10.0.0.9', port: 1 },
       sourceAddress: { family: 'IPv4', address: '10.0.0.9', port: 1 },
+      identity: 'address:10.0.0.9',
     });
     scene.driver.send('REMOVE_SUBSCRIPTION', request);
     scene.driver.conductor.doWork();

@@ -3,7 +3,13 @@
  * Creates an image after its log: allocates the counters and the slot of shared state, passes it to the receiver, and tells the subscribers.
  * Conductor only.
  */
-import { computePosition, DRIVER_COUNTERS, type DriverCounterRow, initialiseLog } from '@aeron/codecs/internal';
+import {
+  computePosition,
+  DRIVER_COUNTERS,
+  type DriverCounterRow,
+  initialiseLog,
+  putIdentity,
+} from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { ReceiverImageSpec } from '../../agents/agent-commands.ts';
 import { LossDetector } from '../../loss/loss-detector.ts';
@@ -36,6 +42,7 @@ export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorD
   return allOrNothing((keep) => {
     keep({ close: () => natives.free({ logKind: 'image', registrationId: correlationId }, log) });
     initialiseLog(log.metadata, imageLogParameters({ ...setup, ...spec }, endpoint.bufferLengths, resources));
+    putIdentity(log.metadata, setup.identity);
     const joinPosition = computePosition(setup.activeTermId, setup.termOffset, setup.termLength, initialTermId);
     const positions = links.map((link) => ({
       link,
