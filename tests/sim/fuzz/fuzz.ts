@@ -3,9 +3,11 @@
  * Fuzzing in rounds. Each round has its own agents and a seed that repeats it. After each round the memory is measured, because everything
  * that the round has used must be free again.
  */
+
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expectThat } from '../model/expect.ts';
+import { fuzzClient } from './client-fuzz.ts';
 import { fuzzCommands } from './command-fuzz.ts';
 import { fuzzGossip } from './gossip-fuzz.ts';
 import { fuzzHandshake } from './handshake-fuzz.ts';
@@ -22,6 +24,8 @@ const SHARES = [
   { name: 'handshake', share: 0.01, fuzz: fuzzHandshake },
   { name: 'commands', share: 0.005, fuzz: fuzzCommands },
 ] as const;
+/** Each round ends with so many moves of the hostile client. */
+const HOSTILE_MOVE_COUNT = 60;
 /** The first rounds allocate what stays: code, tables, and caches of the engine. */
 const WARM_UP_ROUNDS = 2;
 const COLLECTIONS_LIMIT = 20;
@@ -79,7 +83,11 @@ export async function fuzz(
   let grownBy = 0;
   let rounds = 0;
   while (rounds * ROUND_LENGTH < count || Date.now() < endMs) {
-    fuzzRound(first + rounds, ROUND_LENGTH);
+    const seed = first + rounds;
+    fuzzRound(seed, ROUND_LENGTH);
+    await fuzzClient(seed, HOSTILE_MOVE_COUNT).catch((error) => {
+      throw new FuzzFailure(seed, 'hostile client', error);
+    });
     const isWarmUp = rounds < WARM_UP_ROUNDS;
     rounds++;
     const used = await usedMemory(isWarmUp ? 0 : usedAtFirst + GROWTH_LIMIT);

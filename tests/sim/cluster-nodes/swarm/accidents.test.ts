@@ -7,6 +7,7 @@ import { SwarmRun } from './swarm-run.ts';
 const SEED = 2;
 const CHEAP: Partial<Plan> = {
   nodes: 3,
+  hasHostileClient: false,
   serviceCount: 1,
   clientCount: 1,
   stepMs: 8,

@@ -39,6 +39,7 @@ export interface Plan {
   readonly faults: readonly FaultKind[];
   /** Comes before the faults. */
   readonly accident?: AccidentKind | undefined;
+  readonly hasHostileClient?: boolean;
   readonly properties: Readonly<Record<string, string | undefined>>;
 }
 
@@ -75,7 +76,9 @@ export function choosePlan(seed: number): Plan {
   const random = new SeededRandom(-seed);
   const plan = chooseFaults(random, seed);
   const kinds = ACCIDENT_KINDS.filter((kind) => plan.nodes > 1 || kind.endsWith('clock'));
-  return random.chance(0.3) ? withAccident(plan, random.pick(kinds)) : plan;
+  const chosen = random.chance(0.3) ? withAccident(plan, random.pick(kinds)) : plan;
+  // The limits for that client are too low for the shipped lengths.
+  return { ...chosen, hasHostileClient: random.chance(0.2) && !('aeron.term.buffer.length' in plan.properties) };
 }
 
 export function withAccident(plan: Plan, accident: AccidentKind): Plan {

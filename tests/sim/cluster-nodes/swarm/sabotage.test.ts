@@ -12,6 +12,7 @@ const IS_UNGUIDED = process.env['AERON_UNGUIDED'] === '1';
 const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
 const CHEAP: Partial<Plan> = {
   nodes: 3,
+  hasHostileClient: false,
   serviceCount: 1,
   clientCount: 1,
   stepMs: 8,

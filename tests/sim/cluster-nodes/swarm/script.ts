@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The course of one run: rounds of faults under load, then the checks of liveness. The kit compares all applied entries meanwhile. */
+
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { HostileScene } from '../../hostile/hostile-scene.ts';
 import type { createTally } from '../tally-service.ts';
 import { ACCIDENTS, type AccidentKind } from './accidents.ts';
 import { FAULTS, type Fault, type FaultKind, MAX_CLOCK_STEP_MS, skewed } from './faults.ts';
@@ -23,6 +25,16 @@ const MAX_FAULT_MS = [100, 1000, 1000, 4000, 4000, 4000, 14_000];
 const WITNESS_MS = 7000;
 /** After a shorter one, a start waits until its mark files are stale. */
 const REBOOT_MS = 10_500;
+const HOSTILE_MOVE_COUNT = 30;
+const HOSTILE_PAUSE_MS = 250;
+/** The hostile client has this much time before the first fault. */
+const HOSTILE_LEAD_MS = 2500;
+
+/** Messages of the hostile client. Their indexes rise, and stay below those of the honest clients. */
+function tallyPayloads({ random }: TallyCluster): () => Uint8Array {
+  let count = 0;
+  return () => Buffer.from(`${(++count / 1e6 - 1).toFixed(6)} `.padEnd(random.pick([16, 16, 7000, 40_000]), 'x'));
+}
 
 export class Script {
   readonly load: Load;
@@ -32,16 +44,18 @@ export class Script {
   readonly #plan: Plan;
   readonly #supervisor: Supervisor;
   readonly #vandal: Vandal;
+  readonly #hostile: HostileScene | undefined;
   /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
   readonly #damaged = new Map<SimulatedNode, unknown>();
   #highestPosition = 0;
 
-  constructor(cluster: TallyCluster, plan: Plan) {
+  constructor(cluster: TallyCluster, plan: Plan, hasKeys = false) {
     this.#cluster = cluster;
     this.#plan = plan;
     this.load = new Load(cluster, plan);
     this.#supervisor = new Supervisor(cluster);
     this.#vandal = new Vandal(cluster.random.fork());
+    this.#hostile = plan.hasHostileClient ? new HostileScene(cluster, hasKeys, tallyPayloads(cluster)) : undefined;
   }
 
   get #commitPosition(): number {
@@ -54,11 +68,16 @@ export class Script {
     this.#endFaults(1);
     await this.#cluster.advance(this.#plan.uptimeMs);
     await this.load.connect();
-    await Promise.all([this.load.run(), this.#supervisor.run(), this.#runRounds()]);
+    const hostility = this.#hostile?.run(HOSTILE_MOVE_COUNT, HOSTILE_PAUSE_MS);
+    await Promise.all([this.load.run(), this.#supervisor.run(), this.#runRounds(), hostility]);
   }
 
   async #runRounds(): Promise<void> {
     const { random, nodes } = this.#cluster;
+    if (this.#hostile !== undefined) {
+      this.#count('hostile client');
+      await this.#cluster.advance(HOSTILE_LEAD_MS);
+    }
     let isHealthy = this.#plan.accident === undefined || (await this.#runAccident(this.#plan.accident));
     for (let round = 1; round <= this.#plan.roundCount; round++) {
       await this.#cluster.advance(isHealthy ? this.#plan.restMs : 0);
@@ -83,6 +102,7 @@ export class Script {
     this.#endFaults(1);
     await this.#recover();
     await this.#checkClusterTime();
+    this.#hostile?.stop();
     await this.#compareStates();
     this.#supervisor.stop();
   }

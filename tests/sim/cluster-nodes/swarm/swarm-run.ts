@@ -6,6 +6,7 @@ import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../../attacker.ts';
+import { HOSTILE_PROPERTIES } from '../../hostile/hostile-scene.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { createTally } from '../tally-service.ts';
@@ -33,14 +34,14 @@ export class SwarmRun implements SimulatedRun {
   }
 
   async run(): Promise<RunSummary> {
-    const { nodes, stepMs, properties, serviceCount } = this.#plan;
+    const { nodes, stepMs, properties, serviceCount, hasHostileClient } = this.#plan;
     const service = Array.from({ length: serviceCount }, () => createTally);
     const log = (line: string): void => void this.trace.push(line);
     const options = {
       seed: this.#seed,
       nodes,
       stepMs,
-      properties: { ...properties, ...(this.#isSecure && KEY_PROPERTIES) },
+      properties: { ...properties, ...(hasHostileClient && HOSTILE_PROPERTIES), ...(this.#isSecure && KEY_PROPERTIES) },
       prepare: this.#isSecure ? giveKeys : undefined,
       service,
       log,
@@ -57,7 +58,7 @@ export class SwarmRun implements SimulatedRun {
     const { virtualMs, entryCount } = await simulate(options, (cluster) => {
       this.world = cluster.world;
       attacker = this.#isSecure ? new Attacker(cluster.world) : undefined;
-      script = new Script(cluster, this.#plan);
+      script = new Script(cluster, this.#plan, this.#isSecure);
       return script.run();
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
