@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the counters of a driver from outside, as the reference's AeronStat does. */
-import { type CncFile, cncFilePath, mapCncFile, SYSTEM_COUNTERS, SystemCounterId } from '@aeron/codecs/internal';
+import {
+  type CncFile,
+  cncFilePath,
+  LIMIT_COUNTER_TYPE_ID,
+  mapCncFile,
+  SYSTEM_COUNTERS,
+  SystemCounterId,
+} from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
 import { isAeronError, nodePlatform } from '@aeron/core/internal';
 
@@ -40,7 +47,11 @@ export class DriverView {
   counters(): CounterView[] {
     const found: CounterView[] = [];
     this.#counters.forEachMetadata((counterId, typeId, _key, label) => {
-      if (counterId >= SYSTEM_COUNTERS.length && typeId !== DATAGRAM_TRANSPORT_TYPE_ID) {
+      if (
+        counterId >= SYSTEM_COUNTERS.length &&
+        typeId !== DATAGRAM_TRANSPORT_TYPE_ID &&
+        typeId !== LIMIT_COUNTER_TYPE_ID
+      ) {
         const value = this.#counters.getCounterValue(counterId);
         const registrationId = this.#counters.getCounterRegistrationId(counterId);
         const ownerId = this.#counters.getCounterOwnerId(counterId);

@@ -216,9 +216,11 @@ describe('aeron-stat', () => {
 
   it('filters counters, as text and as JSON', async () => {
     const { counters } = await json('aeron-stat', 'watch=false', 'type=^[1-9]', `session=^${exclusive.sessionId}$`);
-    const labels = counters.map(({ label }: { label: string }) => label.split(':')[0]);
+    const labels = counters
+      .map(({ label }: { label: string }) => label.split(':')[0])
+      .filter((label: string) => label !== 'Limit reached');
     expect(labels).toEqual(['Datagram transport', 'client-heartbeat', 'pub-pos (exclusive)', 'pub-lmt', 'log-mem']);
-    expect(counters[3].key).toEqual({
+    expect(counters.at(-2).key).toEqual({
       registrationId: exclusive.registrationId,
       sessionId: exclusive.sessionId,
       streamId: STREAM + 1,

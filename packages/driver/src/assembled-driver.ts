@@ -8,6 +8,7 @@
  *
  * @source aeron-driver/MediaDriver
  */
+
 import { type CncFile, ServedDirectory } from '@aeron/codecs/internal';
 import {
   type Agent,
@@ -41,6 +42,7 @@ import { createLossReportFile, LossReport } from './reports/loss-report.ts';
 import { createSharedSecurity } from './security/driver-security.ts';
 import { createStateMemory } from './shared-state/state-table.ts';
 import { allocateDatagramTransportCounter } from './status/datagram-transport-counter.ts';
+import { allocateLimitCounters } from './status/limit-counters.ts';
 import { SystemCounters } from './status/system-counters.ts';
 
 const SHARED_THREAD_NAME = 'aeron-md-shd';
@@ -81,6 +83,7 @@ export class AssembledDriver {
       const systemCounters = new SystemCounters(counters, config);
       systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);
       allocateDatagramTransportCounter(counters, platform.datagrams.name);
+      const limitCounters = allocateLimitCounters(counters);
       this.#files = files;
       this.#servedDirectory = new ServedDirectory(platform);
       const target = config.fallbackLogger;
@@ -98,6 +101,7 @@ export class AssembledDriver {
         toClients: new BroadcastTransmitter(cnc.toClients),
         counters,
         systemCounters,
+        limitCounters,
         resolverCounterIds: allocateResolverCounters(counters, config),
         security: createSharedSecurity(platform, config, counters),
         wakeFile: files.wakeFile,

@@ -5,6 +5,7 @@
  * Agents in the same thread share a record. Each further thread has its own, with the same mapped files and shared memory. So agents must
  * exchange data only through that memory and the queues, not through other objects in these records.
  */
+
 import type {
   BroadcastTransmitter,
   CountersManager,
@@ -21,6 +22,7 @@ import type { DriverEvents } from './events/driver-events.ts';
 import type { CounterMemory, ResolverCounterIds } from './naming/resolver-counters.ts';
 import type { LossReport } from './reports/loss-report.ts';
 import type { SharedSecurity } from './security/shared-security.ts';
+import type { LimitCounters } from './status/limit-counters.ts';
 import type { SystemCounters } from './status/system-counters.ts';
 
 /** For every agent. */
@@ -53,6 +55,7 @@ export interface DriverResources extends AgentResources {
   readonly toClients: BroadcastTransmitter;
   readonly counters: CountersManager;
   readonly systemCounters: SystemCounters;
+  readonly limitCounters: LimitCounters;
   readonly lossReport: LossReport;
   /** Limits of the operating system for socket buffers. */
   readonly socketBufferLimits: SocketBufferLimits;

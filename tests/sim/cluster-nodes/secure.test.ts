@@ -110,6 +110,7 @@ it('a client cannot have the leader write to a member, or answer without securit
       101,
     );
     await cluster.until(() => ingress.isConnected);
+    const { entryCount } = cluster;
     const channels = [
       `aeron:udp?endpoint=${consensus}|security=members`,
       'aeron:udp?endpoint=clients:7000|security=off',
@@ -125,7 +126,9 @@ it('a client cannot have the leader write to a member, or answer without securit
         clientInfo: '',
       });
     }
-    await cluster.until(() => hasReported(follower, 'it publishes with security=clients'));
+    // The leader looks only for the key of the client, so the follower drops its handshake.
+    await cluster.advance(2000);
+    expect([cluster.entryCount, follower.errors]).toEqual([entryCount, []]);
     await cluster.until(() => hasReported(cluster.leader as SimulatedNode, 'asks for replies over IPC'));
     await cluster.until(() => tap.seen.some(({ target }) => target.port === 7000));
     expect(tap.seen.filter(({ content }) => content[4] !== 0xae)).toEqual([]);

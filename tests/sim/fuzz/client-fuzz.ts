@@ -22,6 +22,7 @@ export async function fuzzClient(seed: number, moveCount: number, moves?: readon
     seed,
     nodes: 1,
     stepMs: 2,
+    allowsServiceErrors: true,
     properties: { ...HOSTILE_PROPERTIES, ...(hasKeys && KEY_PROPERTIES) },
     prepare: hasKeys ? giveKeys : undefined,
   };

@@ -142,8 +142,10 @@ export class HostileClient {
         }
         case 'sessions': {
           const stream = this.#open(target, termLengths[1] ?? termLength, 20_000);
-          const isPlain = random.chance(0.5);
-          times(count, () => this.#connect(stream, isPlain ? `aeron:udp?endpoint=${endpoint}` : this.#channel()));
+          const isPlain = this.openedCount === 0 || random.chance(0.5);
+          times(Math.max(count, 3), () =>
+            this.#connect(stream, isPlain ? `aeron:udp?endpoint=${endpoint}` : this.#channel()),
+          );
           break;
         }
         case 'reflect':
@@ -245,7 +247,7 @@ export class HostileClient {
     const bytes = Buffer.from(source.subarray(offset, offset + length));
     const word = (at: number): number => bytes.readInt32LE(at);
     const acknowledge = (termId: number, termOffset: number): void =>
-      this.#send(frame(36, FrameType.SM, 0, [word(12), word(16), termId, termOffset, 128 * 1024, 1]), {
+      this.#send(frame(36, FrameType.SM, 0, [word(12), word(16), termId, termOffset, SHORT_TERM_LENGTH / 2, 1]), {
         family: 'IPv4',
         address,
         port,

@@ -17,7 +17,9 @@ const MAX_STREAMS = 96;
 /** A publisher can pass its limit by one message. */
 const MEMORY_TOLERANCE = MAX_TERM_LENGTH;
 /** Bytes to an address that never answers, for each byte of a request. */
-const MAX_AMPLIFICATION = 10;
+const MAX_AMPLIFICATION = 7;
+/** Its first sessions come before it has used up its streams. */
+const FIRST_SESSIONS_MS = 600;
 const STEP_MS = 20;
 
 /** Limits in proportion to the short terms of a simulation. */
@@ -34,7 +36,8 @@ export class HostileScene {
   readonly #cluster: SimulatedCluster;
   readonly #end: SecureEnd | undefined;
   readonly #moves: readonly Move[];
-  #victimLength = 0;
+  /** Bytes that were sent to the victim. */
+  victimLength = 0;
   #isOver = false;
 
   /** @param moves by default, the seed chooses some. */
@@ -71,7 +74,7 @@ export class HostileScene {
       payload,
     });
     world.network.intercept(({ targetAddress, content }) => {
-      this.#victimLength += targetAddress === victim ? content.length : 0;
+      this.victimLength += targetAddress === victim ? content.length : 0;
       return 'pass';
     });
   }
@@ -80,7 +83,8 @@ export class HostileScene {
   async run(moveCount: number, pauseMs: number): Promise<void> {
     const cluster = this.#cluster;
     const random = cluster.random.fork();
-    let nextMoveMs = 0;
+    let nextMoveMs = cluster.nowMs + FIRST_SESSIONS_MS;
+    this.client.move('sessions');
     for (let done = 0; !this.#isOver; await cluster.advance(STEP_MS)) {
       this.#end?.security.onDutyCycle();
       this.client.step(cluster.nowMs);
@@ -102,8 +106,8 @@ export class HostileScene {
   #check(): void {
     const { reflectedLength } = this.client;
     expectThat(
-      this.#victimLength <= MAX_AMPLIFICATION * reflectedLength,
-      () => `requests were amplified: asked=${reflectedLength} sent=${this.#victimLength}`,
+      this.victimLength <= MAX_AMPLIFICATION * reflectedLength,
+      () => `requests were amplified: asked=${reflectedLength} sent=${this.victimLength}`,
     );
     for (const node of this.#cluster.nodes.filter(({ role }) => role !== undefined)) {
       const lengths = this.#logLengths(node);

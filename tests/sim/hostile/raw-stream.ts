@@ -8,6 +8,7 @@ export const FLAGS = { BEGIN: 0x80, MIDDLE: 0, END: 0x40, WHOLE: 0xc0 } as const
 const MTU_LENGTH = 1376;
 export const PAYLOAD_LENGTH = MTU_LENGTH - HEADER_LENGTH;
 const DATAGRAMS_PER_STEP = 32;
+const SETUP_MS = 200;
 const HEARTBEAT_MS = 1000;
 
 export type Send = (bytes: Uint8Array, target: SocketAddress) => void;
@@ -83,7 +84,7 @@ export class RawStream {
   step(nowMs: number, send: Send): void {
     const { target, sessionId, streamId, termLength } = this.spec;
     if (nowMs >= this.#nextSignMs) {
-      this.#nextSignMs = nowMs + HEARTBEAT_MS;
+      this.#nextSignMs = nowMs + (this.#limit < 0 ? SETUP_MS : HEARTBEAT_MS);
       send(frame(40, FrameType.SETUP, 0, [0, sessionId, streamId, 0, 0, termLength, MTU_LENGTH]), target);
     }
     for (let i = 0; i < DATAGRAMS_PER_STEP && (this.#queue[0]?.position ?? Infinity) < this.#limit; i++) {

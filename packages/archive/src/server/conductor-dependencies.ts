@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services that all parts of the archive's conductor share. Created once, when the archive starts. */
+
 import type { Aeron, Authenticator, AuthorisationService } from '@aeron/client';
+import type { PeerWarner } from '@aeron/client/internal';
 import type { ErrorHandler } from '@aeron/core';
 import type { AgentOutbox, MarkFile, Platform } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../events/archive-events.ts';
@@ -41,4 +43,6 @@ export interface ConductorDependencies {
   readonly nextSessionId: () => number;
   /** Receives errors that can't be reported to a client, and those that operators must know about. */
   readonly onError: ErrorHandler;
+  /** The same for errors that a client can cause at will. */
+  readonly warn: PeerWarner;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operations of an archive for its clients, grouped by subject. `request-table.ts` calls them. */
+import { Ledger } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { Integrity } from './integrity/integrity.ts';
 import { Listings } from './listing/listings.ts';
@@ -37,7 +38,11 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
     durableWaits: new DurableWaits(dependencies, recordings),
     integrity,
     replays,
-    replayTokens: new ReplayTokens(platform, config.connectTimeoutNs),
+    replayTokens: new ReplayTokens(
+      platform,
+      config.connectTimeoutNs,
+      new Ledger('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS),
+    ),
     replications: new Replications(dependencies, recordings),
     listings: new Listings(dependencies, recordings),
     segments: new Segments(dependencies, { recordings, replays, deletions }),

@@ -8,6 +8,7 @@ import {
   idleStrategySetting,
   integer,
   settingsTable,
+  size,
   text,
 } from '@aeron/core/internal';
 
@@ -18,6 +19,16 @@ export const sessionSettings = settingsTable(
       default: 100,
       min: 1,
       doc: "Most clients at a time. The reference's default is 10.",
+    }),
+    peerMaxSessions: integer({
+      property: 'aeron.cluster.peer.max.sessions',
+      min: 1,
+      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but all for 127.0.0.1 and ::1.',
+    }),
+    peerMaxAssemblyLength: size({
+      property: 'aeron.cluster.peer.max.assembly.length',
+      default: '32m',
+      doc: 'Memory for the long messages of these clients while they arrive. Beyond it they are assembled one after the other.',
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',

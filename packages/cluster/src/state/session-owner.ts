@@ -5,7 +5,7 @@
  *
  * - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
  *   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
- * - With keys, the leader writes the identity of the client into the response channel.
+ * - The leader writes the identity of the client into the response channel. With keys that is a proof, too.
  */
 import { ChannelUri, type Identity, keyNameOf, parseIdentity } from '@aeron/codecs/internal';
 
@@ -31,15 +31,30 @@ export function withOwner(responseChannel: string, owner: Identity): string {
   return uri.toString();
 }
 
-/** @returns undefined if a leader without keys, or one of the reference, has opened the session. */
+/** @returns undefined if a leader of the reference has opened the session, or a local client without keys. */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
 }
 
+const owners = new WeakMap<object, Identity | undefined>();
+
+/** As `ownerOf`, but parses the channel of a session only once. */
+export function sessionOwner(session: { readonly responseChannel: string }): Identity | undefined {
+  if (!owners.has(session)) {
+    owners.set(session, ownerOf(session.responseChannel));
+  }
+  return owners.get(session);
+}
+
+/** Only keys are compared, because a client can have another address towards each member. */
+export function mayBeOwner(session: { readonly responseChannel: string }, identity: Identity): boolean {
+  const owner = sessionOwner(session);
+  return owner === undefined || keyNameOf(owner) === keyNameOf(identity);
+}
+
 /**
- * Whether a publication may go on with a session that an earlier leader has opened. Only keys are compared, because a
- * client can have another address towards each member.
+ * Whether a publication may go on with a session that an earlier leader has opened.
  *
  * @param shownSecret from the message with which the publication names the session.
  */
@@ -48,7 +63,7 @@ export function mayContinue(
   identity: Identity,
   shownSecret: number | bigint | undefined,
 ): boolean {
-  const owner = ownerOf(session.responseChannel);
-  const hasKey = owner === undefined || keyNameOf(owner) === keyNameOf(identity);
-  return hasKey && (!isSessionSecret(session.correlationId) || shownSecret === session.correlationId);
+  return (
+    mayBeOwner(session, identity) && (!isSessionSecret(session.correlationId) || shownSecret === session.correlationId)
+  );
 }

@@ -27,12 +27,145 @@ export interface LimitRow {
 /** A fixed number, or the property of a setting. `fallback` describes a default that is computed. */
 export type LimitValue = number | { readonly setting: string; readonly fallback?: string };
 
+/** See `shareOf`. */
+const SHARE = 'nine tenths of all, but all for 127.0.0.1 and ::1';
+
 export const LIMITS = {
+  TERM_LENGTH: {
+    owner: 'driver',
+    what: 'bytes of a term',
+    each: { setting: 'aeron.driver.peer.max.term.length' },
+    doc: 'The stream is refused. The publisher of an image gets an error frame with the reason.',
+  },
+  STREAMS: {
+    owner: 'driver',
+    what: 'streams',
+    each: { setting: 'aeron.driver.peer.max.streams', fallback: '4096' },
+    all: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
+    doc: 'The stream is refused in the same way. Images count, and so do the replies and replays that a peer has asked for, until their logs are deleted.',
+  },
+  MEMORY: {
+    owner: 'driver',
+    what: 'bytes of shared memory',
+    each: { setting: 'aeron.driver.peer.max.memory', fallback: '1g, or a quarter of the file system' },
+    doc:
+      'Above half of it, streams stop growing and reuse their pages, which costs processor time. At the limit, new streams are refused. ' +
+      'All peers together get at most half of the free space, and an image holds at most four times what it has received.',
+  },
+  NEW_STREAMS: {
+    owner: 'driver',
+    what: 'new streams',
+    each: 1024,
+    all: 8192,
+    periodMs: 1000,
+    doc: 'Frames of further streams are ignored. Their senders repeat them.',
+  },
+  FEEDBACK: {
+    owner: 'driver',
+    what: 'bytes of feedback for each byte received',
+    each: 3,
+    doc: 'Status messages and NAKs of an image wait, until the address has answered a handshake or a round-trip measurement.',
+  },
+  INVITATIONS: {
+    owner: 'driver',
+    what: 'invitations to a silent address',
+    each: 10,
+    periodMs: 10_000,
+    doc: 'For each publication that a peer has asked for, the pause between SETUP frames doubles up to 1.6 s. With keys, only the key of that peer is tried, four times in 10 s.',
+  },
+  SLOW_LOOKUPS: {
+    owner: 'driver',
+    what: 'slow lookups of names',
+    each: 1,
+    all: 4,
+    periodMs: 30_000,
+    doc: 'Counts lookups of 500 ms or more, because other commands wait for them. Then replies to that peer need an IP address.',
+  },
+  DRIVER_WARNINGS: {
+    owner: 'driver',
+    what: 'warnings of the driver',
+    each: 20,
+    all: 200,
+    periodMs: 10_000,
+    doc: 'Further refusals are only counted. They get no error frame and no entry in the error log.',
+  },
+  CONTROL_SESSIONS: {
+    owner: 'archive',
+    what: 'control sessions',
+    each: { setting: 'aeron.archive.peer.max.sessions' },
+    all: { setting: 'aeron.archive.all.peers.max.sessions' },
+    doc: 'The client gets an error. While 16 more wait for theirs, further requests are dropped.',
+  },
+  RECORDINGS: {
+    owner: 'archive',
+    what: 'recordings',
+    each: { setting: 'aeron.archive.peer.max.recordings', fallback: SHARE },
+    all: { setting: 'aeron.archive.max.concurrent.recordings' },
+    doc: 'The request fails with `MAX_RECORDINGS`.',
+  },
+  REPLAYS: {
+    owner: 'archive',
+    what: 'replays',
+    each: { setting: 'aeron.archive.peer.max.replays', fallback: SHARE },
+    all: { setting: 'aeron.archive.max.concurrent.replays' },
+    doc: 'The request fails with `MAX_REPLAYS`.',
+  },
+  REPLICATIONS: {
+    owner: 'archive',
+    what: 'replications',
+    each: 100,
+    all: 1000,
+    doc: 'The request fails with `MAX_RECORDINGS`.',
+  },
+  REPLAY_TOKENS: {
+    owner: 'archive',
+    what: 'replay tokens',
+    each: 1000,
+    all: 10_000,
+    periodMs: 1000,
+    doc: 'The request fails.',
+  },
+  ARCHIVE_ASSEMBLY: {
+    owner: 'archive',
+    what: 'bytes of incomplete requests',
+    each: 1024 * 1024,
+    doc: 'The requests of that peer are assembled one after the other. One that is longer than its term allows ends its image.',
+  },
+  ARCHIVE_WARNINGS: {
+    owner: 'archive',
+    what: 'warnings of the archive',
+    each: 20,
+    all: 200,
+    periodMs: 10_000,
+    doc: 'Further invalid requests get no entry in the error log.',
+  },
   SESSIONS: {
     owner: 'module',
     what: 'cluster sessions',
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: SHARE },
     all: { setting: 'aeron.cluster.max.sessions' },
     doc: 'The client is refused with `concurrent session limit`. Clients that are being authenticated count, too.',
+  },
+  REFUSED_CLIENTS: {
+    owner: 'module',
+    what: 'refused clients',
+    each: 256,
+    periodMs: 10_000,
+    doc: 'Further connect requests of that peer are dropped, because each answer needs a publication.',
+  },
+  INGRESS_ASSEMBLY: {
+    owner: 'module',
+    what: 'bytes of incomplete messages',
+    each: { setting: 'aeron.cluster.peer.max.assembly.length' },
+    doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image.',
+  },
+  MODULE_WARNINGS: {
+    owner: 'module',
+    what: 'warnings of the consensus module',
+    each: 20,
+    all: 200,
+    periodMs: 10_000,
+    doc: 'Further invalid messages get no entry in the error log.',
   },
 } as const satisfies Readonly<Record<string, LimitRow>>;
 

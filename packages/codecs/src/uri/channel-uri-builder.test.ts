@@ -48,6 +48,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   streamId: [-1001, '-1001'],
   publicationWindowLength: [65536, '64k'],
   transportSecurity: [false, 'false'],
+  owner: ['client:shop', 'client:shop'],
   security: ['clients', 'clients'],
 };
 

@@ -249,6 +249,12 @@ export const URI_PARAMETERS = {
     sides: 'PSD',
     doc: 'Who may be at the other end, if the driver has keys. members (default): keys of members. clients: keys of clients, too. replies: members, also if they publish with clients. off: anybody, without encryption.',
   },
+  owner: {
+    name: 'owner',
+    kind: text(),
+    sides: 'P',
+    doc: 'Identity of the peer that has asked for the publication, such as client:shop. The publication counts towards its limits, and with keys only that peer receives it. Archive and cluster set it.',
+  },
 } as const satisfies Record<string, ParameterRow>;
 
 /** Name of a parameter in options and in the builder. */

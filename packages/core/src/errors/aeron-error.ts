@@ -121,6 +121,10 @@ export const ERROR_CODES = {
   },
   INVALID_ARGUMENT: { category: 'ERROR', doc: 'An argument is out of range.' },
   INSUFFICIENT_CAPACITY: { category: 'ERROR', doc: 'A ring buffer or another buffer in shared memory is full.' },
+  LIMIT_REACHED: {
+    category: 'WARN',
+    doc: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
+  },
   TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
   REQUEST_FAILED: {
     category: 'ERROR',

@@ -105,6 +105,11 @@ export interface ImageSetup extends EndpointSession {
   readonly identity: Identity;
 }
 
+/** What the sender of a SETUP is told, and where. */
+export interface ImageRefusal extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
+  readonly reason: string;
+}
+
 /** An image for the receiver, which maps the log itself. */
 export interface ReceiverImageSpec extends ImageSetup {
   readonly correlationId: number;
@@ -131,7 +136,7 @@ export type ReceiverCommand =
   | ({ readonly kind: 'request-setup' } & EndpointSession)
   | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
   /** Answer to `create-image` if there is no image. */
-  | ({ readonly kind: 'image-refused' } & EndpointSession)
+  | ({ readonly kind: 'image-refused'; readonly refusal?: ImageRefusal } & EndpointSession)
   | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
   | {
       readonly kind: 'add-receive-destination';

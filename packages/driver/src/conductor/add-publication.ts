@@ -10,6 +10,7 @@ import { PublicationLink } from './registry/publication-link.ts';
 import { type PublicationParams, publicationParams, type SharedPublication } from './rules/publication-params.ts';
 import { sharedPublicationMismatch } from './rules/shared-publication.ts';
 import type { StreamPosition } from './rules/stream-position.ts';
+import type { LogGrant } from './streams/peer-budgets.ts';
 import type { Publication } from './streams/publication.ts';
 import type { StreamList } from './streams/stream-list.ts';
 
@@ -95,4 +96,14 @@ export function linkPublication(
     channelStatusCounterId: publication.channelStatusCounterId,
     logFileName: publication.log.path,
   });
+}
+
+/**
+ * Books the log of a publication that a peer has asked for. The caller must close the grant.
+ *
+ * @throws AeronError LIMIT_REACHED.
+ */
+export function grantFor(params: PublicationParams, { budgets }: ConductorDependencies): LogGrant | undefined {
+  const { owner, termLength, isSparse, publicationWindowLength: windowLength } = params;
+  return owner === undefined ? undefined : budgets.admit(owner, { termLength, isSparse, windowLength });
 }

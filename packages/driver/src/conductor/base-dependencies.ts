@@ -3,6 +3,7 @@
  * The dependencies of the conductor that know no client, stream or endpoint: the driver's resources, the other agents, and the timer.
  * The records take these, so they do not depend on the lists that hold them. Conductor only.
  */
+
 import type { SystemCounterName } from '@aeron/codecs/internal';
 import {
   AgentOutbox,
@@ -22,6 +23,7 @@ import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
 import { StateSlots } from '../shared-state/state-table.ts';
 import { ClientProxy } from './client-proxy.ts';
 import { LogMemories } from './streams/log-memory.ts';
+import { PeerBudgets } from './streams/peer-budgets.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
 
@@ -43,6 +45,7 @@ export class BaseDependencies {
 
   readonly stateSlots: StateSlots;
   readonly logMemories: LogMemories;
+  readonly budgets: PeerBudgets;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has moved that tick forward. */
@@ -61,8 +64,13 @@ export class BaseDependencies {
     this.watches = threadWatches(resources.platform);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
-    this.logMemories = new LogMemories(Math.max(resources.platform.host.pageSize, config.filePageSize));
-    this.natives = new NativeResourceProxy(resources, queues, () => this.logMemories.promisedLength);
+    this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
+    this.logMemories = new LogMemories(this.budgets.pageLength);
+    this.natives = new NativeResourceProxy(
+      resources,
+      queues,
+      () => this.logMemories.promisedLength + this.budgets.sparseLength,
+    );
     this.stateSlots = new StateSlots(stateMemory);
   }
 

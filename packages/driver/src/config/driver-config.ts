@@ -26,6 +26,7 @@ import { IDLE_STRATEGY_RULES } from './idle-strategies.ts';
 import { lossSettings } from './loss-settings.ts';
 import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
+import { peerSettings } from './peer-settings.ts';
 import { publicationSettings } from './publication-settings.ts';
 import { keyFilesProblem, securitySettings } from './security-settings.ts';
 import { fittedDefaults, valueText } from './small-space.ts';
@@ -44,6 +45,7 @@ export const driverSettings = joinSettings(
   socketSettings,
   namingSettings,
   securitySettings,
+  peerSettings,
   threadSettings,
   lossSettings,
 );
@@ -114,6 +116,10 @@ export function resolveDriverConfig(
   const properties = { ...sources.properties };
   for (const fitted of fittedDefaults(files.totalSpace(aeronDirectoryName))) {
     properties[settingName(fitted.key)] ??= valueText(fitted);
+  }
+  if (given.termBufferSparseFile) {
+    // These logs book their pages before they are written, so they are safe on a small file system, too.
+    properties[settingName('peerSparseFile')] ??= 'true';
   }
   return Object.freeze({
     ...resolveSettings(driverSettings, { ...sources, properties, host }, DRIVER_RULES),

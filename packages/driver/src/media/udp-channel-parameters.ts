@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The parameters of a UDP channel that concern its sockets. Pure; resolves no names. */
-import { type ChannelUri, URI_PARAMETERS, uriParameter, uriTag } from '@aeron/codecs/internal';
+import {
+  type ChannelUri,
+  keyNameOf,
+  parseIdentity,
+  URI_PARAMETERS,
+  uriParameter,
+  uriTag,
+} from '@aeron/codecs/internal';
 import { refuseChannel } from '../conductor/control-protocol-error.ts';
 import { parseChannel } from '../conductor/rules/parse-channel.ts';
 import type { ControlMode } from './udp-channel.ts';
@@ -35,6 +42,7 @@ export function udpChannelParameters(text: string) {
     controlText,
     tag,
     security: uriParameter(uri, 'security'),
+    ...ownerKeyName(uri),
     interfaceText: uri.get('interface'),
     socketReceiveBufferLength: uriParameter(uri, 'socketRcvbufLength') ?? 0,
     socketSendBufferLength: uriParameter(uri, 'socketSndbufLength') ?? 0,
@@ -44,6 +52,11 @@ export function udpChannelParameters(text: string) {
     sendTimestampOffset: timestampOffset(uriParameter(uri, 'channelSendTimestampOffset')),
     receiveTimestampOffset: timestampOffset(uriParameter(uri, 'channelReceiveTimestampOffset')),
   };
+}
+
+function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
+  const owner = parseIdentity(uriParameter(uri, 'owner'));
+  return owner?.startsWith('client:') ? { ownerKeyName: keyNameOf(owner) } : {};
 }
 
 /** Refuses `ats`, as the C driver does. Ignoring it, as the Java driver does, would send plain text unnoticed. */

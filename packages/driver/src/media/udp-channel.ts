@@ -26,6 +26,8 @@ export interface UdpChannel {
   readonly controlText: string | undefined;
   /** Undefined: not in the URI. */
   readonly security?: ChannelSecurity | undefined;
+  /** Name of the key of the client that has asked for the publication. */
+  readonly ownerKeyName?: string | undefined;
   /** The first of `tags`. */
   readonly tag: bigint | undefined;
   /** Publications send to this address. Subscriptions bind to it. */

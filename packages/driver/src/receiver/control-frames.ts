@@ -5,6 +5,7 @@
  */
 import {
   ERROR_FRAME_MAX_MESSAGE_LENGTH,
+  ErrorCode,
   ErrorFrameFlyweight,
   FRAME_PROTOCOL_VERSION,
   FrameType,
@@ -54,5 +55,18 @@ export class ControlFrames {
       this.error.groupTag = groupTag;
       this.error.groupTagFlag = true;
     }
+  }
+
+  /** The error frame that tells a sender why its stream is not received. */
+  rejection(sessionId: number, streamId: number, reason: string): ErrorFrameFlyweight {
+    const message = reason.slice(0, ERROR_FRAME_MAX_MESSAGE_LENGTH);
+    const frameLength = ErrorFrameFlyweight.computeLength(message.length);
+    return Object.assign(this.error, {
+      sessionId,
+      streamId,
+      errorCode: ErrorCode.IMAGE_REJECTED,
+      message,
+      frameLength,
+    });
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { FrameType } from '@aeron/codecs/internal';
+import { FrameType, LIMITS } from '@aeron/codecs/internal';
 import {
   ENDPOINT_ID,
   INITIAL_TERM_ID,
@@ -16,7 +16,7 @@ import {
   STREAM_ID,
   TERM_LENGTH,
 } from '../testing/receiver-harness.ts';
-import { MAX_CREATIONS_IN_PROGRESS, MAX_PENDING_SETUPS } from './data-packet-dispatcher.ts';
+import { MAX_CREATIONS_IN_PROGRESS } from './data-packet-dispatcher.ts';
 import { SESSION_ACTIONS, SESSION_TRANSITIONS, Session } from './session-states.ts';
 import { MAX_COOL_DOWN_SESSIONS, MAX_UNWANTED_SESSIONS, StreamInterest } from './stream-interest.ts';
 
@@ -115,16 +115,18 @@ describe('data of an unknown session', () => {
     expect(harness.peer.take(FrameType.SM)).toHaveLength(1);
   });
 
-  it('triggers a bounded number of pending SETUP requests', () => {
+  it('triggers a bounded number of SETUP requests each second', () => {
     const harness = idle({ config: { receiverIoVectorCapacity: 2000 } });
-    for (let i = 0; i < MAX_PENDING_SETUPS + 200; i++) {
+    const { each } = LIMITS.NEW_STREAMS;
+    for (let i = 0; i < each + 200; i++) {
       harness.peer.data(0, payloadOf(0, 0), { sessionId: 5000 + i });
     }
     harness.run(2 * MS);
-    expect(harness.peer.take(FrameType.SM)).toHaveLength(MAX_PENDING_SETUPS);
-    harness.peer.setup({ sessionId: 5000 + MAX_PENDING_SETUPS });
+    expect(harness.peer.take(FrameType.SM)).toHaveLength(each);
+    harness.peer.setup({ sessionId: 5000 });
+    harness.peer.setup({ sessionId: 5000 + each });
     harness.run(1 * MS);
-    expect(harness.take('create-image')).toHaveLength(1);
+    expect(harness.take('create-image')).toMatchObject([{ sessionId: 5000 }]);
     harness.run(1010 * MS);
     harness.peer.data(0, payloadOf(0, 0), { sessionId: -7 });
     harness.run(1 * MS);

@@ -24,8 +24,6 @@ import { StreamInterest } from './stream-interest.ts';
 
 /** Time after which a SETUP that did not arrive is requested again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
-/** Maximum number of pending SETUPs per endpoint. Data of further sessions is ignored meanwhile. */
-export const MAX_PENDING_SETUPS = 1024;
 /** Maximum number of images per stream that are being created. Further SETUPs are ignored; senders repeat them. */
 export const MAX_CREATIONS_IN_PROGRESS = 128;
 
@@ -37,6 +35,8 @@ export type Image = DispatchedImage<ReceivedDatagram>;
 /** The actions that the dispatcher needs from its endpoint. */
 export interface DispatcherDependencies {
   readonly now: CycleTime;
+  /** Counts an unknown session for the source of the datagram. @returns false if that has begun too many. */
+  admitSession(datagram: ReceivedDatagram): boolean;
   /** Requests a SETUP from the source of the datagram. */
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
   /** Requests an image from the conductor. @returns false if the queue to the conductor is full. */
@@ -262,7 +262,7 @@ export class DataPacketDispatcher {
     }
     if (!interest.isWanted(sessionId)) {
       interest.enter(sessionId, 'NO_INTEREST');
-    } else if (this.#pendingSetups.length < MAX_PENDING_SETUPS) {
+    } else if (this.#dependencies.admitSession(datagram)) {
       const session = interest.enter(sessionId, 'PENDING_SETUP_FRAME');
       if (session !== undefined) {
         const streamId = buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET);
@@ -282,7 +282,11 @@ export class DataPacketDispatcher {
     }
     const { activeCount, creatingCount } = interest;
     const isFull = activeCount + creatingCount >= this.#streamSessionLimit;
-    if (!isFull && creatingCount < MAX_CREATIONS_IN_PROGRESS && this.#dependencies.createImage(datagram, setup)) {
+    if (isFull || creatingCount >= MAX_CREATIONS_IN_PROGRESS) {
+      return;
+    }
+    const isAdmitted = interest.sessions.has(sessionId) || this.#dependencies.admitSession(datagram);
+    if (isAdmitted && this.#dependencies.createImage(datagram, setup)) {
       interest.enter(sessionId, 'INIT_IN_PROGRESS');
     }
   }

@@ -147,6 +147,7 @@ describe('status messages', () => {
     harness.addInterest();
     harness.connect();
     expect(harness.images).toHaveLength(2);
+    harness.peer.earnFeedback();
     harness.run(1 * SECOND);
     const flags = harness.peer.takeFields(FrameType.SM).map((fields) => fields.flags);
     expect(flags.length).toBeGreaterThanOrEqual(4);
@@ -157,6 +158,8 @@ describe('status messages', () => {
 describe('loss', () => {
   it('is requested with one NAK per report of the conductor', () => {
     const harness = ReceiverHarness.connected();
+    harness.peer.earnFeedback();
+    harness.run(1 * MS);
     harness.image.state.scheduleLoss((INITIAL_TERM_ID + 1) | 0, 1024, 2048);
     harness.run(5 * MS);
     expect(harness.peer.takeFields(FrameType.NAK)).toEqual([
@@ -179,6 +182,8 @@ describe('loss', () => {
 
   it('is requested with one NAK per parallel gap', () => {
     const harness = ReceiverHarness.connected();
+    harness.peer.earnFeedback();
+    harness.run(1 * MS);
     const { state } = harness.image;
     for (const frame of [1, 4, 9]) {
       state.offerGap(INITIAL_TERM_ID, frame * 64, 64);
@@ -321,9 +326,47 @@ describe('response setup', () => {
   });
 });
 
+describe('feedback to an address that has not answered', () => {
+  const sentLength = (harness: ReceiverHarness): number =>
+    harness.peer.take().reduce((sum, { length }) => sum + length, 0);
+
+  function askForGaps(harness: ReceiverHarness): void {
+    for (let i = 0; i < 100; i++) {
+      harness.image.state.scheduleLoss(INITIAL_TERM_ID, 0, 64);
+      harness.run(1 * MS);
+    }
+  }
+
+  it('is at most three times what has come from it', () => {
+    const harness = ReceiverHarness.subscribed();
+    harness.peer.setup();
+    harness.run(5 * MS);
+    harness.peer.heartbeat(64);
+    askForGaps(harness);
+    harness.run(11 * SECOND, 10 * MS);
+    expect(sentLength(harness)).toBeLessThanOrEqual(3 * (40 + 32));
+  });
+
+  it.each([
+    ['is free once the address has returned a round-trip measurement', 0n, 100],
+    ['stays limited after a guessed measurement', 1n, 0],
+  ])('%s', (_, error, nakCount) => {
+    const harness = ReceiverHarness.connected();
+    askForGaps(harness);
+    const [probe] = harness.peer.takeFields(FrameType.RTTM);
+    harness.peer.rtt((probe?.echoTimestampNs as bigint) + error);
+    harness.run(1 * MS);
+    harness.peer.take();
+    askForGaps(harness);
+    expect(harness.peer.take(FrameType.NAK)).toHaveLength(nakCount);
+  });
+});
+
 describe('a rejected image', () => {
   it('ignores packets, sends its reason instead of status messages, and times out', () => {
     const harness = ReceiverHarness.connected({ config: { receiverGroupTag: 9n } });
+    harness.peer.earnFeedback();
+    harness.run(1 * MS);
     harness.command({ kind: 'reject-image', correlationId: 1000, reason: 'no thanks' });
     harness.command({ kind: 'response-session', correlationId: 1000, responseSessionId: 5 });
     harness.run(450 * MS);
@@ -356,6 +399,8 @@ describe('a rejected image', () => {
 
   it('sends at most 1023 characters of its reason', () => {
     const harness = ReceiverHarness.connected();
+    harness.peer.earnFeedback();
+    harness.run(1 * MS);
     harness.command({ kind: 'reject-image', correlationId: 1000, reason: `${'x'.repeat(1023)}y` });
     harness.run(205 * MS);
     const [fields] = harness.peer.takeFields(FrameType.ERR);

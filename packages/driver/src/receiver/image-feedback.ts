@@ -8,9 +8,6 @@
 
 import {
   computePosition,
-  ERROR_FRAME_MAX_MESSAGE_LENGTH,
-  ErrorCode,
-  ErrorFrameFlyweight,
   indexByTerm,
   putActiveTransportCount,
   RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET,
@@ -19,14 +16,18 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
   tryFillGap,
 } from '@aeron/codecs/internal';
-import { type CycleTime, Int64Cell } from '@aeron/core/internal';
+import { type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
+import type { Frame } from './receive-channel-endpoint.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
+import { ReplyCredit } from './reply-credit.ts';
 
 /** A deadline that has always passed. */
 const AT_ONCE_NS = -1;
+/** Time between two requests that an address shows that it receives. */
+const PROBE_INTERVAL_NS = 200_000_000;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
 export class ImageFeedback {
@@ -34,6 +35,7 @@ export class ImageFeedback {
   lastSmPosition = 0;
   /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
   overRunThreshold = 0;
+  readonly credit = new ReplyCredit();
   readonly #dependencies: ReceiverImageDependencies;
   readonly #startPosition: number = 0;
   readonly #sentPosition = new Int64Cell();
@@ -42,6 +44,11 @@ export class ImageFeedback {
   #lastRttRequest: number;
   #lastWindowLength = 0;
   #smDeadlineNs = 0;
+  #nextProbeNs = AT_ONCE_NS;
+  /** The time in the last request for a round-trip measurement. Only who has received that knows it to the nanosecond. */
+  #probeTimestampNs = Number.NaN;
+  /** The same for the request before, because a round trip can take longer than the interval. */
+  #earlierProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
   #isSendingEos: boolean;
   #rejectionReason: string | undefined;
@@ -93,7 +100,7 @@ export class ImageFeedback {
 
   /** Sends error frames instead of status messages from now on. */
   reject(reason: string): void {
-    this.#rejectionReason = reason.slice(0, ERROR_FRAME_MAX_MESSAGE_LENGTH);
+    this.#rejectionReason = reason;
   }
 
   /** @param hasChanged whether the conductor has changed the image state since the last pass. @returns work count. */
@@ -113,7 +120,7 @@ export class ImageFeedback {
    */
   sendReceipt(): void {
     if (this.#isSmEnabled && !this.isRejected) {
-      const { spec, endpoint, receiver, connections, rebuildPosition } = this.#dependencies;
+      const { spec, endpoint, receiver, rebuildPosition } = this.#dependencies;
       const position = rebuildPosition.get();
       const statusMessage = Object.assign(endpoint.frames.statusMessage, {
         sessionId: spec.sessionId,
@@ -123,8 +130,7 @@ export class ImageFeedback {
         receiverWindowLength: Math.max(this.lastSmPosition + this.#lastWindowLength - position, 0),
         flags: this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0,
       });
-      endpoint.send(statusMessage, connections);
-      receiver.counters.statusMessagesSent.incrementRelease();
+      this.#send(statusMessage, receiver.counters.statusMessagesSent);
     }
   }
 
@@ -139,6 +145,8 @@ export class ImageFeedback {
     const { receiver, state } = this.#dependencies;
     const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
     const receptionDeltaNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET);
+    this.credit.isAnswered ||=
+      echoTimestampNs === this.#probeTimestampNs || echoTimestampNs === this.#earlierProbeTimestampNs;
     const sinceSentNs = receiver.clock.nanoTime() - echoTimestampNs;
     const isPossible = receptionDeltaNs >= 0 && receptionDeltaNs <= sinceSentNs;
     if (isPossible && sinceSentNs <= receiver.config.imageLivenessTimeoutNs) {
@@ -164,7 +172,7 @@ export class ImageFeedback {
   }
 
   #sendStatusMessage(change: number, now: CycleTime): void {
-    const { spec, state, endpoint, receiver, connections } = this.#dependencies;
+    const { spec, state, endpoint, receiver } = this.#dependencies;
     const { termLength } = spec;
     const isScheduled = change !== NO_CHANGE;
     const position = isScheduled ? state.smPosition : this.#startPosition;
@@ -176,8 +184,7 @@ export class ImageFeedback {
     statusMessage.consumptionTermOffset = position & (termLength - 1);
     statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
     statusMessage.flags = this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
-    endpoint.send(statusMessage, connections);
-    receiver.counters.statusMessagesSent.incrementRelease();
+    this.#send(statusMessage, receiver.counters.statusMessagesSent);
     this.lastSmPosition = position;
     this.#sentPosition.value = position;
     state.putSentSmPosition(this.#sentPosition);
@@ -200,26 +207,19 @@ export class ImageFeedback {
 
   /** @cold */
   #sendRejection(reason: string, now: CycleTime): number {
-    const { spec, endpoint, receiver, connections } = this.#dependencies;
-    const { error } = endpoint.frames;
-    error.sessionId = spec.sessionId;
-    error.streamId = spec.streamId;
-    error.errorCode = ErrorCode.IMAGE_REJECTED;
-    error.message = reason;
-    error.frameLength = ErrorFrameFlyweight.computeLength(reason.length);
-    endpoint.send(error, connections);
-    receiver.counters.errorFramesSent.incrementRelease();
+    const { spec, endpoint, receiver } = this.#dependencies;
+    this.#send(endpoint.frames.rejection(spec.sessionId, spec.streamId, reason), receiver.counters.errorFramesSent);
     this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
     return 1;
   }
 
   #sendResponseSetup(responseSessionId: number): void {
-    const { spec, endpoint, connections } = this.#dependencies;
+    const { spec, endpoint } = this.#dependencies;
     const { responseSetup } = endpoint.frames;
     responseSetup.sessionId = spec.sessionId;
     responseSetup.streamId = spec.streamId;
     responseSetup.responseSessionId = responseSessionId;
-    endpoint.send(responseSetup, connections);
+    this.#send(responseSetup, undefined);
   }
 
   #processLoss(): number {
@@ -264,12 +264,12 @@ export class ImageFeedback {
     nak.termId = state.lossTermId;
     nak.termOffset = state.lossTermOffset;
     nak.length = state.lossLength;
-    if (receiver.events.isOn.NAK_SENT) {
-      endpoint.logNak(nak, connections);
+    if (this.#send(nak, receiver.counters.naksSent, true)) {
+      naksSent.incrementRelease();
+      if (receiver.events.isOn.NAK_SENT) {
+        endpoint.logNak(nak, connections);
+      }
     }
-    endpoint.send(nak, connections);
-    receiver.counters.naksSent.incrementRelease();
-    naksSent.incrementRelease();
   }
 
   #fillGap(): void {
@@ -283,19 +283,44 @@ export class ImageFeedback {
   }
 
   #measureRtt(): number {
-    const { spec, state, endpoint, receiver, connections } = this.#dependencies;
-    const request = state.rttRequestCount;
+    const request = this.#dependencies.state.rttRequestCount;
     if (request === this.#lastRttRequest) {
       return 0;
     }
     this.#lastRttRequest = request;
+    this.#sendRttRequest();
+    return 1;
+  }
+
+  /** @returns whether the credit has allowed it. */
+  #send(frame: Frame, counter: AtomicCounter | undefined, isNak = false): boolean {
+    const { endpoint, connections, receiver } = this.#dependencies;
+    if (this.credit.take(frame.frameLength, isNak)) {
+      endpoint.send(frame, connections);
+      counter?.incrementRelease();
+      return true;
+    }
+    receiver.counters.feedbackWithheld.incrementRelease();
+    if (endpoint.now.ns > this.#nextProbeNs) {
+      this.#nextProbeNs = endpoint.now.ns + PROBE_INTERVAL_NS;
+      this.#sendRttRequest();
+    }
+    return false;
+  }
+
+  #sendRttRequest(): void {
+    const { spec, endpoint, receiver, connections } = this.#dependencies;
     const { rtt, buffer } = endpoint.frames;
     rtt.sessionId = spec.sessionId;
     rtt.streamId = spec.streamId;
     rtt.flags = RTT_MEASUREMENT_REPLY_FLAG;
     rtt.receptionDeltaNs = 0;
-    buffer.putInt64Unaligned(rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET, receiver.clock.nanoTime());
-    endpoint.send(rtt, connections);
-    return 1;
+    if (this.credit.take(rtt.frameLength, false)) {
+      const at = rtt.offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET;
+      buffer.putInt64Unaligned(at, receiver.clock.nanoTime());
+      this.#earlierProbeTimestampNs = this.#probeTimestampNs;
+      this.#probeTimestampNs = buffer.getInt64Unaligned(at);
+      endpoint.send(rtt, connections);
+    }
   }
 }

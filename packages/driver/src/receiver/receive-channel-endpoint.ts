@@ -17,7 +17,14 @@ import {
   SetupFlyweight,
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
-import type { CycleTime, DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import {
+  type CycleTime,
+  type DatagramHandler,
+  type DatagramSocket,
+  NS_PER_MS,
+  type SocketAddress,
+} from '@aeron/core/internal';
+import type { ImageRefusal } from '../agents/agent-commands.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
@@ -33,7 +40,7 @@ import { type OpenEndpointCommand, TransportTable } from './transport-table.ts';
 const MAX_LENGTH_PER_POLL = 128 * 1024;
 
 /** One of the frames of `ControlFrames`. */
-interface Frame {
+export interface Frame {
   readonly offset: number;
   readonly frameLength: number;
 }
@@ -178,6 +185,21 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     if (transport.explicitControl !== undefined) {
       transport.onSetupRequested(this.now.ns);
       this.#requestSetup(transport, transport.explicitControl, 0, 0);
+    }
+  }
+
+  /** @cold */
+  admitSession(datagram: ReceivedDatagram): boolean {
+    return this.#dependencies.newStreams.spend(datagram.identity, this.now.ns / NS_PER_MS);
+  }
+
+  /** Called if the conductor has made no image for a SETUP. @cold */
+  onImageRefused(streamId: number, sessionId: number, refusal: ImageRefusal | undefined): void {
+    this.dispatcher.forgetSession(streamId, sessionId, 'INIT_IN_PROGRESS');
+    const transport = refusal && this.transports.at(refusal.transportIndex);
+    if (refusal !== undefined && transport !== undefined) {
+      this.#sendOne(transport, this.frames.rejection(sessionId, streamId, refusal.reason), refusal.controlAddress);
+      this.#dependencies.counters.errorFramesSent.incrementRelease();
     }
   }
 

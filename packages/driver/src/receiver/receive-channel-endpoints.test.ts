@@ -446,6 +446,7 @@ describe('a multi-destination subscription', () => {
     harness.run(1 * MS);
     a.setup();
     harness.run(3 * MS);
+    a.earnFeedback();
     b.setup(); // a SETUP is enough to be known
     for (let i = 0; i < 6; i++) {
       a.heartbeat(0);

@@ -27,8 +27,8 @@ export function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, imag
       endpoints.find(endpointId)?.dispatcher.removeInterest(streamId, sessionId),
     'request-setup': ({ endpointId, streamId, sessionId }) =>
       endpoints.find(endpointId)?.requestSessionSetup(streamId, sessionId),
-    'image-refused': ({ endpointId, streamId, sessionId }) =>
-      endpoints.find(endpointId)?.dispatcher.forgetSession(streamId, sessionId, 'INIT_IN_PROGRESS'),
+    'image-refused': ({ endpointId, streamId, sessionId, refusal }) =>
+      endpoints.find(endpointId)?.onImageRefused(streamId, sessionId, refusal),
     'add-image': ({ image }) => images.add(image, endpoints.find(image.endpointId)),
     'remove-cool-down': (command) => images.removeCoolDown(command, endpoints.find(command.endpointId)),
     'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.feedback.reject(reason),

@@ -3,8 +3,10 @@
  * The system counters that the receiver updates. They are accessed by id, so this works in any thread. Counters that other agents update, too
  * (invalid packets, short sends, failed offers, resolution changes), use an atomic add.
  */
+
 import { SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { limitCounter } from '../status/limit-counters.ts';
 
 export type ReceiverCounters = Readonly<ReturnType<typeof receiverCounters>>;
 
@@ -27,6 +29,8 @@ export function receiverCounters(values: AtomicBuffer) {
     invalidPackets: counter('INVALID_PACKETS'),
     shortSends: counter('SHORT_SENDS'),
     conductorProxyFails: counter('CONDUCTOR_PROXY_FAILS'),
+    newStreamsIgnored: limitCounter(values, 'NEW_STREAMS'),
+    feedbackWithheld: limitCounter(values, 'FEEDBACK'),
     resolutionChanges: counter('RESOLUTION_CHANGES'),
   };
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services shared by the parts of the receiver. */
 
+import type { Ledger } from '@aeron/codecs/internal';
 import type { CachedClock, Clock, Datagrams } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
@@ -19,6 +20,7 @@ export interface ReceiverDependencies {
   readonly ports: WildcardPortManager;
   readonly config: ReceiverConfig;
   readonly counters: ReceiverCounters;
+  readonly newStreams: Ledger;
   readonly outbox: ConductorOutbox;
   readonly events: DriverEvents;
 }

@@ -24,11 +24,12 @@ import {
   insertPacket,
   putEndOfStreamPosition,
   putIsPublicationRevoked,
+  SETUP_BLOCK_LENGTH,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
 import { type CycleTime, Int64Cell } from '@aeron/core/internal';
 import { idlePassesAfter } from '../agents/idle-turns.ts';
-import { NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
+import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
 import type { ImageConnection } from './image-connections.ts';
 import { ImageFeedback } from './image-feedback.ts';
 import { HEARTBEAT_PACKET, INVALID_PACKET, packetCover } from './packet-validation.ts';
@@ -60,6 +61,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #termLength: number;
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
+  /** The last seen end of the grant. */
+  readonly #grantEnd = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
@@ -88,6 +91,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#lastPacketTimeNs = endpoint.now.ns;
     this.#isEndOfStream = false;
     this.#isDeactivated = false;
+    this.feedback.credit.receivedLength = SETUP_BLOCK_LENGTH;
+    this.feedback.credit.isAnswered = endpoint.transports.at(spec.transportIndex)?.secureSocket !== undefined;
     state.onPacket(endpoint.now);
     connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs).identity = spec.identity;
   }
@@ -117,6 +122,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   insertPacket(datagram: ReceivedDatagram): void {
     const { feedback } = this;
+    this.#count(datagram);
     if (feedback.isRejected || this.#isForged(datagram)) {
       return;
     }
@@ -141,7 +147,16 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       }
     } else {
       const isMovingAgain = this.idlePasses >= IDLE_PASSES_BEFORE_NOTIFICATION;
-      this.#insert(datagram, termCount, termOffset);
+      if (position + length > this.#grantEnd.value) {
+        this.#readGrant();
+      }
+      this.idlePasses = 0;
+      this.#onPacket(datagram);
+      if (position + length <= this.#grantEnd.value) {
+        this.#insert(datagram, termCount, termOffset);
+      } else {
+        counters.flowControlOverRuns.incrementRelease(); // it becomes a gap, which is asked for when the grant has followed
+      }
       this.#packetEnd.value = position + covered;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
       if (isMovingAgain) {
@@ -154,6 +169,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (this.#isForged(datagram)) {
       return;
     }
+    this.#count(datagram);
     const connection = this.#trackConnection(datagram, this.endpoint.now);
     if (setup.initialTermId === this.#initialTermId && setup.termLength === this.#termLength) {
       this.#followSender(connection, datagram);
@@ -235,14 +251,27 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return true;
   }
 
+  #count({ length }: ReceivedDatagram): void {
+    const { credit } = this.feedback;
+    if (credit.receivedLength < MAX_COUNTED_LENGTH) {
+      credit.receivedLength += length;
+      this.#state.receivedLength = credit.receivedLength;
+    } else {
+      credit.isAnswered = true; // it has sent more than feedback can ever add up to
+    }
+  }
+
+  /** @cold */
+  #readGrant(): void {
+    this.#grantEnd.value = this.#state.grantEnd || Number.POSITIVE_INFINITY;
+  }
+
   #isComplete(): boolean {
     return this.#dependencies.rebuildPosition.get() === this.#dependencies.hwmPosition.get();
   }
 
   #insert(datagram: ReceivedDatagram, termCount: number, termOffset: number): void {
     const { buffer, offset, length } = datagram;
-    this.idlePasses = 0;
-    this.#onPacket(datagram);
     this.#hasNewData = true;
     this.#timestamp?.stamp(buffer, offset, length);
     const term = this.#dependencies.log.terms[indexByTermCount(termCount)];
@@ -324,9 +353,16 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /** Feedback for a multicast stream goes to the group. */
-  #followSender(connection: ImageConnection, { transportIndex, sourceAddress, sourcePort }: ReceivedDatagram): void {
+  #followSender(
+    connection: ImageConnection,
+    { transportIndex, sourceAddress, sourcePort, sender }: ReceivedDatagram,
+  ): void {
     if (this.endpoint.transports.at(transportIndex)?.isMulticast === false) {
+      const { controlAddress } = connection;
       connection.onRepeatedFrame(sourceAddress, sourcePort, this.endpoint.now.ns);
+      if (connection.controlAddress !== controlAddress && sender === undefined) {
+        this.feedback.credit.isAnswered = false;
+      }
     }
   }
 }

@@ -4,6 +4,7 @@
  * control frames of all images. It shares only queues, mapped memory and the image states with the conductor, so it can run in any thread.
  */
 
+import { Ledger } from '@aeron/codecs/internal';
 import { type Agent, CachedClock, type CycleTime, DutyCycleTracker } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
@@ -41,6 +42,7 @@ export class Receiver implements Agent {
       security: resources.security,
       config,
       counters,
+      newStreams: new Ledger('NEW_STREAMS', counters.newStreamsIgnored),
       events,
       ports: new WildcardPortManager(config.wildcardPortRange, false),
       outbox: new ConductorOutbox(resources.conductor, counters.conductorProxyFails, roleName),

@@ -49,15 +49,16 @@ export class LogFileStore {
    *
    * @param isSparse false reserves the disk space.
    * @param promisedLength bytes of the free space that belong to other logs.
+   * @param isBooked the log will take only space that is part of `promisedLength`.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
    */
-  create(log: LogId, termLength: number, isSparse: boolean, promisedLength = 0): void {
+  create(log: LogId, termLength: number, isSparse: boolean, promisedLength = 0, isBooked = false): void {
     const logLength = computeLogLength(termLength, this.#settings.filePageSize);
-    this.#checkStorage(logLength, promisedLength);
+    this.#checkStorage(isBooked ? 0 : logLength, promisedLength);
     const path = logFilePath(this.#settings.aeronDirectoryName, log);
     if (isSparse) {
       this.#createSparse(path, logLength);
-      this.#sparseLengths.set(path, logLength);
+      this.#sparseLengths.set(path, isBooked ? 0 : logLength);
     } else {
       // The mapper reserves the space. The conductor maps the file itself.
       this.#mapper.create(path, logLength, { sparse: false }).unmap();

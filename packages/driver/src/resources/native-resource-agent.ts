@@ -109,9 +109,9 @@ export class NativeResourceAgent implements Agent {
   };
 
   #createLog(command: Command<'create-log'>): NativeResourceAnswer {
-    const { requestId, log, termLength, isSparse, promisedLength } = command;
+    const { requestId, log, termLength, isSparse, promisedLength, isBooked } = command;
     try {
-      this.#dependencies.store.create(log, termLength, isSparse, promisedLength);
+      this.#dependencies.store.create(log, termLength, isSparse, promisedLength, isBooked);
       return { kind: 'done', requestId };
     } catch (error) {
       return { kind: 'failed', requestId, ...errorAnswer(error) };

@@ -21,6 +21,8 @@ export type NativeResourceCommand =
       readonly log: LogId;
       readonly termLength: number;
       readonly isSparse: boolean;
+      /** Whether the log will take only space that was booked for it. */
+      readonly isBooked?: boolean;
       /** Bytes that other logs have given back and may need again. */
       readonly promisedLength: number;
     }

@@ -82,7 +82,8 @@ export class NativeResourceProxy {
     return this.#answers.drain(this.#onAnswer, ANSWER_LIMIT);
   }
 
-  newLog(log: LogId, termLength: number, isSparse: boolean): LogRequest {
+  /** @param isBooked the log will take only space that was booked for it. */
+  newLog(log: LogId, termLength: number, isSparse: boolean, isBooked = false): LogRequest {
     return this.#request(
       (requestId) => ({
         kind: 'create-log',
@@ -90,6 +91,7 @@ export class NativeResourceProxy {
         log,
         termLength,
         isSparse,
+        isBooked,
         promisedLength: this.#promisedLength(),
       }),
       () => this.#map(log, termLength),

@@ -14,6 +14,8 @@ import {
   RETRY_MAX_MS,
   RETRY_MIN_MS,
   UNANSWERED_REPORT_MS,
+  UNPROVEN_RETRY_MAX_MS,
+  UNPROVEN_RETRY_MIN_MS,
 } from './limits.ts';
 import { type Link, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
@@ -89,7 +91,10 @@ export class Initiator {
       link.candidates.pop();
       this.#initiate(link, own, peer);
     }
-    const pauseMs = Math.min(RETRY_MAX_MS, RETRY_MIN_MS * 2 ** (link.attemptCount - 1));
+    const [minMs, maxMs] = this.#isUnproven(link)
+      ? [UNPROVEN_RETRY_MIN_MS, UNPROVEN_RETRY_MAX_MS]
+      : [RETRY_MIN_MS, RETRY_MAX_MS];
+    const pauseMs = Math.min(maxMs, minMs * 2 ** (link.attemptCount - 1));
     link.nextAttemptMs = nowMs + (link.candidates.length > 0 ? 1 : pauseMs);
   }
 
@@ -158,13 +163,29 @@ export class Initiator {
     return pending;
   }
 
-  #beginAttempt(link: Link, nowMs: number): void {
+  #candidates({ host }: Link): Peer[] {
     const { dependencies, policy } = this.#table;
+    const all = dependencies.keyring.candidates(policy.audience, host);
+    return policy.keyName === undefined ? all : all.filter(({ name }) => name === policy.keyName);
+  }
+
+  /** Whether a client has named a host at which its key has not answered. That may be the host of somebody else. */
+  #isUnproven(link: Link): boolean {
+    const { dependencies, policy } = this.#table;
+    if (policy.keyName === undefined || link.lastPeer !== undefined) {
+      return false;
+    }
+    const hint = dependencies.sharedKeys.hintAt(link.host);
+    return !this.#candidates(link).some(({ id }) => id === hint);
+  }
+
+  #beginAttempt(link: Link, nowMs: number): void {
+    const { dependencies } = this.#table;
     const { lastPeer, name } = link;
     if (link.attemptCount++ === 0) {
       link.firstAttemptMs = nowMs;
     }
-    const all = dependencies.keyring.candidates(policy.audience, link.host);
+    const all = this.#candidates(link);
     const hint = dependencies.sharedKeys.hintAt(link.host);
     const rank = (peer: Peer): number =>
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');

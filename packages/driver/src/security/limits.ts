@@ -24,6 +24,9 @@ export const DEMAND_MS = 3000;
 /** The pause between attempts doubles from the first value to the second [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
+/** For an address that a client has named, it is longer. */
+export const UNPROVEN_RETRY_MIN_MS = 1000;
+export const UNPROVEN_RETRY_MAX_MS = 8000;
 /** How long an initiation waits for its response, and a response for the first data. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long an attempt repeats the same initiation, which costs neither side a key agreement. */

@@ -12,6 +12,8 @@ export interface SocketPolicy {
   readonly audience: Audience;
   /** Whether it is the socket of publications. */
   readonly isPublisher: boolean;
+  /** Name of the key of the client that has chosen the address. Handshakes begin only with that key. */
+  readonly keyName?: string | undefined;
 }
 
 export class LinkTable {

@@ -22,8 +22,11 @@ export class TransportSecurity {
     this.onDutyCycle();
   }
 
-  /** @param security of the channel; undefined for the default. */
-  sockets(security: ChannelSecurity | undefined, isPublisher: boolean): SocketSource {
+  /**
+   * @param security of the channel; undefined for the default.
+   * @param keyName of the only peer that the sockets look for.
+   */
+  sockets(security: ChannelSecurity | undefined, isPublisher: boolean, keyName?: string): SocketSource {
     if (security === 'off') {
       return this.#datagrams;
     }
@@ -32,7 +35,7 @@ export class TransportSecurity {
         if (options.multicast !== undefined) {
           throw new AeronError('SECURITY', MULTICAST_PROBLEM, { category: 'ERROR' });
         }
-        const policy = { audience: security ?? 'members', isPublisher };
+        const policy = { audience: security ?? 'members', isPublisher, keyName };
         const socket = new SecureSocket(
           new LinkTable(this.socketDependencies, this.#datagrams.open(options), policy, options.connect),
         );

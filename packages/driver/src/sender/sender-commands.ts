@@ -144,7 +144,7 @@ export class SenderCommands {
     return new SendChannelEndpoint({
       endpointId,
       channel,
-      sockets: new EndpointSockets(security?.sockets(channel.security, true) ?? datagrams, {
+      sockets: new EndpointSockets(security?.sockets(channel.security, true, channel.ownerKeyName) ?? datagrams, {
         channel,
         multicastTtl,
         sendBufferLength: lengths.socketSendBufferLength,

@@ -5,8 +5,10 @@
  *
  * @hot
  */
+
 import { SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
+import { limitCounter } from '../status/limit-counters.ts';
 
 /** @source aeron-driver/SystemCounters */
 export class SenderCounters {
@@ -21,6 +23,7 @@ export class SenderCounters {
   readonly cycleTimeThresholdExceeded: AtomicCounter;
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
+  readonly silentAddresses: AtomicCounter;
   /** Short sends of the sender. After a short send it polls the control sockets at once. */
   shortSendCount = 0;
   /** Retransmitted bytes since the start. Used to limit the retransmissions in one pass. */
@@ -44,6 +47,7 @@ export class SenderCounters {
     this.cycleTimeThresholdExceeded = counter('SENDER_CYCLE_TIME_THRESHOLD_EXCEEDED');
     this.conductorProxyFails = counter('CONDUCTOR_PROXY_FAILS');
     this.resolutionChanges = counter('RESOLUTION_CHANGES');
+    this.silentAddresses = limitCounter(values, 'INVITATIONS');
     this.#shortSends = counter('SHORT_SENDS');
     this.#invalidPackets = counter('INVALID_PACKETS');
     this.#retransmitsSent = counter('RETRANSMITS_SENT');

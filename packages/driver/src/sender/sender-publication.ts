@@ -20,6 +20,7 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   endOfStreamPosition,
   isPublicationRevoked,
+  isTrusted,
   type LogBuffers,
   producerPosition,
   Receipts,
@@ -51,6 +52,8 @@ import type { StreamOutput } from './stream-output.ts';
 
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
+/** While an address that a peer has named does not answer, the interval doubles up to this time. */
+const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
 /** Idle time after which a heartbeat is sent. */
 const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /** How long the sender stops following the spies for a receiver that is about to join. */
@@ -109,11 +112,15 @@ export class SenderPublication {
   readonly #resend: Resend;
   readonly #watch: Watch | undefined;
   readonly #receipts: Receipts;
+  readonly #isForPeer: boolean;
   #round: ReceiptRound | undefined;
   /** The requests for receipts that a round has served, or is serving. */
   #servedRequestCount = 0;
   #lastDataNs = 0;
   #lastSetupNs: number;
+  /** Time until the next SETUP that nobody has asked for. */
+  #invitationIntervalNs = 0;
+  #nextRefusalNs = Number.NEGATIVE_INFINITY;
   /** An idle stream checks only for new data until this time, unless a control frame arrives. */
   #restUntilNs = Number.NEGATIVE_INFINITY;
   /**
@@ -139,6 +146,7 @@ export class SenderPublication {
   constructor(options: SenderPublicationOptions) {
     const { spec, log, output, counters, counterValues, config, clock, events } = options;
     this.spec = spec;
+    this.#isForPeer = spec.owner !== undefined && !isTrusted(spec.owner);
     this.termLength = log.termLength;
     this.output = output;
     this.#log = log;
@@ -334,6 +342,16 @@ export class SenderPublication {
     this.#flowControl.onError(receiverId, groupTag);
   }
 
+  /** Whether to report an error frame of a receiver that has refused the SETUP. It repeats that for each SETUP. */
+  takeRefusal(): boolean {
+    const nowNs = this.#clock.nanoTime();
+    const isDue = !this.#hasInitialConnection && nowNs >= this.#nextRefusalNs;
+    if (isDue) {
+      this.#nextRefusalNs = nowNs + this.#connectionTimeoutNs;
+    }
+    return isDue;
+  }
+
   isReceiverLive(idLow: number, idHigh: number): boolean {
     return this.#liveness.contains(idLow, idHigh);
   }
@@ -397,6 +415,9 @@ export class SenderPublication {
     if (now.ns - this.#lastSetupNs <= SETUP_INTERVAL_NS) {
       return;
     }
+    if (!this.#isSetupElicited && !this.#takeInvitation(now)) {
+      return;
+    }
     this.#lastSetupNs = now.ns;
     if (this.#isSetupElicited) {
       this.#limit.getInto(this.#cell);
@@ -419,6 +440,22 @@ export class SenderPublication {
     if (this.#hasReceivers) {
       this.#isSetupElicited = false;
     }
+  }
+
+  /** A peer can name the address of somebody else, who must not get much more than the peer has sent. */
+  #takeInvitation(now: CycleTime): boolean {
+    if (!this.#isForPeer) {
+      return true;
+    }
+    if (this.#state.isEndOfStream || now.ns - this.#lastSetupNs <= this.#invitationIntervalNs) {
+      return false;
+    }
+    const intervalNs = Math.max(2 * this.#invitationIntervalNs, SETUP_INTERVAL_NS);
+    if (intervalNs === MAX_INVITATION_INTERVAL_NS) {
+      this.#counters.silentAddresses.increment();
+    }
+    this.#invitationIntervalNs = Math.min(intervalNs, MAX_INVITATION_INTERVAL_NS);
+    return true;
   }
 
   #checkHeartbeat(now: CycleTime): number {

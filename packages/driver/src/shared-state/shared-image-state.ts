@@ -9,7 +9,7 @@
  * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader checks a single
  * number per duty cycle.
  *
- *   conductor writes: status message, loss, isSendingEos, rttRequest, state     receiver writes: the rest
+ *   conductor writes: status message, loss, isSendingEos, rttRequest, grant, state     receiver writes: the rest
  */
 import { type AtomicBuffer, type CycleTime, Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import { GAP_ENTRY_LENGTH, GAP_RING_CAPACITY, type StateSlot, WakeList } from './state-table.ts';
@@ -30,6 +30,7 @@ const IS_CLOSING_OFFSET = 48;
 const CONDUCTOR_CHANGE_OFFSET = 52;
 const GAP_TAIL_OFFSET = 56;
 const LAST_PACKET_TIME_OFFSET = 64;
+const GRANT_END_OFFSET = 72;
 const RTT_OFFSET = 80;
 const RTT_CHANGE_OFFSET = 88;
 const IS_EOS_OFFSET = 92;
@@ -39,9 +40,13 @@ const SENT_SM_POSITION_OFFSET = 104;
 const IS_DEACTIVATED_OFFSET = 112;
 const RECEIVER_CHANGE_OFFSET = 116;
 const GAP_HEAD_OFFSET = 120;
+const RECEIVED_LENGTH_OFFSET = 124;
 
 const GAP_TERM_OFFSET_OFFSET = 4;
 const GAP_LENGTH_OFFSET = 8;
+
+/** The received bytes of an image are counted up to here, so that the count stays a small integer. */
+export const MAX_COUNTED_LENGTH = 2 ** 28;
 
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
@@ -200,6 +205,23 @@ export class SharedImageState {
   set isClosing(value: boolean) {
     this.#setFlag(IS_CLOSING_OFFSET, value);
     this.#notifyReceiver();
+  }
+
+  /** Writer: conductor. The receiver may write the log below this position. 0 if there is no such limit. */
+  get grantEnd(): number {
+    return this.#buffer.getInt64Volatile(this.#start + GRANT_END_OFFSET);
+  }
+  set grantEnd(position: number) {
+    cell.value = position;
+    storeInt64ReleaseCell(this.#buffer, (this.#start + GRANT_END_OFFSET) >> 3, cell);
+  }
+
+  /** Writer: receiver. Bytes of the datagrams of the stream, up to `MAX_COUNTED_LENGTH`. */
+  get receivedLength(): number {
+    return this.#buffer.getInt32Volatile(this.#start + RECEIVED_LENGTH_OFFSET);
+  }
+  set receivedLength(length: number) {
+    this.#buffer.putInt32Release(this.#start + RECEIVED_LENGTH_OFFSET, length);
   }
 
   /** Writer: receiver. */

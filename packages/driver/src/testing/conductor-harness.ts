@@ -108,6 +108,7 @@ export class ConductorHarness {
       config: this.config,
       platform: this.platform,
       suppliers: {},
+      limitCounters: () => ({ increment: () => undefined }),
       toDriver: this.ring,
       toClients: new BroadcastTransmitter(toClients),
       counters: this.counters,

@@ -97,6 +97,13 @@ export class SenderPeer {
     this.socket.send(bytes, 0, bytes.length, this.target);
   }
 
+  /** Sends so much that the receiver's feedback is not limited for a while. */
+  earnFeedback(): void {
+    for (let i = 0; i < 10; i++) {
+      this.setup();
+    }
+  }
+
   setup(options: SetupOptions = {}): void {
     const frame = new SetupFlyweight().wrap(this.#buffer, 0);
     Object.assign(frame, {

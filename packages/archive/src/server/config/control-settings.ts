@@ -54,6 +54,18 @@ export const controlSettings = settingsTable(
       check: asParameter('mtu'),
       doc: 'MTU of responses, unless the response channel of the client says otherwise. Unset: that of the media driver.',
     }),
+    peerMaxSessions: integer({
+      property: 'aeron.archive.peer.max.sessions',
+      default: 256,
+      min: 1,
+      doc: 'Most control sessions of the clients with one key, or from one address.',
+    }),
+    allPeersMaxSessions: integer({
+      property: 'aeron.archive.all.peers.max.sessions',
+      default: 1024,
+      min: 1,
+      doc: 'Beyond so many control sessions, only members with keys and local clients get one.',
+    }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
       default: '5s',

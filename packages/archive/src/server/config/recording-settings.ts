@@ -73,6 +73,16 @@ export const recordingSettings = settingsTable(
       min: 0,
       doc: 'Most replays at a time.',
     }),
+    peerMaxRecordings: integer({
+      property: 'aeron.archive.peer.max.recordings',
+      min: 0,
+      doc: 'Most recordings that the clients with one key, or from one address, may start. Default: nine tenths of all, but all for 127.0.0.1 and ::1.',
+    }),
+    peerMaxReplays: integer({
+      property: 'aeron.archive.peer.max.replays',
+      min: 0,
+      doc: 'The same for replays.',
+    }),
     replayLingerTimeoutNs: duration({
       property: 'aeron.archive.replay.linger.timeout',
       default: '5s',

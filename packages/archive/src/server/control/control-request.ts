@@ -2,6 +2,7 @@
 /** One request of a client, with the means to answer it. */
 
 import type { Image } from '@aeron/client';
+import type { Identity } from '@aeron/codecs/internal';
 import type { RecordingSignalFacts } from './control-responses.ts';
 import type { ControlSession } from './control-session.ts';
 import type { Completion } from './request-order.ts';
@@ -17,6 +18,11 @@ export class ControlRequest {
     this.session = session;
     this.correlationId = correlationId;
     this.image = image;
+  }
+
+  /** Whose limits the request counts towards. */
+  get identity(): Identity {
+    return this.session.facts.image.identity;
   }
 
   get isAnswered(): boolean {

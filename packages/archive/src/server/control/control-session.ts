@@ -296,11 +296,14 @@ export class ControlSession implements Session, SessionProxy {
 
   #reportFault(): void {
     const { image, responseChannel, responseStreamId } = this.facts;
-    const { onError } = this.#dependencies;
+    const { onError, warn } = this.#dependencies;
     if (!image.isClosed) {
       image.reject(this.#endReason).catch(onError);
     }
     const facts = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
-    onError(new AeronError('ARCHIVE', `${facts} terminated: ${this.#endReason}`, { category: 'WARN' }));
+    warn(
+      image.identity,
+      () => new AeronError('ARCHIVE', `${facts} terminated: ${this.#endReason}`, { category: 'WARN' }),
+    );
   }
 }

@@ -6,7 +6,8 @@
  * @source aeron-archive/ControlSessionAdapter
  */
 
-import { ControlledAction, ControlledFragmentAssembler, type Image, type Subscription } from '@aeron/client';
+import { ControlledAction, type Image, type Subscription } from '@aeron/client';
+import { PeerAssembler } from '@aeron/client/internal';
 import {
   ARCHIVE_SCHEMA,
   type AuthConnectRequestFlyweight,
@@ -14,14 +15,14 @@ import {
   type CloseSessionRequestFlyweight,
   type ConnectRequestFlyweight,
 } from '@aeron/codecs/archive';
-import { ChannelUri, uriParameter } from '@aeron/codecs/internal';
+import { ChannelUri, Ledger, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
-import { strippedChannel } from '../rules/channels.ts';
+import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import { ControlRequest } from './control-request.ts';
 import { ControlSession } from './control-session.ts';
@@ -37,6 +38,8 @@ const FRAGMENTS_PER_POLL = 10;
 const NO_RESULT = 0;
 /** A client needs one session. It gets more if it repeats its connect request, or tries to exhaust the archive. */
 const MAX_SESSIONS_PER_IMAGE = 10;
+/** So many sessions beyond a limit may exist to tell their clients about it. */
+const REFUSED_SESSIONS_MAX = 16;
 
 const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest, ...MESSAGES } = ARCHIVE_SCHEMA.messages;
 /**
@@ -82,21 +85,23 @@ export class ControlSessions {
   #announcedSpace: StorageSpace | undefined;
   #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
-  readonly #sources: readonly {
-    readonly subscription: Subscription;
-    readonly assembler: ControlledFragmentAssembler;
-  }[];
+  readonly #subscriptions: readonly Subscription[];
+  readonly #assembler: PeerAssembler;
+  readonly #ledger: Ledger;
 
   /** @param subscriptions that clients send their requests to. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
     this.#archive = archive;
     this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
-    this.#sources = subscriptions.map((subscription) => ({
-      subscription,
-      assembler: new ControlledFragmentAssembler((buffer, offset, length, header) =>
-        this.#onMessage(buffer, offset, length, header.context as Image),
-      ),
-    }));
+    const { config, counters, onError } = archive.dependencies;
+    const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
+    this.#ledger = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
+    this.#subscriptions = subscriptions;
+    this.#assembler = new PeerAssembler(
+      (buffer, offset, length, header) => this.#onMessage(buffer, offset, length, header.context as Image),
+      new Ledger('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY),
+      onError,
+    );
   }
 
   get count(): number {
@@ -104,15 +109,15 @@ export class ControlSessions {
   }
 
   /** Forgets a request of which only a part had arrived. */
-  onImageGone({ sessionId, subscription }: Image): void {
-    this.#sources.find((source) => source.subscription === subscription)?.assembler.freeSessionBuffer(sessionId);
+  onImageGone(image: Image): void {
+    this.#assembler.free(image);
   }
 
   /** Serves some requests of each client. */
   poll(): number {
     let fragmentCount = 0;
-    for (const { subscription, assembler } of this.#sources) {
-      fragmentCount += subscription.controlledPoll(assembler.onFragment, FRAGMENTS_PER_POLL);
+    for (const subscription of this.#subscriptions) {
+      fragmentCount += subscription.controlledPoll(this.#assembler.onFragment, FRAGMENTS_PER_POLL);
     }
     return fragmentCount;
   }
@@ -188,7 +193,7 @@ export class ControlSessions {
     } catch (error) {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
-        this.#archive.dependencies.onError(toError(error)); // a failure, and not a refusal by a rule
+        this.#archive.dependencies.warn(image.identity, () => toError(error)); // a failure, and not a refusal by a rule
       }
     }
     return ControlledAction.CONTINUE;
@@ -210,16 +215,16 @@ export class ControlSessions {
       return;
     }
     const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
-    this.#archive.dependencies.onError(error);
+    this.#archive.dependencies.warn(image.identity, () => error);
     this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
 
-  #authorise({ encodedPrincipal, sessionId }: ControlSession, templateId: number): void {
-    const { authorisationService, onError } = this.#archive.dependencies;
+  #authorise({ encodedPrincipal, sessionId, facts: { image } }: ControlSession, templateId: number): void {
+    const { authorisationService, warn } = this.#archive.dependencies;
     if (!authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, templateId, undefined, encodedPrincipal)) {
       const error = new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
       const facts = `action=${templateId} controlSessionId=${sessionId}`;
-      onError(new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' }));
+      warn(image.identity, () => new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' }));
       throw error;
     }
   }
@@ -230,6 +235,12 @@ export class ControlSessions {
     const sessionCount = [...this.#sessions.values()].filter(({ facts }) => facts.image === image).length;
     if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
       this.#warn(`client has too many sessions: count=${sessionCount}`, image);
+      return ControlledAction.CONTINUE;
+    }
+    const { identity } = image;
+    const ledger = this.#ledger;
+    const [ownCount, allCount] = [ledger.heldBy(identity) + 1, ledger.total + 1];
+    if (ledger.refusal(identity, ownCount - REFUSED_SESSIONS_MAX, allCount - REFUSED_SESSIONS_MAX) !== undefined) {
       return ControlledAction.CONTINUE;
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
@@ -244,14 +255,16 @@ export class ControlSessions {
         responseChannel: this.#responseChannel(message.responseChannel, image),
         responseStreamId,
         clientInfo,
-        problem: versionProblem(version),
+        problem: versionProblem(version) ?? ledger.refusal(identity, ownCount, allCount),
       },
       (closed) => {
         this.#sessions.delete(closed.sessionId);
         this.#lastEnded.set(image, closed);
+        ledger.release(identity);
       },
     );
     this.#sessions.set(controlSessionId, session);
+    ledger.take(identity);
     dependencies.sessions.add(session);
     session.authentication.onConnectRequest(encodedCredentials);
     return ControlledAction.CONTINUE;
@@ -261,9 +274,11 @@ export class ControlSessions {
   #responseChannel(channel: string, image: Image): string {
     const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
     const uri = ChannelUri.parse(channel);
+    const { owner, sparse = controlTermBufferSparse } = requesterParameters(uri, image.identity);
     return strippedChannel(uri, {
+      owner,
       termLength: uriParameter(uri, 'termLength') ?? controlTermBufferLength,
-      sparse: uriParameter(uri, 'sparse') ?? controlTermBufferSparse,
+      sparse,
       mtu: uriParameter(uri, 'mtu') ?? controlMtuLength,
       responseCorrelationId: uri.hasControlModeResponse ? image.correlationId : undefined,
     });
@@ -286,8 +301,8 @@ export class ControlSessions {
     return ControlledAction.CONTINUE;
   }
 
-  #warn(text: string, { sourceIdentity, sessionId }: Image): void {
+  #warn(text: string, { sourceIdentity, sessionId, identity }: Image): void {
     const message = `${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
-    this.#archive.dependencies.onError(new AeronError('ARCHIVE', message, { category: 'WARN' }));
+    this.#archive.dependencies.warn(identity, () => new AeronError('ARCHIVE', message, { category: 'WARN' }));
   }
 }

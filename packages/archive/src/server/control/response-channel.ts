@@ -3,7 +3,9 @@
  * Sends messages to one client, in order. `send` queues a message if the client has no room. Code that produces many
  * messages, such as a listing, uses `offer` and tries again later. Once the connection is lost, messages are dropped.
  */
+
 import { CLOSED, type ExclusivePublication, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
+import { TERM_MIN_LENGTH } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { ArchiveError } from '../../errors/archive-error.ts';
 
@@ -38,9 +40,9 @@ export class ResponseChannel {
     return this.#waiting.length > 0;
   }
 
-  /** Whether more than a quarter of a term could be sent at once. */
+  /** Whether a quarter of the shortest term could be sent at once. */
   get hasAmpleRoom(): boolean {
-    return this.#publication.availableWindow > this.#publication.termBufferLength / 4;
+    return this.#publication.availableWindow > TERM_MIN_LENGTH / 4;
   }
 
   /** Sends the message now or, if there is no room, later. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
 
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity, Ledger, shareOf } from '@aeron/codecs/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
@@ -36,11 +36,19 @@ export class Recordings {
   /** Replaced at each change. Undefined as long as there has always been enough space. */
   storageSpace: StorageSpace | undefined;
   readonly #dependencies: ConductorDependencies;
+  readonly #owners = new WeakMap<RecordingSubscription, Identity>();
+  readonly #ledger: Ledger;
   readonly #deletions: Deletions;
   /** The subscriptions, in the order of their requests. */
   readonly #subscriptions = new Set<RecordingSubscription>();
 
   constructor(dependencies: ConductorDependencies, deletions: Deletions) {
+    const { config, counters } = dependencies;
+    this.#ledger = new Ledger(
+      'RECORDINGS',
+      counters.limits.RECORDINGS,
+      shareOf(config.maxConcurrentRecordings, config.peerMaxRecordings),
+    );
     this.#dependencies = dependencies;
     this.#deletions = deletions;
   }
@@ -68,7 +76,7 @@ export class Recordings {
    */
   start(request: ControlRequest, requested: RequestedRecording): RecordingSubscription {
     const { channel, streamId, isLocal, isAutoStop } = requested;
-    this.#checkLimit(requested.extendedRecordingId === undefined ? 'reached' : 'reached at');
+    this.#checkLimit(request.identity, requested.extendedRecordingId === undefined ? 'reached' : 'reached at');
     const extendedRecordingId =
       requested.extendedRecordingId === undefined ? undefined : possibleId(requested.extendedRecordingId);
     if (extendedRecordingId !== undefined) {
@@ -95,6 +103,7 @@ export class Recordings {
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
     const subscription = new RecordingSubscription(this.#dependencies, request, facts, onClosed);
     this.#subscriptions.add(subscription);
+    this.#owners.set(subscription, request.identity);
     this.#dependencies.sessions.add(subscription);
     return subscription;
   }
@@ -198,14 +207,21 @@ export class Recordings {
   }
 
   /** A subscription reserves a place for its first recording. */
-  #checkLimit(reached: string): void {
+  #checkLimit(identity: Identity, reached: string): void {
     const { maxConcurrentRecordings } = this.#dependencies.config;
-    const count = [...this.#subscriptions].reduce(
-      (sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size),
-      0,
-    );
-    if (count >= maxConcurrentRecordings) {
+    const countOf = (subscriptions: readonly RecordingSubscription[]): number =>
+      subscriptions.reduce((sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size), 0);
+    const all = [...this.#subscriptions];
+    if (countOf(all) >= maxConcurrentRecordings) {
+      this.#ledger.count();
       throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${reached} ${maxConcurrentRecordings}`);
+    }
+    const refusal = this.#ledger.refusal(
+      identity,
+      countOf(all.filter((each) => this.#owners.get(each) === identity)) + 1,
+    );
+    if (refusal !== undefined) {
+      throw new ArchiveError('MAX_RECORDINGS', refusal);
     }
   }
 

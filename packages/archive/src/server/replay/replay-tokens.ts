@@ -4,7 +4,10 @@
  * client therefore sends the request on a separate publication, outside its control session. The token connects the
  * request with the session.
  */
-import type { Platform } from '@aeron/core/internal';
+
+import type { Ledger } from '@aeron/codecs/internal';
+import { NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { ArchiveError } from '../../errors/archive-error.ts';
 import type { ControlSession } from '../control/control-session.ts';
 
 /** Stands for no token in requests. */
@@ -30,16 +33,22 @@ interface IssuedToken {
 export class ReplayTokens {
   readonly #platform: Pick<Platform, 'clock' | 'host'>;
   readonly #lifetimeNs: number;
+  readonly #ledger: Ledger;
   readonly #issued = new Map<bigint, IssuedToken>();
 
-  constructor(platform: Pick<Platform, 'clock' | 'host'>, lifetimeNs: number) {
+  constructor(platform: Pick<Platform, 'clock' | 'host'>, lifetimeNs: number, ledger: Ledger) {
+    this.#ledger = ledger;
     this.#platform = platform;
     this.#lifetimeNs = lifetimeNs;
   }
 
-  /** A token for replays of one recording. */
+  /** A token for replays of one recording. @throws ArchiveError GENERIC if the client asks too often. */
   issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
+    const { identity } = session.facts.image;
+    if (!this.#ledger.spend(identity, nowNs / NS_PER_MS)) {
+      throw new ArchiveError('GENERIC', `too many replay tokens in one second: identity=${identity}: ask again later`);
+    }
     for (const [token, { deadlineNs }] of this.#issued) {
       if (deadlineNs >= nowNs) {
         break; // the others are younger

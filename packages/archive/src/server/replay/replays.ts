@@ -5,6 +5,9 @@ import {
   ChannelUri,
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
+  type Identity,
+  Ledger,
+  shareOf,
   uriParameter,
 } from '@aeron/codecs/internal';
 import { CounterState } from '@aeron/core';
@@ -18,7 +21,7 @@ import type { ControlRequest } from '../control/control-request.ts';
 import type { Completion } from '../control/request-order.ts';
 import type { Integrity } from '../integrity/integrity.ts';
 import type { Recordings } from '../recording/recordings.ts';
-import { strippedChannel } from '../rules/channels.ts';
+import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import { replayRange } from '../rules/replay-range.ts';
 import { ActiveReplay, type ActiveReplayFacts } from './active-replay.ts';
@@ -47,9 +50,17 @@ export class Replays {
   readonly #recordings: Recordings;
   readonly #integrity: Integrity;
   readonly #sessions = new Set<ActiveReplay>();
+  readonly #owners = new WeakMap<ActiveReplay, Identity>();
+  readonly #ledger: Ledger;
   #nextReplayId = 1;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: Integrity) {
+    const { config, counters } = dependencies;
+    this.#ledger = new Ledger(
+      'REPLAYS',
+      counters.limits.REPLAYS,
+      shareOf(config.maxConcurrentReplays, config.peerMaxReplays),
+    );
     this.#integrity = integrity;
     this.#dependencies = dependencies;
     this.#recordings = recordings;
@@ -75,18 +86,15 @@ export class Replays {
    * @throws ArchiveError MAX_REPLAYS, UNKNOWN_RECORDING, INVALID_POSITION, EMPTY_RECORDING, GENERIC.
    */
   start(request: ControlRequest, requested: RequestedReplay): void {
-    const { maxConcurrentReplays } = this.#dependencies.config;
     const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
-    if (this.activeCount >= maxConcurrentReplays) {
-      throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
-    }
+    this.#checkLimit(request.identity);
     const recording = knownRecording(this.#dependencies.catalog, requested.recordingId);
     const range = replayRange(recording, requested, this.#limitPosition(recording.recordingId, bound));
     const session = new ActiveReplay(this.#dependencies, request, {
       replayId: this.#nextReplayId++,
       recording,
       range,
-      ...this.#channelOf(requested, recording, range.replayPosition),
+      ...this.#channelOf(requested, recording, range.replayPosition, request.identity),
       streamId: requested.streamId,
       fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength),
       isRecordingStarting: () => {
@@ -97,6 +105,7 @@ export class Replays {
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
     this.#sessions.add(session);
+    this.#owners.set(session, request.identity);
     this.#dependencies.sessions.add(session);
   }
 
@@ -121,6 +130,19 @@ export class Replays {
     replay?.onReply(reply);
     if (replay !== undefined && reply.type === 'replayEnded' && reply.error !== undefined) {
       this.#integrity.onReplayFailed(replay.facts.recording.recordingId, reply.position);
+    }
+  }
+
+  #checkLimit(identity: Identity): void {
+    const { maxConcurrentReplays } = this.#dependencies.config;
+    if (this.activeCount >= maxConcurrentReplays) {
+      this.#ledger.count();
+      throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
+    }
+    const own = [...this.#sessions].filter((session) => !session.isDone && this.#owners.get(session) === identity);
+    const refusal = this.#ledger.refusal(identity, own.length + 1);
+    if (refusal !== undefined) {
+      throw new ArchiveError('MAX_REPLAYS', refusal);
     }
   }
 
@@ -167,11 +189,13 @@ export class Replays {
     requested: RequestedReplay,
     recording: RecordingDescriptor,
     position: number,
+    identity: Identity,
   ): Pick<ActiveReplayFacts, 'channel' | 'signalsEndOfStream'> {
     const { initialTermId, termBufferLength, mtuLength } = recording;
     try {
       const uri = ChannelUri.parse(requested.channel);
       const eos = uriParameter(uri, 'eos');
+      const { owner, sparse } = requesterParameters(uri, identity);
       const channel = strippedChannel(uri, {
         initialTermId,
         termId: computeTermIdFromPosition(position, termBufferLength, initialTermId),
@@ -179,7 +203,9 @@ export class Replays {
         termLength: termBufferLength,
         mtu: mtuLength,
         eos,
-        sparse: uriParameter(uri, 'sparse'),
+        sparse,
+        // Only a local subscriber can make an IPC replay take memory, and its term length is that of the recording.
+        owner: uri.isIpc ? undefined : owner,
         linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,
       });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recordings of other archives that are being copied into this one. */
 
-import { NULL_VALUE } from '@aeron/codecs/internal';
+import { Ledger, NULL_VALUE } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
@@ -11,19 +11,17 @@ import type { Recordings } from '../recording/recordings.ts';
 import { planReplication, type RequestedReplication } from './replication-plan.ts';
 import { ReplicationSession } from './replication-session.ts';
 
-/**
- * So that no client can exhaust the media driver. Each replication that copies something also counts as a recording.
- */
-const MAX_REPLICATIONS = 1000;
-
 export class Replications {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
+  /** Each replication that copies something also counts as a recording. */
+  readonly #ledger: Ledger;
   readonly #active = new Map<number | bigint, ReplicationSession>();
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
+    this.#ledger = new Ledger('REPLICATIONS', dependencies.counters.limits.REPLICATIONS);
   }
 
   /**
@@ -34,8 +32,15 @@ export class Replications {
    */
   start(request: ControlRequest, requested: RequestedReplication): number {
     const { catalog, config, nextSessionId, sessions } = this.#dependencies;
-    if (this.#active.size >= MAX_REPLICATIONS) {
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${MAX_REPLICATIONS}`);
+    const { identity } = request;
+    const ledger = this.#ledger;
+    if (ledger.total >= ledger.all) {
+      ledger.count();
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${ledger.all}`);
+    }
+    const refusal = ledger.refusal(identity, ledger.heldBy(identity) + 1);
+    if (refusal !== undefined) {
+      throw new ArchiveError('MAX_RECORDINGS', refusal);
     }
     const replicationChannel = requested.replicationChannel || config.replicationChannel;
     const plan = planReplication({ ...requested, replicationChannel }, nextSessionId());
@@ -48,9 +53,10 @@ export class Replications {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
     }
     const { replicationId } = plan;
-    const onClosed = (): void => void this.#active.delete(replicationId);
+    const onClosed = (): void => void (this.#active.delete(replicationId) && ledger.release(identity));
     const session = new ReplicationSession(this.#dependencies, this.#recordings, request, { plan, onClosed });
     this.#active.set(replicationId, session);
+    ledger.take(identity);
     sessions.add(session);
     return replicationId;
   }

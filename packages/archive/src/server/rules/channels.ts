@@ -4,6 +4,7 @@ import {
   type ChannelUri,
   type ChannelUriOptions,
   channelUri,
+  type Identity,
   type UriParameterKey,
   uriParameter,
 } from '@aeron/codecs/internal';
@@ -55,6 +56,14 @@ export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
   const kept = KEPT_PARAMETERS.map((key) => [key, uriParameter(uri, key)]);
   const added = Object.entries(own).filter(([, value]) => value !== undefined);
   return channelUri({ media: uri.isIpc ? 'ipc' : 'udp', ...Object.fromEntries([...kept, ...added]) });
+}
+
+/**
+ * The parameters of a publication that a client has asked for. It counts towards the limits of a remote client, who can't make the archive
+ * reserve its memory.
+ */
+export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
+  return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
 }
 
 /**

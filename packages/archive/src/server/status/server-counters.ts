@@ -2,6 +2,7 @@
 /** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
 
 import type { Aeron, Counter } from '@aeron/client';
+import { addLimitCounters, type LimitCounters } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, type ArchiveCounterName } from '@aeron/codecs/internal';
 import { assert, COMMIT, formatDurationNs, VERSION } from '@aeron/core/internal';
 import { type ArchiveCounterDetails, archiveCounter } from '../../status/archive-counter-details.ts';
@@ -17,6 +18,7 @@ export interface CycleCounterIds {
 
 export interface ServerCounters {
   readonly errors: Counter;
+  readonly limits: LimitCounters<'archive'>;
   readonly controlSessions: Counter;
   readonly recordingSessions: Counter;
   readonly replaySessions: Counter;
@@ -60,6 +62,7 @@ export async function addServerCounters(
     replayer,
     writes,
     reads,
+    limits,
   ] = await Promise.all([
     add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
     plain('CONTROL_SESSIONS'),
@@ -71,9 +74,11 @@ export async function addServerCounters(
     isDedicated ? cycles('replayer') : undefined,
     fileIo('WRITE'),
     fileIo('READ'),
+    addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
   ]);
   return {
     errors,
+    limits,
     controlSessions,
     recordingSessions,
     replaySessions,

@@ -7,8 +7,8 @@
  */
 
 import type { Aeron, Image } from '@aeron/client';
-import { failClosed } from '@aeron/client/internal';
-import { archiveEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
+import { failClosed, peerWarner } from '@aeron/client/internal';
+import { archiveEvents, findEvents, Ledger, ServedDirectory } from '@aeron/codecs/internal';
 import {
   type AgentQueues,
   AgentThreads,
@@ -198,6 +198,7 @@ function newDependencies(
     events,
     nextSessionId: () => nextSessionId++,
     onError,
+    warn: peerWarner(new Ledger('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
   });
 }
 

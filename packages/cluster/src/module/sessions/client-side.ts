@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Builds the parts that serve clients, and opens and closes them together: ingress, authentication, open sessions. */
 
+import { peerWarner } from '@aeron/client/internal';
+import { Ledger } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
@@ -14,7 +16,9 @@ export class ClientSide {
   readonly #open: OpenClients;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(dependencies: SessionDependencies, queries: Queries, trySnapshot: () => boolean) {
+  constructor(shared: SessionDependencies, queries: Queries, trySnapshot: () => boolean) {
+    const warnings = new Ledger('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
+    const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
     this.ingress = new Ingress(

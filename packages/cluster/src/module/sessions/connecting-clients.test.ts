@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { ConnectingClients } from './connecting-clients.ts';
-import type { SessionDependencies } from './session-dependencies.ts';
+import type { ClientDependencies } from './session-dependencies.ts';
 
 it('an authenticator that fails does not stop the leader', () => {
   const errors: string[] = [];
   const dependencies = {
-    config: { sessionTimeoutNs: 1e9 },
-    state: { sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true } },
+    config: { sessionTimeoutNs: 1e9, maxConcurrentSessions: 1 },
+    counters: { limits: {} },
+    warn: () => undefined,
+    state: {
+      sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true, [Symbol.iterator]: () => [].values() },
+    },
     platform: { clock: { epochMs: () => 0 } },
     view: { role: 'LEADER' },
     authenticator: {
@@ -17,7 +21,7 @@ it('an authenticator that fails does not stop the leader', () => {
     },
     onError: ({ message }: Error) => errors.push(message),
   };
-  const clients = new ConnectingClients(dependencies as unknown as SessionDependencies, () => undefined);
+  const clients = new ConnectingClients(dependencies as unknown as ClientDependencies, () => undefined);
   const request = {
     correlationId: 1,
     responseStreamId: 102,

@@ -8,32 +8,46 @@
 import type { SessionProxy } from '@aeron/client';
 import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
-import { formatVersion, type Identity, majorVersion } from '@aeron/codecs/internal';
+import { formatVersion, type Identity, Ledger, majorVersion, shareOf } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { replacedSession } from '../../state/replaced-session.ts';
+import { sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
+import { type ClientDependencies, sessionEvent } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
 const REFUSED_CLIENTS_MAX = 64;
+/** The same for one identity, so that the others are still answered. */
+const REFUSED_CLIENTS_OF_PEER_MAX = 16;
+const TERM_LENGTH = /\bterm-length=[^|]*/g;
+const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Refusal = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent session limit' };
 /** Longest principal that fits into the log and the snapshots of both implementations. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
-  readonly #dependencies: SessionDependencies;
+  readonly #dependencies: ClientDependencies;
   /** Takes a client whose session is open. */
   readonly #onOpened: (client: ConnectingClient) => void;
+  readonly #sessions: Ledger;
+  readonly #refused: Ledger;
   #clients: ConnectingClient[] = [];
 
-  constructor(dependencies: SessionDependencies, onOpened: (client: ConnectingClient) => void) {
+  constructor(dependencies: ClientDependencies, onOpened: (client: ConnectingClient) => void) {
     this.#dependencies = dependencies;
     this.#onOpened = onOpened;
+    const { config, counters } = dependencies;
+    this.#sessions = new Ledger(
+      'SESSIONS',
+      counters.limits.SESSIONS,
+      shareOf(config.maxConcurrentSessions, config.peerMaxSessions),
+    );
+    this.#refused = new Ledger('REFUSED_CLIENTS', counters.limits.REFUSED_CLIENTS);
   }
 
   /** Whether no client is connecting. */
@@ -54,16 +68,19 @@ export class ConnectingClients {
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
       return;
     }
-    if (this.#clients.length >= config.maxConcurrentSessions + REFUSED_CLIENTS_MAX) {
+    if (!this.#mayWait(request.identity, nowMs)) {
       return;
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
-    const stream = new ResponseStream(this.#dependencies, request.responseChannel, request.responseStreamId, request);
+    const stream = this.#newStream(request, request.responseChannel);
     const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
-    const refusal = this.#refusal(request.version, replacedId);
+    const refusal = this.#refusal(request, replacedId);
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
+    if (refusal?.code === EventCode.ERROR) {
+      this.#refused.spend(request.identity, nowMs);
+    }
     if (refusal === undefined) {
       client.authentication.onConnectRequest(encodedCredentials);
     }
@@ -101,6 +118,9 @@ export class ConnectingClients {
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;
     stream.poll(nowNs);
+    if (stream.failure !== undefined && this.#explainFailure(client, stream.failure, nowMs)) {
+      return false;
+    }
     if (stream.hasFailed || nowMs >= client.deadlineMs) {
       if (client.refusal === undefined) {
         counters.clientTimeouts.increment();
@@ -128,6 +148,41 @@ export class ConnectingClients {
       client.refusal = NOT_LOGGABLE;
       return false;
     }
+  }
+
+  /** Whether one more client of this identity may wait for its answer. */
+  #mayWait(identity: Identity, nowMs: number): boolean {
+    const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
+    return (
+      this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REFUSED_CLIENTS_MAX &&
+      this.#sessions.refusal(identity, ownCount + 1 - REFUSED_CLIENTS_OF_PEER_MAX) === undefined &&
+      this.#refused.periodRefusal(identity, nowMs) === undefined
+    );
+  }
+
+  #newStream(request: Pick<ConnectRequest, 'identity' | 'responseStreamId'>, channel: string): ResponseStream {
+    const onError = (error: Error): void => this.#dependencies.warn(request.identity, () => error);
+    return new ResponseStream(this.#dependencies, channel, request.responseStreamId, request, onError);
+  }
+
+  /**
+   * If the media driver has refused the term length of the replies, the client can still be told so with the shortest one.
+   *
+   * @returns whether the client has got such a stream.
+   */
+  #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
+    const { request } = client;
+    const channel = request.responseChannel.replace(TERM_LENGTH, 'term-length=64k');
+    if (client.hasLastStream || !this.#refused.spend(request.identity, nowMs) || channel === request.responseChannel) {
+      return false;
+    }
+    client.hasLastStream = true;
+    client.stream = this.#newStream(request, channel);
+    client.refusal = {
+      code: EventCode.ERROR,
+      detail: `invalid response channel: ${failure.message}`.slice(0, MAX_DETAIL_LENGTH),
+    };
+    return true;
   }
 
   #enter(client: ConnectingClient, state: SessionState, reason = ''): void {
@@ -200,7 +255,10 @@ export class ConnectingClients {
     return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasRoom(0);
   }
 
-  #refusal(version: number, replacedId: number): Refusal | undefined {
+  #refusal(
+    { version, identity }: { readonly version: number; readonly identity: Identity },
+    replacedId: number,
+  ): Refusal | undefined {
     const { config, state, view } = this.#dependencies;
     if (view.role !== 'LEADER') {
       return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(config.members) };
@@ -209,12 +267,17 @@ export class ConnectingClients {
       const versions = `${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
       return { code: EventCode.ERROR, detail: `invalid client version ${versions}` };
     }
-    const pendingCount = this.#clients.filter(({ refusal }) => refusal === undefined).length;
-    if (!state.sessions.hasRoom(pendingCount, replacedId)) {
-      this.#dependencies.counters.limits.SESSIONS.increment();
+    const pending = this.#clients.filter(({ refusal }) => refusal === undefined);
+    if (!state.sessions.hasRoom(pending.length, replacedId)) {
+      this.#sessions.count();
       return SESSION_LIMIT;
     }
-    return undefined;
+    const ownCount =
+      pending.filter(({ request }) => request.identity === identity).length +
+      [...state.sessions].filter((each) => sessionOwner(each) === identity && each.clusterSessionId !== replacedId)
+        .length;
+    const reason = this.#sessions.refusal(identity, ownCount + 1);
+    return reason === undefined ? undefined : { code: EventCode.ERROR, detail: `${SESSION_LIMIT.detail}: ${reason}` };
   }
 }
 
@@ -246,7 +309,9 @@ export interface ConnectRequest {
 export class ConnectingClient implements SessionProxy {
   readonly request: ConnectRequest;
   readonly authentication: Authentication;
-  readonly stream: ResponseStream;
+  stream: ResponseStream;
+  /** Whether the stream replaces one that the media driver has refused. */
+  hasLastStream = false;
   deadlineMs: number;
   /** Changes with each challenge. */
   correlationId: number | bigint;

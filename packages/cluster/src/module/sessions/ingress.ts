@@ -9,12 +9,11 @@ import {
   ALLOW_ALL,
   ALLOW_ALL_AUTHENTICATOR,
   ControlledAction,
-  ControlledFragmentAssembler,
   type Header,
   type Image,
   type Subscription,
 } from '@aeron/client';
-import { addSubscription, defaultPrincipal, type PendingResource } from '@aeron/client/internal';
+import { addSubscription, defaultPrincipal, PeerAssembler, type PendingResource } from '@aeron/client/internal';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -22,7 +21,7 @@ import {
   CLUSTER_SCHEMA,
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -36,7 +35,7 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
-import type { SessionDependencies } from './session-dependencies.ts';
+import type { ClientDependencies } from './session-dependencies.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -49,7 +48,7 @@ interface IngressStream {
   readonly add: () => PendingResource<Subscription>;
   pending: PendingResource<Subscription> | undefined;
   retryAtNs: number;
-  readonly assembler: ControlledFragmentAssembler;
+  readonly assembler: PeerAssembler;
   subscription: Subscription | undefined;
 }
 
@@ -66,14 +65,16 @@ export class Ingress {
 
   open(isLeader: boolean): void {
     this.close();
-    const { aeron, config } = this.#dependencies;
+    const { aeron, config, counters, onError } = this.#dependencies;
     for (const channel of ingressChannels(config, isLeader)) {
-      const assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
-        this.#requests.onMessage(buffer, offset, length, header),
+      const assembler = new PeerAssembler(
+        (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
+        new Ledger('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each: config.peerMaxAssemblyLength }),
+        onError,
       );
-      const unavailableImageHandler = ({ sessionId, correlationId }: Image): void => {
-        assembler.freeSessionBuffer(sessionId);
-        this.#requests.onIngressLost(correlationId);
+      const unavailableImageHandler = (image: Image): void => {
+        assembler.free(image);
+        this.#requests.onIngressLost(image.correlationId);
       };
       const handlers = { availableImageHandler: null, unavailableImageHandler };
       const add = () =>
@@ -160,7 +161,7 @@ interface RequestTargets {
 
 /** Handles each message from a client. */
 export class ClientRequests {
-  readonly #dependencies: SessionDependencies;
+  readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
   readonly #queries: Queries;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
@@ -169,7 +170,7 @@ export class ClientRequests {
 
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
-    dependencies: SessionDependencies,
+    dependencies: ClientDependencies,
     { connecting, open, queries }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
@@ -227,7 +228,8 @@ export class ClientRequests {
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
-      this.#dependencies.onError(toError(error)); // whatever a client sends, the duty cycle must reach its heartbeats
+      // Whatever a client sends, the duty cycle must reach its heartbeats.
+      this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
     return ControlledAction.CONTINUE;
   }
@@ -280,7 +282,11 @@ export class ClientRequests {
     }
     const isOpen = state.sessions.isOpen(clusterSessionId);
     if (!isOpen) {
-      this.#open.onClosedSessionUsed(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
+      this.#open.onClosedSessionUsed(
+        clusterSessionId,
+        (header.context as Image).identity,
+        platform.clock.nanoTime() / NS_PER_MS,
+      );
     }
     return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
@@ -293,7 +299,7 @@ export class ClientRequests {
     }
     const facts = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
     const text = `ingress ignored, because its session belongs to another publication: ${facts}`;
-    this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    this.#dependencies.warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
     return false;
   }
 

@@ -8,10 +8,12 @@
 
 import type { Aeron } from '@aeron/client';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
+import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { openEventDetail } from '../../state/replaced-session.ts';
+import { mayBeOwner } from '../../state/session-owner.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../member-events.ts';
@@ -113,10 +115,12 @@ export class OpenClients {
   }
 
   /** A client still uses a closed session, so the close notice is sent again. */
-  onClosedSessionUsed(clusterSessionId: number, nowMs: number): void {
+  onClosedSessionUsed(clusterSessionId: number, sender: Identity, nowMs: number): void {
     const session = this.#dependencies.state.sessions.former(clusterSessionId);
-    const hasNotice = this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
-    if (session !== undefined && !hasNotice) {
+    const hasNotice = (): boolean =>
+      this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
+    // The notice counts towards the limits of the session's owner, so nobody else may cause it.
+    if (session !== undefined && mayBeOwner(session, sender) && !hasNotice()) {
       const stream = new ResponseStream(this.#dependencies, session.responseChannel, session.responseStreamId);
       this.#closeNotices.push({
         session,

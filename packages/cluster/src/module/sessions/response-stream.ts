@@ -10,12 +10,12 @@
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
 import { ChannelUri, type Identity } from '@aeron/codecs/internal';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { isSecure, withSecurity } from '../../client-security.ts';
 import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
-import { OWNER_PARAMETER, withOwner } from '../../state/session-owner.ts';
+import { OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 
 /**
@@ -31,32 +31,42 @@ type Requester = 'client' | { readonly identity: Identity } | 'member';
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
  * port or a socket of the member.
  */
-const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'sparse', 'session-id', 'alias'];
+const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias'];
+/** Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold memory. */
+const OWN_PARAMETERS = ['security', OWNER_PARAMETER];
+const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 
 const writer = new MessageWriter();
 
 export class ResponseStream {
   /** The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log. */
   readonly channel: string;
-  readonly #dependencies: ModuleDependencies;
+  readonly #onError: ErrorHandler;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
-  #hasFailed = false;
+  #failure: Error | undefined;
   #joinedAtNs = Number.POSITIVE_INFINITY;
 
-  constructor(dependencies: ModuleDependencies, channel: string, streamId: number, requester: Requester = 'client') {
+  constructor(
+    dependencies: ModuleDependencies,
+    channel: string,
+    streamId: number,
+    requester: Requester = 'client',
+    onError = dependencies.onError,
+  ) {
     const { aeron, config } = dependencies;
-    this.#dependencies = dependencies;
+    this.#onError = onError;
     this.channel = channel;
     try {
       const isRestricted = requester !== 'member' && isSecure(aeron);
-      this.channel = responseChannel(config, requestedChannel(channel, isRestricted));
-      if (isRestricted && typeof requester === 'object') {
-        if (!requester.identity.startsWith('local:')) {
-          checkRemoteReplies(config, this.channel, streamId);
-        }
-        this.channel = withOwner(this.channel, requester.identity);
+      const identity = typeof requester === 'object' ? requester.identity : undefined;
+      const isRemote = identity?.startsWith('local:') === false;
+      this.channel = responseChannel(config, requestedChannel(channel, isRestricted, isRemote));
+      if (isRestricted && isRemote) {
+        checkRemoteReplies(config, this.channel, streamId);
       }
+      const owner = requester === 'client' ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
+      this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       const secured = requester === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
       this.#pending = addConcurrentPublication(aeron, secured, streamId);
     } catch (error) {
@@ -81,7 +91,11 @@ export class ResponseStream {
 
   /** Whether the media driver has refused the channel. */
   get hasFailed(): boolean {
-    return this.#hasFailed;
+    return this.#failure !== undefined;
+  }
+
+  get failure(): Error | undefined {
+    return this.#failure;
   }
 
   poll(nowNs: number): void {
@@ -119,20 +133,18 @@ export class ResponseStream {
 
   #fail(error: unknown): void {
     this.#pending = undefined;
-    this.#hasFailed = true;
-    this.#dependencies.onError(toError(error));
+    this.#failure = toError(error);
+    this.#onError(this.#failure);
   }
 }
 
-/**
- * The channel without the parameters that the requester must not choose. These always include the security of the
- * replies, and the owner.
- */
-function requestedChannel(channel: string, isRestricted: boolean): string {
+/** The channel without the parameters that the requester must not choose. */
+function requestedChannel(channel: string, isRestricted: boolean, isRemote: boolean): string {
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
   uri.forEachParameter((key) => {
-    if (isRestricted ? !CLIENT_PARAMETERS.includes(key) : key === 'security' || key === OWNER_PARAMETER) {
+    const isForbidden = OWN_PARAMETERS.includes(key) || (isRemote && MEMORY_PARAMETERS.includes(key));
+    if (isForbidden || (isRestricted && !CLIENT_PARAMETERS.includes(key))) {
       removed.push(key);
     }
   });

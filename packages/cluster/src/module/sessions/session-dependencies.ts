@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The dependencies of the parts that serve clients. */
+
 import type { Authenticator, AuthorisationService } from '@aeron/client';
+import type { PeerWarner } from '@aeron/client/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterMessageFields } from '../../message-writer.ts';
@@ -14,6 +16,11 @@ export interface SessionDependencies extends ModuleDependencies {
   readonly publisher: LogPublisher;
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
+}
+
+/** The same, for the parts that read what clients send. */
+export interface ClientDependencies extends SessionDependencies {
+  readonly warn: PeerWarner;
 }
 
 type SessionEventFields = ClusterMessageFields<'SessionEvent'>;

@@ -5,6 +5,7 @@ import type { MappedLog } from '../../resources/mapped-log.ts';
 import { newStreamCounter } from '../../status/driver-counters.ts';
 import {
   checkSharedPublication,
+  grantFor,
   isShareable,
   linkPublication,
   newSession,
@@ -19,6 +20,7 @@ import { parseChannel } from '../rules/parse-channel.ts';
 import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/publication-params.ts';
 import { linkSubscriptions } from '../streams/link-subscriptions.ts';
 import { ipcLogParameters } from '../streams/log-parameters.ts';
+import type { LogGrant } from '../streams/peer-budgets.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 
 /** @source aeron-driver/DriverConductor (AddIpcPublicationCommand) */
@@ -37,8 +39,17 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
-  const publication = newPublication(request, params, session, log, dependencies);
+  // Only local subscribers can make this log grow, so its grant does not limit the publisher.
+  const grant = grantFor(params, dependencies);
+  let publication: IpcPublication | undefined;
+  try {
+    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+    publication = newPublication(request, params, session, { log, grant }, dependencies);
+  } finally {
+    if (publication === undefined) {
+      grant?.close();
+    }
+  }
   ipcPublications.add(publication);
   sessionIds.add(publication.sessionId, streamId, IPC_CANONICAL_CHANNEL);
   bindResponseSubscription(publication, dependencies);
@@ -51,7 +62,7 @@ function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
   { sessionId, start }: Session,
-  log: MappedLog,
+  { log, grant }: { readonly log: MappedLog; readonly grant: LogGrant | undefined },
   dependencies: ConductorDependencies,
 ): IpcPublication {
   const { clients, config, counters, natives } = dependencies;
@@ -67,7 +78,7 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, counters: own };
+    const fields = { ...stream, isExclusive, params, start, log, grant, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

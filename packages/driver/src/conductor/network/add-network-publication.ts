@@ -3,8 +3,10 @@
 
 import { initialiseLog, putIdentity } from '@aeron/codecs/internal';
 import { hasGroupSemantics, type UdpChannel } from '../../media/udp-channel.ts';
+import type { MappedLog } from '../../resources/mapped-log.ts';
 import {
   checkSharedPublication,
+  grantFor,
   isShareable,
   linkPublication,
   newSession,
@@ -34,11 +36,15 @@ import { createNetworkPublication } from './new-network-publication.ts';
 import type { PublicationImage } from './publication-image.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 
+const OWNER = /[?|]owner=([^|]+)/;
+/** A parameter with a host that is no IP address. */
+const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+\]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
+
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
 export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId: registrationId, streamId, isExclusive } = request;
   const { natives, networkPublications, resources, sendEndpoints } = dependencies;
-  const channel = yield* resultOf(natives.resolveChannel(request.channel, false));
+  const channel = yield* resolveChannel(request.channel, dependencies);
   const uri = parseChannel(request.channel, 'udp');
   const { config } = dependencies;
   const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
@@ -58,10 +64,13 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+  const grant = grantFor(params, dependencies);
+  let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
+    const isBooked = grant !== undefined && params.isSparse;
+    log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
     findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
     checkMtu(channel, params, endpoint, dependencies);
@@ -73,17 +82,31 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, grant };
     publication = createNetworkPublication(spec, dependencies);
     answer(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
-      natives.free(logId, log);
+      grant?.close();
+      if (log !== undefined) {
+        natives.free(logId, log);
+      }
     }
     if (endpoint !== undefined) {
       sendEndpoints.closeIfUnused(endpoint);
     }
+  }
+}
+
+/** @throws AeronError LIMIT_REACHED if the peer that has named the hosts has kept the driver waiting too often. */
+function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
+  const owner = OWNER.exec(channel)?.[1];
+  const onEnd = owner !== undefined && HOST_NAME.test(channel) ? budgets.beginLookup(owner) : undefined;
+  try {
+    return yield* resultOf(natives.resolveChannel(channel, false));
+  } finally {
+    onEnd?.();
   }
 }
 

@@ -136,6 +136,10 @@ export class AgentEvents {
   #onPublicationError(event: Event<'publication-error'>): void {
     const { registrationId, destinationId, sessionId, streamId, receiverId, groupTag, errorCode } = event;
     const { address, port } = event.sourceAddress;
+    const owner = this.#dependencies.networkPublications.byId(registrationId)?.params.owner;
+    if (owner !== undefined && !this.#dependencies.budgets.mayWarn(owner)) {
+      return;
+    }
     const text =
       `onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId}, ` +
       `sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag}, ` +

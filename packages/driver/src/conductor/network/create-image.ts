@@ -5,8 +5,8 @@
  */
 
 import { parameterProblem } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
-import type { ImageSetup } from '../../agents/agent-commands.ts';
+import { AeronError, isAeronError, toError } from '@aeron/core/internal';
+import type { ImageRefusal, ImageSetup } from '../../agents/agent-commands.ts';
 import { resultOf, type Steps } from '../commands/steps.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
@@ -20,12 +20,27 @@ import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 /** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
 export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
   let image: PublicationImage | undefined;
+  let refusal: ImageRefusal | undefined;
   try {
     image = yield* createIfWanted(request, dependencies);
+  } catch (error) {
+    if (dependencies.budgets.mayWarn(request.identity)) {
+      const { transportIndex, controlAddress } = request;
+      refusal = isAeronError(error, 'LIMIT_REACHED')
+        ? { reason: error.message, transportIndex, controlAddress }
+        : undefined;
+      dependencies.onError(toError(error));
+    }
   } finally {
     if (image === undefined) {
       const { endpointId, streamId, sessionId } = request;
-      dependencies.receiver.send({ kind: 'image-refused', endpointId, streamId, sessionId });
+      dependencies.receiver.send({
+        kind: 'image-refused',
+        endpointId,
+        streamId,
+        sessionId,
+        ...(refusal && { refusal }),
+      });
     }
   }
 }
@@ -52,14 +67,27 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const log = yield* resultOf(natives.newLog(logId, termLength, isSparse));
-  const links = matchingSubscriptions(endpoint, request, dependencies);
-  if (links.length === 0) {
-    natives.free(logId, log);
-    return undefined;
+  const grant = dependencies.budgets.admit(request.identity, {
+    termLength,
+    isSparse,
+    windowLength: params.receiverWindowLength,
+  });
+  let image: PublicationImage | undefined;
+  try {
+    const log = yield* resultOf(natives.newLog(logId, termLength, isSparse, isSparse));
+    const links = matchingSubscriptions(endpoint, request, dependencies);
+    if (links.length === 0) {
+      natives.free(logId, log);
+      return undefined;
+    }
+    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, grant, links };
+    image = newPublicationImage(spec, dependencies);
+    return image;
+  } finally {
+    if (image === undefined) {
+      grant.close();
+    }
   }
-  const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, links };
-  return newPublicationImage(spec, dependencies);
 }
 
 function matchingSubscriptions(

@@ -14,12 +14,17 @@ import { FRAME_ALIGNMENT, indexByPosition, TermCleaner } from '@aeron/codecs/int
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
 import type { CongestionControl, RebuildProgress } from '../../congestion/congestion-control.ts';
 import type { ImageLossDetector } from '../../loss/image-loss-detector.ts';
-import type { SharedImageState } from '../../shared-state/shared-image-state.ts';
+import { MAX_COUNTED_LENGTH, type SharedImageState } from '../../shared-state/shared-image-state.ts';
 import type { LogUse } from '../streams/log-memory.ts';
+import type { LogGrant } from '../streams/peer-budgets.ts';
 import { SubscribedFlow } from '../streams/subscribed-flow.ts';
 
 /** Less progress frees no page. */
 const REPORTED_STEP_LENGTH = 4096;
+/** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
+const HELD_PER_RECEIVED = 4;
+/** The lead of the grant if the sender does not wait for this receiver, as in a multicast group. */
+const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
   readonly terms: readonly AtomicBuffer[];
@@ -33,6 +38,7 @@ export interface ImageFlowFields {
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
   readonly lossDetector: ImageLossDetector;
+  readonly grant?: LogGrant | undefined;
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
@@ -59,6 +65,13 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** Whether the next update reports any progress of the subscribers, so that both ends can give back what they have read. */
   private isReportWanted = false;
   private rttChangeNumber: number;
+  private readonly grant: LogGrant | undefined;
+  /** The end of the grant, as the receiver knows it. */
+  private readonly granted = new Int64Cell();
+  /** How far the grant should be ahead of the highest position. */
+  private leadLength: number;
+  /** What congestion control wanted for the last status message. The grant may have allowed less. */
+  private wantedWindowLength: number;
 
   constructor(fields: ImageFlowFields) {
     super();
@@ -74,7 +87,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
-    this.smWindowLength = fields.congestionControl.initialWindowLength;
+    this.grant = fields.grant;
+    this.leadLength = fields.congestionControl.maxWindowLength;
+    this.wantedWindowLength = fields.congestionControl.initialWindowLength;
+    this.granted.value = Number.POSITIVE_INFINITY;
+    this.slowest = joinPosition;
+    this.grant?.begin(joinPosition);
+    this.extendGrant(this.wantedWindowLength);
+    this.smWindowLength = Math.min(this.wantedWindowLength, this.granted.value - joinPosition);
     this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
@@ -120,10 +140,15 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     progress.lastStatusMessagePosition = this.smPosition.value;
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
-    const window = congestionControl.windowLength;
+    const wanted = congestionControl.windowLength;
+    if (this.highest.value + this.leadLength > this.granted.value) {
+      this.extendGrant(wanted);
+    }
+    const window = slowest + wanted <= this.granted.value ? wanted : Math.max(this.granted.value - slowest, 0) | 0;
     const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
     this.isReportWanted = false;
-    const isDue = isForced || slowest > this.smPosition.value + step || window !== this.smWindowLength;
+    const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
+    const isDue = isForced || slowest > this.smPosition.value + step || hasWindowChanged;
     if (!isDue) {
       return 0;
     }
@@ -131,6 +156,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.cleaner.clean(slowest - this.termLength - this.cleaner.position);
     this.smPosition.value = slowest;
     this.smWindowLength = window;
+    this.wantedWindowLength = wanted;
     this.state.scheduleStatusMessage(this.smPosition, window);
     return 1;
   }
@@ -186,7 +212,8 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** Searches for gaps, starting where the image was complete. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
-    const hwm = this.highest.value;
+    // Reading a hole takes a page, too.
+    const hwm = Math.min(this.highest.value, this.granted.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
@@ -203,6 +230,26 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     const completeOffset = this.lossDetector.scan(term, rebuild, now);
     complete.value = position - (position & (termLength - 1)) + completeOffset;
     this.rebuildCounter.proposeMaxFrom(complete);
+  }
+
+  /** @cold */
+  private extendGrant(windowLength: number): void {
+    const { grant, state } = this;
+    if (grant === undefined || grant.end === Number.POSITIVE_INFINITY) {
+      return;
+    }
+    const { receivedLength } = state;
+    const earned = receivedLength < MAX_COUNTED_LENGTH ? HELD_PER_RECEIVED * receivedLength : Number.POSITIVE_INFINITY;
+    const { maxWindowLength } = this.congestionControl;
+    const isAhead = this.highest.value > this.smPosition.value + maxWindowLength;
+    this.leadLength = isAhead
+      ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
+      : maxWindowLength;
+    grant.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
+    if (grant.end !== this.granted.value) {
+      this.granted.value = grant.end;
+      state.grantEnd = grant.end;
+    }
   }
 
   private trackRtt(now: CycleTime): void {

@@ -49,6 +49,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
+      grant: fields.grant,
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;

@@ -56,7 +56,16 @@ export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorD
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
     const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
     const { terms, termLength } = log;
-    const flow = new ImageFlow({ ...parts, terms, termLength, initialTermId, joinPosition, state, lossDetector });
+    const flow = new ImageFlow({
+      ...parts,
+      grant: spec.grant,
+      terms,
+      termLength,
+      initialTermId,
+      joinPosition,
+      state,
+      lossDetector,
+    });
     const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
     endpoint.addImage();
@@ -70,7 +79,7 @@ export function newPublicationImage(spec: NewImageSpec, dependencies: ConductorD
       rebuildPositionCounterId: parts.rebuildPosition.id,
       naksSentCounterId: naksSent.id,
       isReliable: spec.isReliable,
-      initialWindowLength: parts.congestionControl.initialWindowLength,
+      initialWindowLength: flow.windowLength,
       maxWindowLength: parts.congestionControl.maxWindowLength,
     };
     receiver.send({ kind: 'add-image', image: receiverSpec });

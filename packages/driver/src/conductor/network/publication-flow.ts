@@ -11,12 +11,17 @@
  */
 import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
+import { type LogGrant, MIN_WINDOW_LENGTH } from '../streams/peer-budgets.ts';
 import { PublisherFlow, type PublisherFlowFields } from '../streams/publisher-flow.ts';
+
+/** The most by which a grant is ahead of the publisher. An idle stream keeps that much booked. */
+const MAX_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
   /** Writer: sender. */
   readonly senderPosition: AtomicCounter;
   readonly state: SharedPublicationState;
+  readonly grant?: LogGrant | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication (updatePublisherPositionAndLimit) */
@@ -26,12 +31,18 @@ export class PublicationFlow extends PublisherFlow {
   /** The last seen position of the sender. */
   private readonly sent = new Int64Cell();
   private maxSpyPosition: number;
+  private readonly grant: LogGrant | undefined;
+  /** How far the grant should be ahead of the publisher. */
+  private leadLength: number;
 
   constructor(fields: PublicationFlowFields) {
     super(fields);
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
+    this.grant = fields.grant;
+    this.grant?.begin(start);
+    this.leadLength = Math.min(fields.windowLength, MIN_WINDOW_LENGTH);
     this.sent.value = start;
     this.maxSpyPosition = start;
     fields.state.maxSpyPosition = start;
@@ -70,13 +81,14 @@ export class PublicationFlow extends PublisherFlow {
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }
-    const newLimit = this.slowest + this.windowLength;
+    const window = this.grant === undefined ? this.windowLength : this.grantedWindow(this.grant);
+    const newLimit = this.slowest + window;
     if (newLimit <= this.limit.value) {
       return 0;
     }
     this.cleanBehind(this.termLength);
     if (this.isWindowClean()) {
-      this.setWindow(this.windowLength);
+      this.setWindow(window);
     }
     return 1;
   }
@@ -91,6 +103,21 @@ export class PublicationFlow extends PublisherFlow {
   override removeSubscriber(position: AtomicCounter): void {
     super.removeSubscriber(position);
     this.state.hasSpies = this.hasSubscribers;
+  }
+
+  private grantedWindow(grant: LogGrant): number {
+    if (this.producers.value + this.leadLength > grant.end) {
+      this.extendGrant(grant);
+    }
+    return this.slowest + this.windowLength <= grant.end ? this.windowLength : (grant.end - this.slowest) | 0;
+  }
+
+  /** @cold */
+  private extendGrant(grant: LogGrant): void {
+    const published = this.producers.value;
+    const minLength = Math.min(this.windowLength, MIN_WINDOW_LENGTH);
+    grant.extend(published + minLength, published + this.leadLength, Number.POSITIVE_INFINITY);
+    this.leadLength = Math.min(Math.max(minLength, grant.length >>> 2), MAX_LEAD_LENGTH, this.windowLength);
   }
 
   /** The sender follows this position if spies simulate a connection. */

@@ -20,6 +20,7 @@ import type { Subscribable, SubscriptionLink } from '../registry/subscription-li
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link-subscriptions.ts';
 import type { LogMemory } from '../streams/log-memory.ts';
+import type { LogGrant } from '../streams/peer-budgets.ts';
 import type { StreamDependencies } from '../streams/stream-dependencies.ts';
 import type { TrackedStream } from '../streams/stream-list.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
@@ -40,6 +41,8 @@ export interface NewImageSpec extends LossTreatment {
   readonly params: SubscriptionParams;
   readonly isSparse: boolean;
   readonly log: MappedLog;
+  /** Closed with the image. */
+  readonly grant: LogGrant;
   /** The matching subscriptions, at least one. */
   readonly links: readonly SubscriptionLink[];
 }
@@ -89,6 +92,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #state: StateMachine<PublicationImageState>;
   readonly #topics: StreamTopics;
   readonly #memory: LogMemory;
+  readonly #grant: LogGrant;
   readonly #consumedStepLength: number;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
@@ -116,13 +120,14 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
-    const { log, flow: use, isSparse, logMemory: counter, correlationId } = fields;
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, grant } = fields;
+    this.#grant = grant;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
       return true;
     };
     const { logMemories, onError, clock } = dependencies;
-    this.#memory = logMemories.add({ log, use, isSparse, counter, discardAhead, onError }, clock.nanoTime());
+    this.#memory = logMemories.add({ log, use, isSparse, grant, counter, discardAhead, onError }, clock.nanoTime());
   }
 
   get state(): PublicationImageState {
@@ -196,6 +201,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   close(): void {
     this.#dependencies.logMemories.remove(this.#memory);
+    this.#grant.close();
     this.#topics.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);

@@ -56,10 +56,12 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     }
   }
 
-  /** A client can name any address for its replies. That must not keep the members from publishing to it. */
+  /** A client can name any address for its replies. That must not keep the members from publishing to it, or from answering another client there. */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
     const { config } = this.dependencies;
-    return securityOf(channel, config) !== securityOf(existing, config);
+    return (
+      securityOf(channel, config) !== securityOf(existing, config) || channel.ownerKeyName !== existing.ownerKeyName
+    );
   }
 
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {

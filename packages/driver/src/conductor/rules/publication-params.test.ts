@@ -22,6 +22,7 @@ const SETTINGS: PublicationSettings = {
   publicationLingerTimeoutNs: 5e9,
   maxResend: 16,
   termBufferSparseFile: true,
+  peerSparseFile: undefined,
   spiesSimulateConnection: false,
   untetheredWindowLimitTimeoutNs: 5e9,
   untetheredLingerTimeoutNs: undefined,

@@ -42,6 +42,8 @@ export interface PublicationParams {
   readonly maxResend: number;
   readonly signalEos: boolean;
   readonly isSparse: boolean;
+  /** Identity of the peer that has asked for the publication. */
+  readonly owner?: string | undefined;
   readonly spiesSimulateConnection: boolean;
   readonly isResponse: boolean;
   readonly responseCorrelationId: number;
@@ -60,6 +62,7 @@ export type PublicationSettings = UntetheredSettings &
     | 'publicationLingerTimeoutNs'
     | 'maxResend'
     | 'termBufferSparseFile'
+    | 'peerSparseFile'
     | 'spiesSimulateConnection'
   >;
 
@@ -92,6 +95,8 @@ export function publicationParams(
   const mtuLength =
     sharedLength(uri, 'mtu', tagged?.params.mtuLength) ?? (isIpc ? settings.ipcMtuLength : settings.mtuLength);
   checkMtu(uri, mtuLength, termLength);
+  const owner = remoteOwner(uri);
+  const isSparseByDefault = owner === undefined || isIpc ? undefined : settings.peerSparseFile;
   const defaultWindowLength = isIpc ? settings.ipcPublicationTermWindowLength : settings.publicationTermWindowLength;
   return {
     termLength,
@@ -104,11 +109,18 @@ export function publicationParams(
     untethered: untetheredTimeouts(uri, settings),
     maxResend: uriParameter(uri, 'maxResend') ?? settings.maxResend,
     signalEos: uriFlag(uri, 'eos', true),
-    isSparse: uriFlag(uri, 'sparse', settings.termBufferSparseFile),
+    isSparse: uriFlag(uri, 'sparse', isSparseByDefault ?? settings.termBufferSparseFile),
+    owner,
     spiesSimulateConnection: uriFlag(uri, 'spiesSimulateConnection', settings.spiesSimulateConnection),
     isResponse: uri.hasControlModeResponse,
     responseCorrelationId: responseCorrelationId(uri),
   };
+}
+
+/** A local client spends its own memory. */
+function remoteOwner(uri: ChannelUri): string | undefined {
+  const owner = uriParameter(uri, 'owner');
+  return owner?.startsWith('local:') ? undefined : owner;
 }
 
 function checkStreamId(uri: ChannelUri, streamId: number): void {

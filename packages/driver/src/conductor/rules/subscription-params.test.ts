@@ -11,6 +11,7 @@ const SETTINGS: SubscriptionSettings = {
   rejoinStream: true,
   tetherSubscriptions: true,
   termBufferSparseFile: true,
+  peerSparseFile: undefined,
   receiverGroupConsideration: 'infer',
   untetheredWindowLimitTimeoutNs: 5e9,
   untetheredLingerTimeoutNs: 4e9,

@@ -43,6 +43,7 @@ export type SubscriptionSettings = UntetheredSettings &
     | 'rejoinStream'
     | 'tetherSubscriptions'
     | 'termBufferSparseFile'
+    | 'peerSparseFile'
     | 'receiverGroupConsideration'
   >;
 
@@ -61,7 +62,7 @@ export function subscriptionParams(
     joinPosition: streamPosition(uri, undefined),
     isReliable: uriFlag(uri, 'reliable', settings.reliableStream),
     isRejoin: uriFlag(uri, 'rejoin', settings.rejoinStream),
-    isSparse: uriFlag(uri, 'sparse', settings.termBufferSparseFile),
+    isSparse: uriFlag(uri, 'sparse', settings.peerSparseFile ?? settings.termBufferSparseFile),
     isTether: uriFlag(uri, 'tether', settings.tetherSubscriptions),
     isResponse: uri.hasControlModeResponse,
     group: group(uri, settings.receiverGroupConsideration),

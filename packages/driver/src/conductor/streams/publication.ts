@@ -24,6 +24,7 @@ import { BlockedPublisherCheck } from './blocked-publisher-check.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
+import type { LogGrant } from './peer-budgets.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import type { TrackedStream } from './stream-list.ts';
@@ -42,6 +43,8 @@ const ALLOWED: Transitions<PublicationState> = {
 export interface PublicationFields extends PublicationLogStream {
   readonly channel: string;
   readonly log: MappedLog;
+  /** If a peer has asked for the publication. Closed with it. */
+  readonly grant?: LogGrant | undefined;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
 }
@@ -79,6 +82,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #state: StateMachine<PublicationState>;
   readonly #topics: StreamTopics;
   readonly #memory: LogMemory;
+  readonly #grant: LogGrant | undefined;
   #refCount = 0;
   /** Publishers that do not signal their messages. */
   #silentCount = 0;
@@ -105,6 +109,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
+    this.#grant = fields.grant;
     this.#topics = new StreamTopics(this, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
@@ -113,6 +118,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         log,
         use: flow,
         isSparse: params.isSparse,
+        grant: fields.grant,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
         hold: (isHeld) => this.#hold(isHeld),
@@ -241,6 +247,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   close(): void {
     const { registrationId, log } = this;
     this.dependencies.logMemories.remove(this.#memory);
+    this.#grant?.close();
     this.#topics.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The limits of `LIMITS`, with their defaults unless a test says otherwise. See ADR 193. */
+import { Aeron, type PublicationErrorFrame } from '@aeron/client';
+import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
+import { LIMITS, type LimitName, limitLabel } from '@aeron/codecs/internal';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { fuzzClient } from '../fuzz/client-fuzz.ts';
+import type { Move } from '../hostile/hostile-client.ts';
+import { HostileScene } from '../hostile/hostile-scene.ts';
+import { expectService } from './expect-service.ts';
+import { giveKeys } from './swarm/keys.ts';
+import { createTally as service } from './tally-service.ts';
+
+const MIB = 2 ** 20;
+const CHANNEL = 'aeron:udp?endpoint=node0:7000';
+
+type Properties = Record<string, string | undefined>;
+
+/** One member, and the driver of its clients. */
+function onMember(properties: Properties, script: (scene: Scene) => Promise<unknown>, hasKeys = false) {
+  const options = { service, nodes: 1, properties: { ...properties, ...(hasKeys && KEY_PROPERTIES) } };
+  return simulate({ ...options, prepare: hasKeys ? giveKeys : undefined }, async (cluster) => {
+    await cluster.connect();
+    const errorFrames: string[] = [];
+    const connect = (host: string) =>
+      Aeron.connect({
+        platform: cluster.world.platform(host),
+        aeronDirectoryName: '/dev/shm/aeron',
+        publicationErrorFrameHandler: ({ errorMessage }: PublicationErrorFrame) => void errorFrames.push(errorMessage),
+      });
+    await script({ cluster, member: await connect('node0'), remote: await connect('clients'), errorFrames });
+  });
+}
+
+interface Scene {
+  readonly cluster: SimulatedCluster;
+  /** A client of the member's driver. */
+  readonly member: Aeron;
+  readonly remote: Aeron;
+  readonly errorFrames: string[];
+}
+
+/** The values of the counters whose label matches. */
+function counters({ countersReader: reader }: Aeron, label: RegExp): number[] {
+  const values: number[] = [];
+  for (let id = reader.nextAllocated(0); id >= 0; id = reader.nextAllocated(id + 1)) {
+    values.push(...(label.test(reader.getCounterLabel(id)) ? [reader.getCounterValue(id)] : []));
+  }
+  return values;
+}
+
+const refusals = (aeron: Aeron, name: LimitName) => counters(aeron, new RegExp(`^${limitLabel(name)}( -|$)`))[0];
+
+function attack(cluster: SimulatedCluster, hasKeys: boolean, move: Move, durationMs: number) {
+  const hostile = new HostileScene(cluster, hasKeys, () => new Uint8Array(1), [move]);
+  void cluster.advance(durationMs).then(() => hostile.stop());
+  return hostile.run(1, 100).then(() => hostile);
+}
+
+it('each limit of driver, archive and consensus module has its counter', () =>
+  onMember({}, async ({ member }) => {
+    const names = Object.keys(LIMITS) as LimitName[];
+    const missing = names.filter(
+      (name) => refusals(member, name) === undefined && String(LIMITS[name].owner) !== 'service',
+    );
+    expect(missing).toEqual([]);
+  }));
+
+it('a publisher is told why its stream is refused, and a place is free again when a stream has gone', () =>
+  onMember({ 'aeron.driver.peer.max.streams': '3' }, async ({ cluster, member, remote, errorFrames }) => {
+    await member.addSubscription(CHANNEL, 1);
+    const long = await remote.addExclusivePublication(`${CHANNEL}|term-length=256m`, 1);
+    await cluster.until(() => errorFrames.length > 0);
+    expect(errorFrames[0]).toMatch(/bytes of a term .* limit=134217728 .* aeron.driver.peer.max.term.length/);
+    long.close();
+
+    // The session has two streams.
+    const third = await remote.addExclusivePublication(CHANNEL, 1);
+    await cluster.until(() => third.isConnected);
+    const fourth = await remote.addExclusivePublication(CHANNEL, 1);
+    await cluster.until(() => errorFrames.some((text) => text.includes('aeron.driver.peer.max.streams')));
+    expect([fourth.isConnected, refusals(member, 'STREAMS')]).toEqual([false, expect.any(Number)]);
+    third.close();
+    await cluster.until(() => fourth.isConnected);
+  }));
+
+it.each([
+  ['an image', 'remote', 'member', CHANNEL],
+  [
+    'a publication that a peer has asked for',
+    'member',
+    'remote',
+    'aeron:udp?endpoint=clients:7000|owner=address:10.9.9.9',
+  ],
+] as const)('%s goes on at speed within the memory of its peer', (_, from, to, channel) =>
+  onMember({ 'aeron.driver.peer.max.memory': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
+    const { cluster, member } = scene;
+    const subscription = await scene[to].addSubscription(channel, 1);
+    const publication = await scene[from].addExclusivePublication(channel, 1);
+    const message = new Int32Array(300);
+    let [sentCount, receivedCount, mostLength] = [0, 0, 0];
+    await cluster.until(() => {
+      while (message.fill(sentCount, 0, 1) && publication.offer(new Uint8Array(message.buffer)) > 0) {
+        sentCount++;
+      }
+      subscription.poll((buffer, offset) => {
+        receivedCount += Number(buffer.getInt32(offset) === receivedCount);
+      }, 1000);
+      mostLength = Math.max(mostLength, ...counters(member, /^log-mem: \S+ \S+ 1 /));
+      return receivedCount * message.byteLength > 14 * MIB;
+    }, 5000);
+    expect(mostLength).toBeLessThan(1.1 * MIB);
+    expect(refusals(member, 'MEMORY')).toBeGreaterThan(0);
+  }),
+);
+
+it('padding takes no memory, and peers get only a part of the free space', () =>
+  onMember({}, async ({ cluster, member, remote, errorFrames }) => {
+    await attack(cluster, false, 'padding', 1500);
+    expect(Math.max(...counters(member, /^log-mem: \S+ 10737\d+ /))).toBeLessThan(MIB / 2);
+
+    const volume = cluster.world.host('node0').disk.volumes.find(({ root }) => root === '/dev/shm');
+    Object.assign(volume ?? {}, { capacity: (volume?.used ?? 0) + MIB / 8 });
+    await member.addSubscription(CHANNEL, 1);
+    await cluster.advance(200);
+    await remote.addExclusivePublication(CHANNEL, 1);
+    await cluster.until(() => errorFrames.some((text) => text.includes('shared memory for all peers')));
+  }));
+
+it.each([false, true])('a connect request makes a member send little to another address: hasKeys=%s', (hasKeys) =>
+  onMember(
+    {},
+    async ({ cluster }) => {
+      const { victimLength, client } = await attack(cluster, hasKeys, 'reflect', 20_000);
+      expect(victimLength).toBeGreaterThan(0);
+      expect(victimLength / client.reflectedLength).toBeLessThan(hasKeys ? 7 : 4.5);
+    },
+    hasKeys,
+  ),
+);
+
+it("a client can't reserve memory with its response channel, and is told if its term is too long", () =>
+  onMember({}, async ({ cluster, member }) => {
+    const egress = (parameters: string) => ({ egressChannel: `aeron:udp?endpoint=clients:0|${parameters}` });
+    await expect(cluster.connect(egress('term-length=256m|sparse=false'))).rejects.toThrow(
+      'aeron.driver.peer.max.term.length',
+    );
+    await expectService(cluster, await cluster.connect(egress('term-length=4m|sparse=false')));
+    expect(Math.max(...counters(member, /^log-mem/))).toBeLessThan(MIB);
+  }));
+
+it('one address leaves a tenth of the sessions to others, also after an election', () =>
+  simulate({ service, properties: { 'aeron.cluster.max.sessions': '10' } }, async (cluster) => {
+    const clients = await Promise.all(Array.from({ length: 9 }, () => cluster.connect()));
+    await expect(cluster.connect()).rejects.toThrow(/concurrent session limit.*aeron.cluster.peer.max.sessions/);
+    cluster.leader?.kill();
+    await expectService(cluster, clients[0] as (typeof clients)[number]);
+    await expect(cluster.connect()).rejects.toThrow('aeron.cluster.peer.max.sessions');
+    expect((await attack(cluster, false, 'calls', 1500)).client.openedCount).toBe(1);
+  }));
+
+it('long messages beyond the limit for assembly all arrive, one after the other', () =>
+  onMember({ 'aeron.cluster.peer.max.assembly.length': '4k' }, async ({ cluster, member }) => {
+    const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
+    const answers = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
+    for (const client of clients) {
+      client.offer('1 '.padEnd(8000, 'x'));
+    }
+    await Promise.all(answers);
+    expect(refusals(member, 'INGRESS_ASSEMBLY')).toBe(3);
+  }));
+
+it('a message without an end is dropped when it is longer than its term allows', () =>
+  onMember({}, async ({ cluster }) => {
+    const { client } = await attack(cluster, false, 'endless', 2000);
+    expect([...client.refusals].join()).toContain('a message is longer than its term length allows');
+  }));
+
+it.each([1, 2])('an honest client of a typed service is served beside the hostile one: seed=%i', async (seed) => {
+  expect((await fuzzClient(seed, 25)).openedCount).toBeGreaterThan(0);
+});
