@@ -127,6 +127,18 @@ it('padding takes no memory, and peers get only a part of the free space', () =>
     await cluster.until(() => errorFrames.some((text) => text.includes('shared memory for all peers')));
   }));
 
+it('a gap that is never filled is asked for seldom', () =>
+  onMember(
+    {},
+    async ({ cluster, member }) => {
+      await attack(cluster, true, 'gap', 3000);
+      const nakCounts = counters(member, /^rcv-naks-sent: \S+ 10737\d+ /);
+      expect(Math.max(...nakCounts)).toBeGreaterThan(0);
+      expect(Math.max(...nakCounts)).toBeLessThan(100);
+    },
+    true,
+  ));
+
 it.each([false, true])('a connect request makes a member send little to another address: hasKeys=%s', (hasKeys) =>
   onMember(
     {},

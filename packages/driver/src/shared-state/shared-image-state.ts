@@ -11,7 +11,13 @@
  *
  *   conductor writes: status message, loss, isSendingEos, rttRequest, grant, state     receiver writes: the rest
  */
-import { type AtomicBuffer, type CycleTime, Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
+import {
+  type AtomicBuffer,
+  type CycleTime,
+  Int64Cell,
+  loadInt64VolatileCell,
+  storeInt64ReleaseCell,
+} from '@aeron/core/internal';
 import { GAP_ENTRY_LENGTH, GAP_RING_CAPACITY, type StateSlot, WakeList } from './state-table.ts';
 import { Waker } from './wake-flags.ts';
 
@@ -227,6 +233,13 @@ export class SharedImageState {
   /** Writer: receiver. */
   get lastPacketTimeNs(): number {
     return this.#buffer.getInt64Volatile(this.#start + LAST_PACKET_TIME_OFFSET);
+  }
+
+  /** Conductor: reads `lastPacketTimeNs` without allocating. @returns whether it differs from the value that the cell had. */
+  readLastPacketTime(seen: Int64Cell): boolean {
+    const before = seen.value;
+    loadInt64VolatileCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, seen);
+    return seen.value !== before;
   }
 
   /** Receiver: sets `lastPacketTimeNs`. */

@@ -21,6 +21,10 @@ import { SubscribedFlow } from '../streams/subscribed-flow.ts';
 
 /** Less progress frees no page. */
 const REPORTED_STEP_LENGTH = 4096;
+/** A sender that is silent for so long does not repair a gap soon. It must not keep the driver busy with short timers. */
+const SILENCE_NS = 20_000_000;
+/** The gaps of a silent sender are looked at after a time that doubles, up to this one. */
+const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
 const HELD_PER_RECEIVED = 4;
 /** The lead of the grant if the sender does not wait for this receiver, as in a multicast group. */
@@ -72,6 +76,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private leadLength: number;
   /** What congestion control wanted for the last status message. The grant may have allowed less. */
   private wantedWindowLength: number;
+  /** The time of the last packet by the receiver's clock, and when a search for gaps first saw it. */
+  private readonly lastPacket = new Int64Cell();
+  private readonly heard = new Int64Cell();
+  private readonly nextScan = new Int64Cell();
+  private isSilent = false;
+  private hasHighestMoved = false;
+  /** Whether the last update has found no gap, or has moved the complete position. */
+  private hasProgressed = true;
 
   constructor(fields: ImageFlowFields) {
     super();
@@ -128,17 +140,18 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
 
   /** @returns 1 if the receiver must send a status message, else 0. */
   update(now: CycleTime): number {
-    this.hasMoved = this.hwmPosition.getInto(this.highest);
+    this.hasHighestMoved = this.hwmPosition.getInto(this.highest);
+    this.hasMoved = this.hasHighestMoved;
     this.rebuildCounter.getInto(this.complete);
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
-    this.hasMoved ||= slowest < this.highest.value; // a subscriber that is behind can move at any time without waking the conductor
+    this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value; // a subscriber that is behind can move at any time without waking the conductor
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
     progress.lastStatusMessagePosition = this.smPosition.value;
-    progress.hasFoundLoss = this.lossDetector.hasFoundLoss;
+    progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const wanted = congestionControl.windowLength;
     if (this.highest.value + this.leadLength > this.granted.value) {
@@ -182,6 +195,9 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
+    if (this.isSilent) {
+      return isWindowSmall && this.slowest < this.complete.value;
+    }
     return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
   }
 
@@ -218,9 +234,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
       // Nothing is missing: the usual case of an idle stream.
+      this.isSilent = false;
+      this.hasProgressed = true;
       this.lossDetector.onComplete(now);
       complete.value = position;
       this.rebuildCounter.proposeMaxFrom(complete);
+      return;
+    }
+    if (!this.isScanDue(now)) {
       return;
     }
     this.hasMoved = true;
@@ -229,7 +250,22 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const completeOffset = this.lossDetector.scan(term, rebuild, now);
     complete.value = position - (position & (termLength - 1)) + completeOffset;
+    this.hasProgressed = complete.value > position;
     this.rebuildCounter.proposeMaxFrom(complete);
+  }
+
+  private isScanDue(now: CycleTime): boolean {
+    const { heard, nextScan } = this;
+    if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHighestMoved) {
+      heard.value = now.ns;
+    }
+    const silenceNs = now.ns - heard.value;
+    this.isSilent = silenceNs > SILENCE_NS;
+    if (this.isSilent && now.ns < nextScan.value) {
+      return false;
+    }
+    nextScan.value = now.ns + Math.min(silenceNs, MAX_SCAN_INTERVAL_NS);
+    return true;
   }
 
   /** @cold */

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, sim/cluster-nodes/budgets proves the limits. This test measures what is left for an honest client, with default settings.
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, defineService } from '@aeron/cluster/typed';
+import { buildSync } from 'esbuild';
+import * as v from 'valibot';
+import { nodePlatform } from '../../packages/core/src/platform/node/node-platform.ts';
+import { formatPeer, formatPrivateKey } from '../../packages/driver/src/security/key-text.ts';
+import { testKey } from '../../packages/driver/src/testing/security-harness.ts';
+import { Child } from '../support/child.ts';
+import { heldByLogs } from '../support/held-memory.ts';
+import { freeAddress, freePort } from '../support/ports.ts';
+
+const ROOT = join(__dirname, '..', '..');
+const WARM_UP_MS = 5000;
+const MEASURE_MS = 5000;
+const CALLS_AT_ONCE = 16;
+const HANDSHAKES_PER_SECOND = 20_000;
+const MOVES_PER_SECOND = 10;
+const MAX_MEMORY = 2 ** 30;
+
+jest.setTimeout(300_000);
+
+const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-hostile-'));
+const data = mkdtempSync(join(tmpdir(), 'aeron-hostile-'));
+const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
+const children: Child[] = [];
+let attackedShare = 0;
+
+afterAll(async () => {
+  await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
+  rmSync(folder, { recursive: true, force: true });
+  rmSync(data, { recursive: true, force: true });
+});
+
+function keysOf(name: string) {
+  const { cryptography } = nodePlatform();
+  const peers = [
+    testKey(cryptography, 'node0'),
+    ...['shop', 'hostile'].map((each) => testKey(cryptography, each, 'client')),
+  ];
+  const files = { securityKeyFile: join(data, `${name}.key`), securityPeersFile: join(data, 'peers.txt') };
+  writeFileSync(files.securityKeyFile, formatPrivateKey(testKey(cryptography, name).privateKey), { mode: 0o600 });
+  writeFileSync(files.securityPeersFile, peers.map(formatPeer).join('\n'), { mode: 0o600 });
+  return files;
+}
+
+function bundleAttacker(): string {
+  const outfile = join(ROOT, '.build', 'attacker', 'main.mjs');
+  mkdirSync(join(outfile, '..'), { recursive: true });
+  const entryPoints = [join(__dirname, 'programs', 'attacker.ts')];
+  const tsconfig = join(ROOT, 'tsconfig.json');
+  buildSync({ entryPoints, outfile, tsconfig, bundle: true, packages: 'external', platform: 'node', format: 'esm' });
+  return outfile;
+}
+
+it('an honest client keeps half its rate beside a flood of handshakes, and exactly-once beside the hostile client', async () => {
+  const attackerPath = bundleAttacker();
+  const self = (await freeAddress()).replace('localhost', '127.0.0.1');
+  const driverDirectory = join(folder, 'driver');
+  const options = {
+    self,
+    directory: join(data, 'member'),
+    properties: { 'aeron.dir': driverDirectory },
+    step: 1,
+    ...keysOf('node0'),
+  };
+  const member = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [JSON.stringify(options)]);
+  children.push(member);
+  const connectShop = () => connect(counter, { peers: [self], connectTimeoutMs: 60_000, ...keysOf('shop') });
+  await using client = await connectShop();
+  const results = new Set<unknown>();
+  let callCount = 0;
+  const measure = async (durationMs: number) => {
+    const [endMs, countBefore] = [performance.now() + durationMs, callCount];
+    let longestMs = 0;
+    const call = async (): Promise<void> => {
+      for (let startMs = performance.now(); startMs < endMs; startMs = performance.now()) {
+        results.add(await client.add(undefined, { timeoutMs: 60_000 }));
+        callCount++;
+        longestMs = Math.max(longestMs, Math.round(performance.now() - startMs));
+      }
+    };
+    await Promise.all(Array.from({ length: CALLS_AT_ONCE }, call));
+    return { perSecond: Math.round((1000 * (callCount - countBefore)) / durationMs), longestMs };
+  };
+  await measure(WARM_UP_MS);
+  const alone = await measure(MEASURE_MS);
+
+  const attack = async (movesPerSecond: number): Promise<Child> => {
+    const ports = { ingressPort: Number(self.split(':')[1]) + 2, port: await freePort() };
+    const options = { ...ports, handshakesPerSecond: HANDSHAKES_PER_SECOND, movesPerSecond };
+    children.push(new Child(attackerPath, [JSON.stringify(options)]));
+    return children.at(-1) as Child;
+  };
+  const flood = await attack(0);
+  const flooded = await measure(MEASURE_MS);
+  await flood.kill();
+  const attacker = await attack(MOVES_PER_SECOND);
+  const attacked = await measure(2 * MEASURE_MS);
+  const memory = heldByLogs(driverDirectory).reduce((sum, length) => sum + length, 0);
+  attacker.signal('SIGTERM');
+  const { sessionCount } = JSON.parse((await attacker.ended).stdout);
+  await (await connectShop()).close();
+
+  console.log(JSON.stringify({ alone, flooded, attacked, memory, sessionCount }));
+  attackedShare = attacked.perSecond / alone.perSecond;
+  expect(sessionCount).toBeGreaterThan(0);
+  expect([member.isRunning, results.size]).toEqual([true, callCount]);
+  expect(memory).toBeLessThan(MAX_MEMORY);
+  expect(flooded.perSecond).toBeGreaterThanOrEqual(alone.perSecond / 2);
+});
+
+// This goal is not reached: floods of streams and of connect requests take most of the processor time. See ADR 194.
+it.failing('the honest client keeps half its rate beside the hostile client, too', () => {
+  expect(attackedShare).toBeGreaterThanOrEqual(0.5);
+});
