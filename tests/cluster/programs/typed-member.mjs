@@ -13,7 +13,10 @@ const counter = defineService({ version: 1, state: { counts: table() } }).comman
   return state.counts.get('n');
 });
 
-const member = await serve(counter, options);
+const member = await serve(
+  counter.command('hang', v.void(), () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)),
+  options,
+);
 console.log('serving');
 const lines = createInterface({ input: process.stdin });
 for await (const line of lines) {

@@ -263,6 +263,16 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         typed.status(),
   ),
+  'ClientBase.activate': call(
+    ({ typed }) =>
+      () =>
+        typed.activate(1),
+  ),
+  'ClientBase.dropConsumer': call(
+    ({ typed }) =>
+      () =>
+        typed.dropConsumer('gone'),
+  ),
   'ClientBase.events': call(
     ({ typed }) =>
       () =>

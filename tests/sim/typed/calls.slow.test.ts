@@ -296,34 +296,40 @@ describe('events', () => {
   });
 
   it.each([{ from: 'oldest' as const }, { name: 'new' }])('begin with %j while each command drops one', (options) =>
-    simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
-      const client = await connect();
-      await Promise.all(Array.from({ length: 20 }, (_, id) => client.transfer(pay(id))));
-      let isOver = false;
-      const write = async (): Promise<void> => {
-        while (!isOver) {
-          await client.transfer(pay(0, 0n));
-        }
-      };
-      const read = positions(client.events(options), 30).finally(() => {
-        isOver = true;
-      });
-      const [seen] = await Promise.all([read, write()]);
-      expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
-      expect(seen[0]).toBeGreaterThan(0);
-    }),
+    simulateService(
+      { service: bankWith({ eventMemoryLength: 3000, eventDiskLength: 1 }), nodes: 1 },
+      async ({ connect }) => {
+        const client = await connect();
+        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
+        let isOver = false;
+        const write = async (): Promise<void> => {
+          while (!isOver) {
+            await client.transfer(pay(0, 0n));
+          }
+        };
+        const read = positions(client.events(options), 30).finally(() => {
+          isOver = true;
+        });
+        const [seen] = await Promise.all([read, write()]);
+        expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
+        expect(seen[0]).toBeGreaterThan(0);
+      },
+    ),
   );
 
   it('do not wait for a slow consumer, which then gets an error', async () => {
-    await simulateService({ service: bankWith({ eventMemoryLength: 3000 }), nodes: 1 }, async ({ connect }) => {
-      const client = await connect();
-      await client.transfer(pay(0));
-      const slow = client.events({ name: 'slow' });
-      await slow.next();
-      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
-      await expect(slow.next()).rejects.toThrow(/position=1 firstPosition=\d+ nextPosition=101.*EVENTS_GONE/);
-      const { firstEventPosition } = await client.status();
-      expect(await positions(client.events({ name: 'slow', from: 'oldest' }), 1)).toEqual([firstEventPosition]);
-    });
+    await simulateService(
+      { service: bankWith({ eventMemoryLength: 3000, eventDiskLength: 1 }), nodes: 1 },
+      async ({ connect }) => {
+        const client = await connect();
+        await client.transfer(pay(0));
+        const slow = client.events({ name: 'slow' });
+        await slow.next();
+        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
+        await expect(slow.next()).rejects.toThrow(/position=1 firstPosition=\d+ nextPosition=101.*EVENTS_GONE/);
+        const { firstEventPosition } = await client.status();
+        expect(await positions(client.events({ name: 'slow', from: 'oldest' }), 1)).toEqual([firstEventPosition]);
+      },
+    );
   });
 });

@@ -90,11 +90,63 @@ describe('an upgrade', () => {
       await client.transfer(pay(1));
       deploy(node, broken);
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
-      expect(node.errors.join()).toMatch(/version 2 does not begin.*a bug/);
+      expect(node.errors.join()).toMatch(/version 2 never begins.*a bug/);
       expect([(await client.status()).version, await client.balance('a')]).toEqual([1, 999n]);
-      deploy(node, bankV2);
+      deploy(node, bankV1.upgrade({ version: 3 }));
       await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
-      expect(await client.migrations()).toBe(1);
+      expect(await client.status()).toMatchObject({ version: 3, failedVersion: 2 });
+    });
+  });
+
+  it('waits for its activation, and migrates in steps from the rows as they were', async () => {
+    const ROW_COUNT = 6000;
+    const first = defineService({
+      version: 1,
+      state: { rows: table<number, number>() },
+      limits: { maxWork: 50_000 },
+    }).command('fill', v.number(), ({ state }, from) => {
+      for (let key = from; key < from + 1000; key++) {
+        state.rows.set(key, key);
+      }
+    });
+    const second = first
+      .upgrade({
+        version: 2,
+        activation: 'manual',
+        state: { rows: table<{ sum: number }, number>().index('sum', ['-sum'], { unique: true }) },
+        *migrate({ state, previous }) {
+          for (const [key, row] of previous.rows) {
+            state.rows.delete(key);
+            state.rows.set(key + ROW_COUNT, { sum: row + (previous.rows.get(key - 1) ?? 0) });
+            yield;
+          }
+        },
+      })
+      .query('top', v.void(), ({ state }) => [state.rows.size, state.rows.first('sum')?.[1].sum]);
+    await simulateService({ service: second, upgradeFrom: first, stepMs: 4 }, async ({ cluster, connect, deploy }) => {
+      const client = await connect();
+      const rollOut = async (release: typeof first | typeof second) => {
+        for (const node of cluster.nodes) {
+          deploy(node, release);
+          await cluster.settle();
+        }
+      };
+      for (let from = 0; from < ROW_COUNT; from += 1000) {
+        await client.fill(from);
+      }
+      await expect(client.activate(2)).rejects.toMatchObject({ code: 'NOT_READY' });
+      await rollOut(second);
+      while ((await client.status()).readyMembers.length < 3) {
+        await cluster.advance(100);
+      }
+      await rollOut(first);
+      expect((await client.status()).version).toBe(1);
+      await rollOut(second);
+      while (await client.activate(2).catch(({ code }) => code === 'NOT_READY')) {
+        await cluster.advance(100);
+      }
+      expect(await client.top()).toEqual([ROW_COUNT, 2 * ROW_COUNT - 3]);
+      expect(cluster.leader?.counter('CONTAINER_ENTRY_STEPS')?.get()).toBeGreaterThan(10);
     });
   });
 
@@ -103,7 +155,9 @@ describe('an upgrade', () => {
       const client = await connect();
       for (const memberCount of [1, 3]) {
         for (const { id } of cluster.nodes) {
-          await client.cluster.offerAsync(Buffer.from(encode([ANNOUNCE, id, memberCount, 1, 2, 'code', 'a guess'])));
+          await client.cluster.offerAsync(
+            Buffer.from(encode([ANNOUNCE, id, memberCount, 1, 2, 'code', false, 'a guess'])),
+          );
         }
       }
       await cluster.advance(500);
@@ -117,12 +171,11 @@ describe('an upgrade', () => {
 });
 
 describe('changed code under an unchanged version', () => {
-  const counter = (sameRulesAs: string[] = []) =>
-    defineService({ version: 1, state: { n: table<number>() }, sameRulesAs });
-  const original = counter().command('one', v.void(), () => 1);
-  const rewritten = (sameRulesAs?: string[]) => counter(sameRulesAs).command('one', v.void(), () => Number('1'));
+  const base = defineService({ version: 1, state: { n: table<number>() } });
+  const original = base.command('one', v.void(), () => 1);
+  const rewritten = base.command('one', v.void(), () => Number('1')).query('two', v.void(), () => 2);
 
-  it.each(['log', 'snapshot'])('is refused for a handler, by the %s, until the user vouches for it', async (source) => {
+  it.each(['log', 'snapshot'])('may have other text and new queries, but no new command, by the %s', async (source) => {
     await simulateService(
       { service: original, nodes: 1, allowsNodeFailures: true },
       async ({ cluster, connect, deploy }) => {
@@ -130,10 +183,12 @@ describe('changed code under an unchanged version', () => {
         const client = await connect();
         await client.one();
         await (source === 'snapshot' && cluster.snapshot());
-        deploy(node, rewritten());
-        const [, code = ''] =
-          /code has changed.*sameRulesAs: \['(\w{8})'\]/.exec((await refusalOf(cluster, node)) ?? '') ?? [];
-        deploy(node, rewritten([code]));
+        deploy(
+          node,
+          original.command('two', v.void(), () => 2),
+        );
+        expect(await refusalOf(cluster, node)).toMatch(/other commands.*make the change in a new version/);
+        deploy(node, rewritten);
         expect(await client.one()).toBe(1);
       },
     );

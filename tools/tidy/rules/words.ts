@@ -21,6 +21,7 @@ const RETIRED_SUFFIX =
 const OTHER_MEANINGS = new Set([
   'Context', // what a handler of a typed service receives
   'QueryContext',
+  'CallerContext',
   'ServiceContext', // `Cluster.context()` of the reference
   'ThreadContext', // a thread, seen from inside
   'SimulatedThreadContext',

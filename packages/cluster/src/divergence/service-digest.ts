@@ -21,7 +21,7 @@ export interface ServiceDigest {
 
 export const DIFFERENCES = {
   entryHash: 'the entries differ',
-  actionHash: 'failed callbacks, timers or offered messages differ',
+  actionHash: 'changes of the state, failed callbacks, timers or offered messages differ',
   snapshotHash: 'the snapshots differ',
   answerHash: 'the messages to clients differ',
 } as const;

@@ -42,6 +42,8 @@ export interface ClusterNodeOptions {
   /** URL of bin/service-thread. */
   readonly serviceThreadModule: string;
   readonly onError: ErrorHandler;
+  /** Prints the notices of the consensus module. Default: `console.error`. */
+  readonly notice?: (text: string) => void;
   /** Each start of the consensus module waits for this. Services in another thread must start again with it. */
   readonly beforeModuleStart?: () => Promise<void>;
 }
@@ -168,6 +170,7 @@ class NodeLauncher {
     const module = await ConsensusModule.launch({
       ...this.#common,
       ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
+      ...(this.#options.notice && { notice: this.#options.notice }),
       platform: this.#platform,
       callingThread: 'invoked',
     });

@@ -2,6 +2,7 @@
 /**
  * Driver, archive and consensus module in a worker thread. Whatever the application does, heartbeats and votes go on.
  */
+import { writeSync } from 'node:fs';
 import type { ErrorHandler } from '@aeron/core';
 import {
   ConfigurationError,
@@ -59,10 +60,20 @@ export async function runNodeThread({
     serviceModules: [],
     serviceThreadModule: '',
     onError,
+    notice: printNow,
     beforeModuleStart: callOwner,
   });
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {
     server: { closed: node.closed, close, fail: close, closeNow: () => undefined },
   };
+}
+
+/** The console of a worker prints through the main thread. That is where the service runs, and it may hang. */
+function printNow(text: string): void {
+  try {
+    writeSync(2, `${text}\n`);
+  } catch {
+    console.error(text); // the pipe is full or closed
+  }
 }

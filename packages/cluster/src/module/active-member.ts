@@ -268,6 +268,7 @@ export class ActiveMember {
     this.#dependencies.state.onCommit(this.view.commitPosition);
     if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
       this.#started.serviceWatch.check();
+      this.#started.hangWatch?.check(nowNs);
     }
     const { publication } = this.#logDependencies.streams;
     if (this.view.isAppending && publication !== undefined) {

@@ -10,6 +10,7 @@ import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import {
+  type AtomicBuffer,
   createIdleStrategy,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
@@ -31,6 +32,7 @@ import { Readiness } from '../status/readiness.ts';
 import { Cluster } from './cluster.ts';
 import type { ContainerConfig } from './config/container-config.ts';
 import type { ContainerPlan } from './container-options.ts';
+import { EntryProgress, type PastEntries, readPastEntries } from './entry-progress.ts';
 import { LogEntries, LogReader } from './log/log-entries.ts';
 import type { LogState } from './log-state.ts';
 import { ModuleLink } from './module-link.ts';
@@ -64,12 +66,17 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
     notice,
     signal,
   });
-  return startWithMarkFile(platform, options, async (markFile) => {
+  let past: PastEntries = { appliedPosition: 0, skippedPosition: 0 };
+  const checkExisting = (buffer: AtomicBuffer) => {
+    past = readPastEntries(buffer);
+    return options.checkExisting?.(buffer);
+  };
+  return startWithMarkFile(platform, { ...options, checkExisting }, async (markFile) => {
     linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const aeron = await connectToDriver(plan, errors);
     try {
-      return await assemble(plan, markFile, errors, aeron);
+      return await assemble(plan, { markFile, past }, errors, aeron);
     } catch (error) {
       await aeron.close();
       throw error;
@@ -97,7 +104,7 @@ function connectToDriver(
 
 async function assemble(
   plan: ContainerPlan,
-  markFile: MarkFile,
+  { markFile, past }: { readonly markFile: MarkFile; readonly past: PastEntries },
   errors: ServerErrors,
   aeron: Aeron,
 ): Promise<ContainerServer> {
@@ -123,11 +130,14 @@ async function assemble(
   const tap = newTap(plan, state, link);
   const count = (): void => void (counters.errors.isClosed || counters.errors.increment());
   const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
-  const callbacks = new ServiceCallbacks(tap, failures, () => {
+  const holdAnswers = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {
       link.hold.failedPosition = state.logPosition;
     }
-  });
+  };
+  const skipPositions = config.skipPositions.map(Number);
+  const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
+  const callbacks = new ServiceCallbacks({ tap, failures, progress, state, holdAnswers });
   const sessions = new ClientSessions(link, {
     aeron,
     state,
@@ -148,7 +158,7 @@ async function assemble(
     state,
     sessions,
     link,
-    requests: new ModuleRequests(subscription, link, { service, callbacks, sessions, state }),
+    requests: new ModuleRequests(subscription, link, platform.clock, { service, callbacks, sessions, state }),
     entries,
     reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
     readiness: new Readiness(counters.problems, plan.notice),

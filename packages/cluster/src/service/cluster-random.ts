@@ -1,33 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
-const GOLDEN = 0x9e3779b9;
-const TWO_POW_32 = 4294967296;
+const TWO_POW_32 = 2 ** 32;
+/** After this many rounds, each bit of the state depends on all bits of the position. */
+const SEED_ROUNDS = 15;
 
 /**
  * Random numbers that are the same on all members. They follow from the position of the entry that the service handles,
  * so they need no state, also after a restart from a snapshot. Anybody who knows the log can predict them: never use
- * them for secrets.
+ * them for secrets. The generator is sfc32, which has 128 bits of state. It can't be changed once logs exist.
  */
 export class ClusterRandom {
   #logPosition = -1;
-  #high = 0;
-  #low = 0;
+  #a = 0;
+  #b = 0;
+  #c = 0;
+  #counter = 0;
 
-  /** @returns a number in the range [0, 1). */
+  /** @returns a number in the range [0, 1), with 53 random bits. */
   next(logPosition: number): number {
     if (logPosition !== this.#logPosition) {
       this.#logPosition = logPosition;
-      this.#high = mix(Math.floor(logPosition / TWO_POW_32) ^ GOLDEN);
-      this.#low = mix((logPosition | 0) ^ this.#high);
+      this.#a = 0;
+      this.#b = logPosition | 0;
+      this.#c = Math.floor(logPosition / TWO_POW_32);
+      this.#counter = 1;
+      for (let round = 0; round < SEED_ROUNDS; round++) {
+        this.#nextWord();
+      }
     }
-    this.#low = (this.#low + GOLDEN) | 0;
-    return (mix(this.#low ^ this.#high) >>> 0) / TWO_POW_32;
+    return ((this.#nextWord() >>> 11) * TWO_POW_32 + this.#nextWord()) / 2 ** 53;
   }
-}
 
-/** Spreads the bits of an int32: the finalizer of MurmurHash3. */
-function mix(value: number): number {
-  let mixed = value | 0;
-  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
-  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return mixed ^ (mixed >>> 16);
+  #nextWord(): number {
+    const word = (this.#a + this.#b + this.#counter) | 0;
+    this.#counter = (this.#counter + 1) | 0;
+    this.#a = this.#b ^ (this.#b >>> 9);
+    this.#b = (this.#c + (this.#c << 3)) | 0;
+    this.#c = (((this.#c << 21) | (this.#c >>> 11)) + word) | 0;
+    return word >>> 0;
+  }
 }

@@ -214,6 +214,33 @@ export class Cluster {
   }
 
   /**
+   * Goes on with the current entry after its callback has returned, for work that grows with the state. Each duty cycle
+   * runs one step, so the member stays alive. The steps may do all that the callback may. Later entries and queries wait.
+   *
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already.
+   */
+  continueEntry(steps: Iterator<unknown>): void {
+    this.#callbacks.continueEntry(steps);
+  }
+
+  /**
+   * Has the effect of throwing the error, but the callback goes on. The error is logged, and all answers that follow
+   * wait until the members have compared the failure. So call it before you tell a client that its request has failed.
+   */
+  reportFailure(error: unknown): void {
+    this.#callbacks.reportFailure(error);
+  }
+
+  /**
+   * Adds a 32-bit hash of what the entry has changed to the digest that the members compare. Without it, they notice a
+   * different state only by different answers or snapshots. @throws as `scheduleTimer`.
+   */
+  addToDigest(hash: number): void {
+    this.#callbacks.requireEntry('addToDigest');
+    this.#tap.onOutput('digest', hash | 0);
+  }
+
+  /**
    * Asks for a snapshot as `cluster-tool snapshot` does, without waiting. The result differs between the members.
    *
    * @returns false if this member does not lead, or is busy with another request.

@@ -92,6 +92,11 @@ export interface ClusteredService {
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
+  /**
+   * Called in place of `onSessionMessage` for a message that the operator has had skipped, because the service hung on
+   * it. The service can refuse it here, and remember to refuse its copies. See `aeron.cluster.service.skip.positions`.
+   */
+  onSkippedMessage?(session: ClientSession | undefined, buffer: AtomicBuffer, offset: number, length: number): void;
   /** A timer has expired. @param correlationId of `scheduleTimer`; a bigint beyond 2^53. */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** A leader begins its term. */

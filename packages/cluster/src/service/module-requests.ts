@@ -7,7 +7,9 @@
 import { ControlledAction, ControlledFragmentAssembler, type Subscription } from '@aeron/client';
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
+import type { Clock } from '@aeron/core/internal';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { LONGEST_POLL_NS } from './log/log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import { answerQuery, type QueryDependencies } from './service-queries.ts';
 
@@ -24,16 +26,21 @@ export class ModuleRequests {
   ackPosition: number | undefined;
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
+  readonly #clock: Clock;
   #isAttached = false;
+  /** The end of this poll. It is set by the first query, so that other polls don't read the clock. */
+  #endNs: number | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(subscription: Subscription, link: ModuleLink, dependencies: QueryDependencies) {
+  constructor(subscription: Subscription, link: ModuleLink, clock: Clock, dependencies: QueryDependencies) {
     const { state } = dependencies;
     this.#subscription = subscription;
+    this.#clock = clock;
     let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionQuery: (query) => {
-        action = answerQuery(dependencies, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+        action =
+          this.#hasTime() && answerQuery(dependencies, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {
@@ -77,6 +84,7 @@ export class ModuleRequests {
 
   /** @returns the number of fragments read. @throws AeronError INVALID_MESSAGE. */
   poll(): number {
+    this.#endNs = undefined;
     const fragments = this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
     if (this.#failure !== undefined) {
       throw this.#failure.error;
@@ -86,5 +94,11 @@ export class ModuleRequests {
 
   close(): void {
     this.#subscription.close();
+  }
+
+  #hasTime(): boolean {
+    const nowNs = this.#clock.nanoTime();
+    this.#endNs ??= nowNs + LONGEST_POLL_NS;
+    return nowNs < this.#endNs;
   }
 }

@@ -63,7 +63,7 @@ export class ServiceAgent implements Agent {
 
   /** @throws AgentTerminationError for any error of the container. */
   doWork(): number {
-    const { clock, link, sessions, tap, cycleTracker } = this.#dependencies;
+    const { callbacks, clock, link, sessions, tap, cycleTracker } = this.#dependencies;
     const nowNs = clock.nanoTime();
     cycleTracker.measureAndUpdate(nowNs);
     try {
@@ -73,7 +73,9 @@ export class ServiceAgent implements Agent {
       this.#step = this.#task.next().value;
       workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
-      tap.digests?.poll(nowNs);
+      if (!callbacks.isWithinEntry) {
+        tap.digests?.poll(nowNs);
+      }
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
       return workCount;

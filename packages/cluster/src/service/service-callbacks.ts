@@ -5,6 +5,8 @@
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import { type CallbackName, HANDLES_ENTRY } from './callback-names.ts';
+import type { EntryProgress } from './entry-progress.ts';
+import type { LogState } from './log-state.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceFailures } from './service-failures.ts';
 
@@ -13,16 +15,31 @@ const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .map(([name]) => name)
   .join(', ');
 
+interface CallbackDependencies {
+  readonly tap: ServiceTap;
+  readonly failures: ServiceFailures;
+  readonly progress: EntryProgress;
+  readonly state: LogState;
+  readonly holdAnswers: () => void;
+}
+
 export class ServiceCallbacks {
+  readonly #dependencies: CallbackDependencies;
   readonly #tap: ServiceTap;
   readonly #failures: ServiceFailures;
-  readonly #holdAnswers: () => void;
   #current: CallbackName | undefined;
+  /** The steps that are left of the current entry. */
+  #rest: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
 
-  constructor(tap: ServiceTap, failures: ServiceFailures, holdAnswers: () => void) {
-    this.#holdAnswers = holdAnswers;
-    this.#tap = tap;
-    this.#failures = failures;
+  constructor(dependencies: CallbackDependencies) {
+    this.#dependencies = dependencies;
+    this.#tap = dependencies.tap;
+    this.#failures = dependencies.failures;
+  }
+
+  /** Whether the service is between two steps of an entry. Nothing else may see its state then. */
+  get isWithinEntry(): boolean {
+    return this.#rest !== undefined;
   }
 
   /** Calls a callback whose failure is fatal. @throws AgentTerminationError with the text of the failure. */
@@ -57,21 +74,65 @@ export class ServiceCallbacks {
       if (error instanceof AgentTerminationError) {
         throw error;
       }
-      if (this.#tap.onFailure()) {
-        this.#holdAnswers();
-      }
-      this.#failures.report(name, error);
+      this.reportFailure(error);
       return undefined;
     } finally {
       this.#current = outer;
     }
   }
 
+  /** Logs a failure of the running callback. Later answers wait until the members have compared it. */
+  reportFailure(error: unknown): void {
+    if (this.#tap.onFailure()) {
+      this.#dependencies.holdAnswers();
+    }
+    this.#failures.report(this.#current ?? 'a callback of the event loop', error);
+  }
+
   /** Like `attempt`, for an entry without a payload. @param id of its session, timer or term. */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#tap.onEntry(name, id);
-    this.attempt(name, call);
-    this.#tap.onEntryEnd();
+    this.applyTapped(name, call);
+  }
+
+  /** Applies an entry that the tap has seen. @param onSkipped is called instead if the operator has it skipped. */
+  applyTapped(name: CallbackName, call: () => unknown, onSkipped?: () => void): void {
+    const { progress, state } = this.#dependencies;
+    if (progress.begin(state.logPosition)) {
+      this.attempt(name, call);
+    } else {
+      this.attempt(name, () => {
+        this.reportFailure(`the entry is skipped: aeron.cluster.service.skip.positions has ${state.logPosition}`);
+        onSkipped?.();
+      });
+    }
+    this.#endEntry();
+  }
+
+  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless a callback for an entry runs, and has no further steps yet. */
+  continueEntry(steps: Iterator<unknown>): void {
+    this.requireEntry('continueEntry');
+    if (this.#rest !== undefined) {
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'continueEntry is possible only once for an entry');
+    }
+    this.#rest = { name: this.#current as CallbackName, steps };
+  }
+
+  /** Runs the next step of the current entry, if it has one. */
+  step(): void {
+    const rest = this.#rest;
+    if (rest !== undefined) {
+      this.#dependencies.progress.onStep();
+      this.#rest = this.attempt(rest.name, () => !rest.steps.next().done) ? rest : undefined;
+      this.#endEntry();
+    }
+  }
+
+  #endEntry(): void {
+    if (this.#rest === undefined) {
+      this.#dependencies.progress.end(this.#dependencies.state.logPosition);
+      this.#tap.onEntryEnd();
+    }
   }
 
   failure(name: CallbackName, cause: unknown): AeronError {

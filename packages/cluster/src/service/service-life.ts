@@ -289,7 +289,7 @@ export class ServiceLife {
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
-    const { reader, entries, link } = this.#dependencies;
+    const { reader, entries, link, callbacks } = this.#dependencies;
     if (!link.isFlushed) {
       return 1; // there is more, but not now
     }
@@ -298,6 +298,11 @@ export class ServiceLife {
     const fragments = reader.poll(image, limitPosition);
     this.isBehind = image.position < limitPosition;
     this.workCount += fragments;
+    while (callbacks.isWithinEntry) {
+      this.workCount++;
+      yield 'CONTINUE_ENTRY';
+      callbacks.step();
+    }
     if (entries.snapshotRequest !== undefined) {
       const { flags } = entries.snapshotRequest;
       entries.snapshotRequest = undefined;

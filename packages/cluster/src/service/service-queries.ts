@@ -20,7 +20,7 @@ export function answerQuery(
   if (state.role !== 'LEADER') {
     return true; // the client repeats it with the next leader
   }
-  if (state.logPosition < query.logPosition) {
+  if (state.logPosition < query.logPosition || callbacks.isWithinEntry) {
     return false;
   }
   const session = sessions.get(query.clusterSessionId);

@@ -264,6 +264,20 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Reasons why the member is not ready. The label names them. Each service has such a counter, too.',
   },
+  CONTAINER_ENTRY: {
+    typeId: 10_231,
+    label: 'Cluster container entry',
+    kind: 'gauge',
+    owner: 'service',
+    doc: 'Log position of the entry that the service is applying at this moment, otherwise 0.',
+  },
+  CONTAINER_ENTRY_STEPS: {
+    typeId: 10_232,
+    label: 'Cluster container entry steps',
+    kind: 'count',
+    owner: 'service',
+    doc: 'Steps of entries that take several duty cycles, such as migrations.',
+  },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;

@@ -8,6 +8,8 @@ import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts
 export interface ContainerCounters {
   readonly errors: Counter;
   readonly problems: Counter;
+  readonly entry: Counter;
+  readonly steps: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
 }
@@ -28,17 +30,21 @@ export async function addContainerCounters(aeron: Aeron, config: CountedService)
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots] = await Promise.all([
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps] = await Promise.all([
     add('CONTAINER_ERRORS'),
     add('PROBLEMS'),
     add('CONTAINER_MAX_CYCLE_TIME'),
     add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
     add('CONTAINER_MAX_SNAPSHOT_DURATION'),
     add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
+    add('CONTAINER_ENTRY'),
+    add('CONTAINER_ENTRY_STEPS'),
   ]);
   return {
     errors,
     problems,
+    entry,
+    steps,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
   };

@@ -5,17 +5,27 @@
  */
 import type { ClusteredService } from '../service/clustered-service.ts';
 import type { ServiceClient, ServiceEvent } from './client/service-client.ts';
-import { type Handler, type HandlerKind, NO_RULES, nextRules, type Rules, withHandler } from './definition/rules.ts';
+import {
+  type Handler,
+  type HandlerKind,
+  NO_RULES,
+  nextRules,
+  type Rules,
+  withHandler,
+  withPermission,
+} from './definition/rules.ts';
 import type { OutputOf, Schema } from './definition/schema.ts';
 import type {
+  CallerContext,
   Context,
   Merged,
   None,
   QueryContext,
+  ReadonlyTables,
   Schemas,
   Shape,
-  Tables,
-  TableType,
+  TableDeclaration,
+  UpgradeOptions,
   VersionOptions,
 } from './definition/shape.ts';
 import type { MemberCredentials } from './service/announcer.ts';
@@ -41,6 +51,17 @@ export type Upgraded<S extends Shape, State, Events, Errors> = Shape<
   S['commands'],
   S['queries']
 >;
+
+/** The value that the permission for each name gets. */
+export type Permitted<S extends Shape> = {
+  [Name in keyof (S['commands'] & S['queries'])]: (S['commands'] & S['queries'])[Name] extends [infer Input, unknown]
+    ? OutputOf<Input>
+    : never;
+} & { [Name in keyof S['events']]: OutputOf<S['events'][Name]> } & {
+  consumers: string;
+  admin: undefined;
+  '*': unknown;
+};
 
 /** The part of a {@link ServiceDefinition} that `serve`, `connect` and `simulateService` need. */
 export interface Definition<S extends Shape = Shape> {
@@ -109,17 +130,36 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
+   * Says who may call a command or a query, or see an event. Unless the function returns true, the call fails with
+   * FORBIDDEN, or the event is left out for that caller. Three names are special:
+   *
+   * - `consumers` is asked with the name of a consumer, before the cluster stores its position and keeps events for it.
+   * - `admin` allows `activate`, and dropping the consumers of others. Without it, only members may, or anybody if
+   *   the cluster has neither keys nor an authenticator.
+   * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
+   */
+  allow<Name extends keyof Permitted<S> & string>(
+    name: Name,
+    isAllowed: (context: CallerContext<S>, value: Permitted<S>[Name]) => boolean,
+  ): ServiceDefinition<S> {
+    return new ServiceDefinition(withPermission(this.rules, name, isAllowed));
+  }
+
+  /**
    * Begins the next version. It inherits all that it does not replace, and takes effect when all members run it.
    *
-   * @param options `migrate` runs once, at that entry of the log. `previous` has the same tables with their old types.
-   * A new cluster begins at the newest version, without a migration.
+   * @param options in `migrate`, `previous` has the tables as they were before. A new cluster begins at the newest
+   * version, without a migration.
    */
-  upgrade<State extends Record<string, TableType> = None, Events extends Schemas = None, Errors extends Schemas = None>(
-    options: VersionOptions<State, Events, Errors> & {
-      readonly migrate?: (
-        context: Context<NoInfer<Upgraded<S, State, Events, Errors>>> & { readonly previous: Tables<S['state']> },
-      ) => void;
-    },
+  upgrade<
+    State extends Record<string, TableDeclaration> = None,
+    Events extends Schemas = None,
+    Errors extends Schemas = None,
+  >(
+    options: VersionOptions<State, Events, Errors> &
+      UpgradeOptions<
+        Context<NoInfer<Upgraded<S, State, Events, Errors>>> & { readonly previous: ReadonlyTables<S['state']> }
+      >,
   ): ServiceDefinition<Upgraded<S, State, Events, Errors>> {
     return new ServiceDefinition(nextRules(this.rules, options));
   }
@@ -147,7 +187,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
  * @throws ConfigurationError, as do the methods of the result.
  */
 export function defineService<
-  State extends Record<string, TableType> = None,
+  State extends Record<string, TableDeclaration> = None,
   Events extends Schemas = None,
   Errors extends Schemas = None,
 >(options: VersionOptions<State, Events, Errors>): ServiceDefinition<Shape<State, Events, Errors, None, None, None>> {

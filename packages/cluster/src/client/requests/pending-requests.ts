@@ -10,6 +10,8 @@ import { type PendingRequest, type RequestKey, RequestList } from './request-lis
 
 /** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
+/** A leader that is merely lost is replaced sooner, and one whose service blocks ends later. */
+const SUSPECT_AFTER_NS = 5e9;
 
 /** A protocol in which one message can carry several requests or answers. */
 export interface Envelope {
@@ -116,6 +118,7 @@ export class PendingRequests {
         resolve,
         reject,
         closeCount: 0,
+        sentAtNs: 0,
         list: undefined,
         previous: undefined,
         next: undefined,
@@ -149,10 +152,21 @@ export class PendingRequests {
     }
   }
 
-  /** Queues the repeatable requests again, in front of later ones. */
+  /**
+   * Queues the repeatable requests again, in front of later ones. A query that may have blocked the service of the last
+   * leader fails instead. Any other request is in the log by then, so holding it back would protect nobody.
+   */
   repeat(): void {
+    const nowNs = this.#port.clock.nanoTime();
     for (const request of this.#calls.all()) {
-      if (request.isRepeatable || request.list === this.#unsent) {
+      const waitedNs = nowNs - request.sentAtNs;
+      if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
+        const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
+        this.#calls.fail(
+          request,
+          new AeronError('TIMEOUT', `${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
+        );
+      } else if (request.isRepeatable || request.list === this.#unsent) {
         this.#unsent.push(request);
       }
     }
@@ -217,6 +231,7 @@ export class PendingRequests {
     } else {
       request.list?.remove(request);
     }
+    request.sentAtNs = request.isQuery ? this.#port.clock.nanoTime() : 0;
     request.onSent?.();
   };
 

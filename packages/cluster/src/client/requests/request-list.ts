@@ -19,6 +19,8 @@ export interface PendingRequest extends PendingCall {
   resolve(answer: unknown): void;
   /** The number of times that the service closed the session while this was the oldest unanswered request. */
   closeCount: number;
+  /** When a query was last sent. */
+  sentAtNs: number;
   list: RequestList | undefined;
   previous: PendingRequest | undefined;
   next: PendingRequest | undefined;

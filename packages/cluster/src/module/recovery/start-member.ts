@@ -35,7 +35,7 @@ import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ServiceAcks } from '../services/service-acks.ts';
 import type { ServiceLink } from '../services/service-link.ts';
-import { ServiceProgress, ServiceWatch } from '../services/service-watch.ts';
+import { HangWatch, ServiceProgress, ServiceWatch } from '../services/service-watch.ts';
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { inspectDisk, originOf } from './inspect-disk.ts';
@@ -57,7 +57,8 @@ export interface StartedMember extends Peers {
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
   readonly serviceWatch: ServiceWatch;
-  /** An extension has none. */
+  /** An extension has neither of these two. */
+  readonly hangWatch?: HangWatch;
   readonly serviceProgress?: ServiceProgress;
   /** Whether the services are of this implementation. */
   readonly isGreeted: boolean;
@@ -141,7 +142,8 @@ export function* startMember(
     // A single member has nobody to transfer leadership to.
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
-    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, ...peers, isGreeted };
+    const hangWatch = new HangWatch(aeron.countersReader, relevantIds, dependencies);
+    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, hangWatch, ...peers, isGreeted };
   } finally {
     counter.close();
   }

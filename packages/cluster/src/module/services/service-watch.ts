@@ -5,8 +5,13 @@ import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
+import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
+import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;
+const HANG_CHECK_INTERVAL_NS = 1e9;
+/** The report must come before the media driver removes the client of a blocked service, which it does after 10 s. */
+const HANG_SECONDS = 5;
 
 interface ServiceClient {
   readonly serviceId: number;
@@ -46,6 +51,61 @@ export class ServiceWatch {
   }
 }
 
+/** What the counters of a service say. One of the reference has none of them. */
+function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
+  const entry = { position: 0, stepCount: 0 };
+  for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
+    const typeId = counters.getCounterOwnerId(id) === clientId ? counters.getCounterTypeId(id) : undefined;
+    if (typeId === CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId) {
+      entry.position = counters.getCounterValue(id);
+    } else if (typeId === CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId) {
+      entry.stepCount = counters.getCounterValue(id);
+    }
+  }
+  return entry;
+}
+
+interface HangTargets {
+  readonly readiness: Readiness;
+  readonly onError: ErrorHandler;
+}
+
+/** Names the entry on which a service hangs, on any member and also while it replays its log. */
+export class HangWatch {
+  readonly #counters: CountersReader;
+  readonly #services: { readonly clientId: number; place: string; checkCount: number }[];
+  readonly #targets: HangTargets;
+  #checkAtNs = 0;
+
+  constructor(counters: CountersReader, clientIds: readonly number[], targets: HangTargets) {
+    this.#counters = counters;
+    this.#services = clientIds.map((clientId) => ({ clientId, place: '', checkCount: 0 }));
+    this.#targets = targets;
+  }
+
+  check(nowNs: number): void {
+    if (nowNs < this.#checkAtNs) {
+      return;
+    }
+    this.#checkAtNs = nowNs + HANG_CHECK_INTERVAL_NS;
+    const { readiness, onError } = this.#targets;
+    this.#services.forEach((service, serviceId) => {
+      const { position, stepCount } = readEntry(this.#counters, service.clientId);
+      const place = `${position} ${stepCount}`;
+      service.checkCount = position > 0 && place === service.place ? service.checkCount + 1 : 0;
+      service.place = place;
+      if (service.checkCount === 0) {
+        readiness.clear(`hang ${serviceId}`);
+      } else if (service.checkCount === HANG_SECONDS) {
+        const problem = `a service hangs on an entry of the log: serviceId=${serviceId} logPosition=${position}`;
+        const advice = `If it never ends on any member, start all of them with aeron.cluster.service.skip.positions=${position}`;
+        readiness.report(`hang ${serviceId}`, problem);
+        onError(new AeronError('CLUSTER', `${problem}. ${advice}`, { category: 'WARN' }));
+      }
+    });
+  }
+}
+
 interface LogStream {
   readonly sessionId: number;
   readonly streamId: number;
@@ -63,6 +123,7 @@ export class ServiceProgress {
   readonly #onWarning: ErrorHandler;
   #checkAtNs = 0;
   #position = -1;
+  #stepCount = 0;
   /** Checks are counted instead of time, so that a pause of the whole process counts once. */
   #stalledChecks = 0;
 
@@ -81,7 +142,9 @@ export class ServiceProgress {
     }
     this.#checkAtNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
     const { serviceId, position } = this.#slowest(log, commitPosition);
-    this.#stalledChecks = position === this.#position ? this.#stalledChecks + 1 : 0;
+    const { stepCount } = readEntry(this.#counters, this.#clientIds[serviceId] ?? -1);
+    this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
+    this.#stepCount = stepCount;
     this.#position = position;
     const facts = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
     if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {

@@ -2,6 +2,7 @@
 /** The settings of a service container, resolved. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
+  ConfigurationError,
   type Files,
   type Host,
   resolveSettings,
@@ -38,6 +39,12 @@ export function resolveContainerConfig(
 ): ContainerConfig {
   const settings = resolveSettings(containerSettings, sources);
   const { clusterId, serviceId } = settings;
+  const invalid = settings.skipPositions.find((position) => !/^[1-9]\d{0,14}$/.test(position));
+  if (invalid !== undefined) {
+    throw new ConfigurationError(
+      `expected the log position of an entry: aeron.cluster.service.skip.positions=${invalid}`,
+    );
+  }
   const clusterDirectoryName = files.canonical(settings.clusterDirectoryName);
   return Object.freeze({
     ...settings,

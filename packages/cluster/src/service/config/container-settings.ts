@@ -12,6 +12,7 @@ import {
   idleStrategySetting,
   integer,
   joinSettings,
+  list,
   type SettingsConfig,
   settingsTable,
   size,
@@ -113,6 +114,11 @@ const work = settingsTable(
       property: 'aeron.cluster.service.divergence.check',
       default: true,
       doc: 'Whether members compare hashes of what their services do. A member that differs from the majority rebuilds its state.',
+    }),
+    skipPositions: list({
+      property: 'aeron.cluster.service.skip.positions',
+      default: '',
+      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips them. Set it alike on all members.',
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',

@@ -84,6 +84,11 @@ export class LogEntries {
     });
   }
 
+  /** Whether the last entry has left work that must be done before the next one is read. */
+  get isUnfinished(): boolean {
+    return this.snapshotRequest !== undefined || this.#dependencies.callbacks.isWithinEntry;
+  }
+
   /**
    * Handles one entry.
    *
@@ -108,10 +113,11 @@ export class LogEntries {
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
-    callbacks.attempt('onSessionMessage', () =>
-      service.onSessionMessage(session, timestamp, buffer, payloadOffset, payloadLength, header),
+    callbacks.applyTapped(
+      'onSessionMessage',
+      () => service.onSessionMessage(session, timestamp, buffer, payloadOffset, payloadLength, header),
+      () => service.onSkippedMessage?.(session, buffer, payloadOffset, payloadLength),
     );
-    tap.onEntryEnd();
   }
 
   #advance({ position }: Header, timestamp: number): void {
@@ -191,7 +197,7 @@ export class LogEntries {
 }
 
 /** A slow service must return to its duty cycle between entries, or the media driver times its client out. */
-const LONGEST_POLL_NS = 10_000_000;
+export const LONGEST_POLL_NS = 10_000_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
@@ -215,7 +221,7 @@ export class LogReader {
         return ControlledAction.BREAK;
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
-      const continues = link.isFlushed && entries.snapshotRequest === undefined && clock.nanoTime() < this.#endNs;
+      const continues = link.isFlushed && !entries.isUnfinished && clock.nanoTime() < this.#endNs;
       return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }

@@ -3,7 +3,7 @@
 import type { CallbackName } from '../callback-names.ts';
 
 /** The calls by which a service acts, and the failure of a callback. */
-export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'throw';
+export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'digest' | 'throw';
 
 /** An entry of the log, as the service gets it. */
 export interface ObservedEntry {

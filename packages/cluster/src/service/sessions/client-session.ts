@@ -16,6 +16,7 @@ import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
 import { newSessionHeader, offerWithHeader } from '../../session-header.ts';
+import { ownerOf } from '../../state/session-owner.ts';
 import type { Claims, ClaimWriter } from '../claims.ts';
 import type { LogState } from '../log-state.ts';
 import type { ServiceTap } from '../observe/service-tap.ts';
@@ -47,6 +48,12 @@ export class ClientSession {
     this.responseChannel = facts.responseChannel;
     this.encodedPrincipal = facts.encodedPrincipal;
     this.#egress = egress;
+  }
+
+  /** Whether the client's driver has the key of a member or that of a client. Undefined in a cluster without keys. */
+  get keyRole(): 'member' | 'client' | undefined {
+    const owner = ownerOf(this.responseChannel);
+    return (['member', 'client'] as const).find((role) => owner?.startsWith(`${role}:`));
   }
 
   /**

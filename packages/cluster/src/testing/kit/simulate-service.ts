@@ -68,7 +68,7 @@ export function simulateService<S extends Shape>(
   violated.catch(() => undefined); // the script may not have begun
   const onChange = (tables: TableStore, version: number): void => {
     try {
-      invariant?.(tables.view(service.rules.tableNames) as never, version);
+      invariant?.(tables.view(service.rules.tables.keys()) as never, version);
     } catch (error) {
       onViolation(error);
     }

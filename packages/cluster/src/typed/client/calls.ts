@@ -7,8 +7,10 @@ import { type Schema, validate } from '../definition/schema.ts';
 import { CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {
+  ACTIVATE,
   type Answer,
   COMMAND,
+  DROP_CONSUMER,
   endingWith,
   FIELDS_LENGTH,
   HELLO,
@@ -57,7 +59,7 @@ export interface CallOptions {
 
 /** The options of a command. */
 export interface CommandOptions extends CallOptions {
-  /** Calls with the same key run once, whichever client makes them, and all get the first result. See `keyTtlMs`. */
+  /** Calls with the same key run once, whichever client of this identity makes them, and all get the first result. See `keyTtlMs`. */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -159,11 +161,12 @@ export class Calls {
     const request = build(id);
     const bytes = Buffer.from(encode(request));
     const isQuery = request[0] === QUERY || request[0] === STATUS;
+    const mayApply = request[0] === ACTIVATE || request[0] === DROP_CONSUMER;
     const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
     const answered = this.#client.addRequest<Answer | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.poller.turns
       .pass(answered)
-      .catch((error) => Promise.reject(unanswered(what, error, signal, false)));
+      .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
     return resultOf(what, answerOf(answer), 'not-applied');
   }
 }

@@ -6,11 +6,12 @@ import { CallError } from '../wire/call-error.ts';
 import {
   CURSOR,
   checkpointText,
-  type EncodedEvent,
+  type EventBatch,
   type EventPlace,
   endingWith,
   isCount,
   isName,
+  MAX_FILTER_COUNT,
   NAME_RULE,
   parseCheckpoint,
   READ_EVENTS,
@@ -21,11 +22,11 @@ import { type CallOptions, type Calls, invalid } from './calls.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 
-/** The start position of a loop over events. */
-export interface EventOptions {
+/** Where a loop over events starts, and which it gets. */
+export interface EventOptions<Name = string> {
   /**
-   * The cluster stores the position of this consumer, after the events whose loop body has ended. The next loop with
-   * the name goes on there. After a crash, events of the last two batches can come again.
+   * The cluster stores the position of this consumer, after the events whose loop body has ended, and keeps the later
+   * events for it. The next loop with the name goes on there. After a crash, events of the last two batches can come again.
    */
   readonly name?: string | undefined;
   /**
@@ -34,6 +35,8 @@ export interface EventOptions {
    * so it is not for a position that was stored.
    */
   readonly from?: string | { readonly position: number } | undefined;
+  /** Only the events with these names, at most 64. The others are not sent. */
+  readonly only?: readonly Name[] | undefined;
   /** The loop rejects with its reason when it fires. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -46,13 +49,9 @@ interface AnyEvent {
   readonly data: unknown;
 }
 
-interface Start {
-  readonly place: EventPlace;
-  /** The events from there on, if they were read already. */
-  readonly batch?: readonly EncodedEvent[] | undefined;
-}
+type Filter = readonly string[] | null;
 
-/** The service keeps one waiting request for each session, so loops at the same position share it. */
+/** The service keeps one waiting request for each filter of a session, so loops at the same position share it. */
 interface SharedRead {
   readonly batch: Promise<unknown>;
   readonly abort: AbortController;
@@ -61,35 +60,48 @@ interface SharedRead {
 
 export class EventReader {
   readonly #calls: Calls;
+  readonly #names: ReadonlyMap<string, unknown>;
   readonly #batchLength: number;
-  /** Keyed by position and fingerprint. */
+  /** Keyed by place and filter. */
   readonly #reads = new Map<string, SharedRead>();
 
-  constructor(calls: Calls, batchLength: number) {
+  constructor(calls: Calls, names: ReadonlyMap<string, unknown>, batchLength: number) {
+    this.#names = names;
     this.#calls = calls;
     this.#batchLength = batchLength;
   }
 
-  async *events({ name, from, signal }: EventOptions = {}): AsyncGenerator<AnyEvent, void> {
+  async *events({ name, from, only, signal }: EventOptions = {}): AsyncGenerator<AnyEvent, void> {
     if (name !== undefined && !isName(name)) {
       throw invalid(`the name of a consumer must have ${NAME_RULE}: name=${name}`);
     }
-    let place: EventPlace = [0];
+    const filter = this.#filterOf(only);
+    const wait = { signal, timeoutMs: WITHOUT_END };
+    let place: EventPlace | [null] = [null];
     /** Undefined while there is nothing to store. */
     let storedPosition: number | undefined;
     let storing: Promise<unknown> | undefined;
     try {
-      const start = await this.#start(name, from, signal);
-      place = start.place;
-      storedPosition = name === undefined ? undefined : place[0];
-      for (let ready = start.batch; ; ready = undefined) {
-        const [batch] = await Promise.all([ready ?? this.#read(place, signal), storing]);
+      place = await this.#start(name, from, wait);
+      // In a full log, each new event drops the oldest one. So only the service can tell which one that is.
+      let ready = place[0] === null ? await this.#read(place, filter, signal) : undefined;
+      place = ready?.[1] ?? place;
+      if (name !== undefined) {
+        await this.#store(name, place, wait);
+        storedPosition = place[0] as number;
+      }
+      for (; ; ready = undefined) {
+        const [[batch, , next]]: [EventBatch, unknown] = await Promise.all([
+          ready ?? this.#read(place, filter, signal),
+          storing,
+        ]);
         for (const [position, fingerprint, eventName, timeMs, data] of batch) {
           signal?.throwIfAborted();
           yield { position, checkpoint: checkpointText(position + 1, fingerprint), name: eventName, timeMs, data };
           place = [position + 1, fingerprint];
         }
-        storing = name === undefined ? undefined : this.#store(name, place, { signal, timeoutMs: WITHOUT_END });
+        place = next;
+        storing = name === undefined ? undefined : this.#store(name, place, wait);
       }
     } catch (error) {
       signal?.throwIfAborted();
@@ -97,51 +109,53 @@ export class EventReader {
         throw error;
       }
     } finally {
-      if (name !== undefined && place[0] > (storedPosition ?? place[0])) {
+      if (name !== undefined && storedPosition !== undefined && place[0] !== storedPosition) {
         await this.#store(name, place, {}).catch((error) => (isClosed(error) ? undefined : Promise.reject(error)));
       }
     }
   }
 
-  async #start(name: string | undefined, from: EventOptions['from'], signal: AbortSignal | undefined): Promise<Start> {
-    const wait = { signal, timeoutMs: WITHOUT_END };
+  #filterOf(only: EventOptions['only']): Filter {
+    if (only === undefined) {
+      return null;
+    }
+    if (!Array.isArray(only) || only.length > MAX_FILTER_COUNT || !only.every((name) => this.#names.has(name))) {
+      const known = [...this.#names.keys()].join();
+      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} names of events: only=${only} known=${known}`);
+    }
+    return [...only].sort();
+  }
+
+  /** @returns `[null]` for the oldest event. */
+  async #start(name: string | undefined, from: EventOptions['from'], wait: CallOptions): Promise<EventPlace | [null]> {
     if (name !== undefined && from === undefined) {
-      const stored = (await this.#store(name, [null], wait)) as EventPlace | null;
-      if (stored !== null) {
-        return { place: stored };
-      }
-      const start = await this.#start(name, 'oldest', signal);
-      await this.#store(name, start.place, wait);
-      return start;
+      return ((await this.#store(name, [null], wait)) as EventPlace | null) ?? [null];
+    }
+    if (from === 'oldest') {
+      return [null];
     }
     const given = parseCheckpoint(from);
     if (given !== undefined) {
-      return { place: given };
+      return given;
     }
     const position = typeof from === 'object' ? from?.position : undefined;
-    if (from !== undefined && from !== 'now' && from !== 'oldest' && !isCount(position)) {
+    if (from !== undefined && from !== 'now' && !isCount(position)) {
       const reason = 'A number alone is refused, because a restored cluster uses positions again';
       throw invalid(`expected the checkpoint of an event, "oldest", "now" or { position }: from=${from}. ${reason}`);
     }
     const status = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
     const end = parseCheckpoint(status.checkpoint) as EventPlace;
-    if (from === 'oldest') {
-      // In a full log, each new event drops the oldest one. So only the service can tell which one that is.
-      const read = this.#calls.ask((id) => [READ_EVENTS, id, null, this.#batchLength], 'events', wait);
-      const batch = (await read) as readonly EncodedEvent[];
-      return batch[0] === undefined ? { place: end } : { place: [batch[0][0]], batch };
-    }
     // A read that waits needs a fingerprint, because the cluster may be restored meanwhile.
-    return { place: position === undefined || position === end[0] ? end : [position] };
+    return position === undefined || position === end[0] ? end : [position];
   }
 
   #store(name: string, [position, fingerprint]: EventPlace | [null], wait: CallOptions): Promise<unknown> {
     return this.#calls.ask((id) => endingWith([CURSOR, id, name, position], fingerprint), 'events', wait);
   }
 
-  #read(place: EventPlace, signal: AbortSignal | undefined): Promise<readonly EncodedEvent[]> {
-    const key = place.join();
-    const shared = this.#reads.get(key) ?? this.#beginRead(key, place);
+  #read(place: EventPlace | [null], filter: Filter, signal: AbortSignal | undefined): Promise<EventBatch> {
+    const key = JSON.stringify([place, filter]);
+    const shared = this.#reads.get(key) ?? this.#beginRead(key, place, filter);
     shared.loopCount++;
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {
@@ -159,15 +173,15 @@ export class EventReader {
         signal?.removeEventListener('abort', onAbort);
         this.#endRead(key, shared);
       });
-      ended.then((batch) => resolve(batch as EncodedEvent[]), reject);
+      ended.then((batch) => resolve(batch as EventBatch), reject);
     });
   }
 
-  #beginRead(key: string, [position, fingerprint]: EventPlace): SharedRead {
+  #beginRead(key: string, [position, fingerprint]: EventPlace | [null], filter: Filter): SharedRead {
     const abort = new AbortController();
     const wait = { signal: abort.signal, timeoutMs: WITHOUT_END };
     const batch = this.#calls.ask(
-      (id) => endingWith([READ_EVENTS, id, position, this.#batchLength], fingerprint),
+      (id) => endingWith([READ_EVENTS, id, position, this.#batchLength, filter], fingerprint),
       'events',
       wait,
     );

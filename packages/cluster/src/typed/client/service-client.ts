@@ -4,7 +4,7 @@ import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, OutputOf } from '../definition/schema.ts';
 import type { Shape } from '../definition/shape.ts';
-import { type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { ACTIVATE, DROP_CONSUMER, endingWith, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
 
@@ -39,7 +39,22 @@ export interface ClientBase<S extends Shape> extends AsyncDisposable {
    * @throws CallError EVENTS_GONE if the next event is no longer retained; HISTORY_CHANGED if the cluster was
    * restored to a time before the last event that was read.
    */
-  events(options?: EventOptions): AsyncGenerator<ServiceEvent<S['events']>, void>;
+  events<Name extends keyof S['events'] = keyof S['events']>(
+    options?: EventOptions<Name>,
+  ): AsyncGenerator<ServiceEvent<Pick<S['events'], Name>>, void>;
+  /**
+   * Forgets a named consumer, so that events are no longer kept for it. Stop its loop first.
+   *
+   * @param options `caller` names the owner if that is another one, which needs the permission `admin`.
+   * @returns whether there was such a consumer.
+   */
+  dropConsumer(name: string, options?: CallOptions & { readonly caller?: string | undefined }): Promise<boolean>;
+  /**
+   * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission `admin`.
+   *
+   * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration has failed.
+   */
+  activate(version: number, options?: CallOptions): Promise<void>;
   /** The current version, the progress of an upgrade, and the range of events. */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /** Ends the session, and the media driver if the client has brought it. Calls that wait fail with CLOSED. */
@@ -75,7 +90,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     const calls = new Calls(cluster, nowMs);
     const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);
     await calls.register(() => ({ signal, timeoutMs }));
-    const reader = new EventReader(calls, plan.eventBatchLength);
+    const reader = new EventReader(calls, rules.events, plan.eventBatchLength);
     const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
       Array.from(rules[kind], ([name, { schema }]) => [
         name,
@@ -87,6 +102,10 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
       cluster,
       events: (options?: EventOptions) => reader.events(options),
       status: (options?: CallOptions) => calls.ask((id) => [STATUS, id], 'status', options),
+      dropConsumer: (name: string, options?: CallOptions & { readonly caller?: string }) =>
+        calls.ask((id) => endingWith([DROP_CONSUMER, id, name], options?.caller), 'dropConsumer', options),
+      activate: (version: number, options?: CallOptions) =>
+        calls.ask((id) => [ACTIVATE, id, version], 'activate', options),
       close,
       [Symbol.asyncDispose]: close,
     };

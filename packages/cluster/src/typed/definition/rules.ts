@@ -1,15 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One version of a service as data, and the fingerprint of its code. */
+/** One version of a service as data, and its outline. */
 import { ConfigurationError } from '@aeron/core';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
 import { isSchema, type Schema } from './schema.ts';
-import type { Schemas, ServiceLimits, VersionOptions } from './shape.ts';
+import type {
+  IndexSpec,
+  Schemas,
+  ServiceLimits,
+  TableDeclaration,
+  TableSpecs,
+  UpgradeOptions,
+  VersionOptions,
+} from './shape.ts';
 
 const MIB = 1024 ** 2;
 /** The client has these itself. With `then` it would pass for a promise. */
-const RESERVED_NAMES = ['events', 'status', 'close', 'cluster', 'then'];
+const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'close', 'cluster', 'then'];
+/** Permissions that belong to no handler or event. */
+const PERMISSION_NAMES = ['*', 'consumers', 'admin'];
+const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
 
 export type HandlerKind = 'commands' | 'queries' | 'timers';
 
@@ -18,13 +29,16 @@ export interface Handler {
   readonly run: (context: never, input: never) => unknown;
 }
 
+export type Permission = (context: never, value: never) => boolean;
+
 export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, Handler>>> {
   readonly version: number;
-  readonly tableNames: readonly string[];
+  readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
   readonly limits: ServiceLimits;
-  readonly sameRulesAs: readonly string[];
+  readonly permissions: ReadonlyMap<string, Permission>;
+  readonly needsActivation: boolean;
   readonly migrate: ((context: never) => unknown) | undefined;
   readonly previous: Rules | undefined;
 }
@@ -32,19 +46,24 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
 /** The rules of a cluster whose first version has not begun. */
 export const NO_RULES: Rules = {
   version: 0,
-  tableNames: [],
+  tables: new Map(),
   events: new Map(),
   errors: new Map(),
   commands: new Map(),
   queries: new Map(),
   timers: new Map(),
   limits: {
-    keyTtlMs: 3_600_000,
+    maxWork: 4_000_000,
+    keyTtlMs: 120_000,
+    keyMaxTtlMs: 3_600_000,
     keyMemoryLength: 256 * MIB,
-    eventMemoryLength: 64 * MIB,
     answerMemoryLength: 64 * MIB,
+    eventMemoryLength: 16 * MIB,
+    eventDiskLength: 1024 * MIB,
+    whenEventsFull: 'drop',
   },
-  sameRulesAs: [],
+  permissions: new Map(),
+  needsActivation: false,
   migrate: undefined,
   previous: undefined,
 };
@@ -52,18 +71,15 @@ export const NO_RULES: Rules = {
 /** @throws ConfigurationError. */
 export function nextRules(
   previous: Rules,
-  options: VersionOptions<object, Schemas, Schemas> & { readonly migrate?: Rules['migrate'] },
+  options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas> & UpgradeOptions<never>,
 ): Rules {
-  const { version, state = {}, events = {}, errors = {}, sameRulesAs = [], migrate } = options;
-  const limits = { ...previous.limits, ...options.limits };
+  const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
   check(
     Number.isSafeInteger(version) && version > previous.version,
     `version must be a whole number above ${previous.version}: version=${version}`,
   );
-  for (const [name, limit] of Object.entries(limits)) {
-    check(name in NO_RULES.limits, `unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`);
-    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
-  }
+  check(['automatic', 'manual'].includes(activation), `expected automatic or manual: activation=${activation}`);
+  check(!/^Async/.test(migrate?.constructor.name ?? ''), 'a migration must not be async. It can be a generator');
   for (const [name, schema] of [...Object.entries(events), ...Object.entries(errors)]) {
     checkSchema(name, schema);
   }
@@ -73,14 +89,56 @@ export function nextRules(
   return {
     ...previous,
     version,
-    tableNames: [...new Set([...previous.tableNames, ...Object.keys(state)])],
+    tables: new Map([...previous.tables, ...Object.entries(state).map(indexesOf)]),
     events: new Map([...previous.events, ...Object.entries(events)]),
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
-    limits,
-    sameRulesAs,
+    limits: limitsOf(previous.limits, options.limits ?? {}),
+    needsActivation: activation === 'manual',
     migrate,
     previous,
   };
+}
+
+function limitsOf(previous: ServiceLimits, given: Partial<ServiceLimits>): ServiceLimits {
+  const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
+  const { whenEventsFull, ...amounts } = limits;
+  for (const [name, limit] of Object.entries(amounts)) {
+    check(name in NO_RULES.limits, `unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`);
+    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
+  }
+  check(['drop', 'refuse'].includes(whenEventsFull), `expected drop or refuse: whenEventsFull=${whenEventsFull}`);
+  const { keyTtlMs, keyMaxTtlMs } = limits;
+  check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be below keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
+  return limits;
+}
+
+function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
+  check(Array.isArray(declared?.indexes), `expected the result of table(): name=${tableName}`);
+  const indexes = new Map<string, IndexSpec>();
+  for (const [name, spec] of declared.indexes) {
+    const facts = `table=${tableName} index=${name} fields=${spec.fields}`;
+    check(isName(name) && !indexes.has(name), `each index of a table needs a name of its own: ${facts}`);
+    check(Array.isArray(spec.fields) && spec.fields.every(isName), `expected a list of names of fields: ${facts}`);
+    const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
+    check(count > 0 && count === spec.fields.length, `an index needs at least one field, and each only once: ${facts}`);
+    indexes.set(name, spec);
+  }
+  return [tableName, indexes];
+}
+
+/** A rule whose name is misspelled or ambiguous must not pass, because its call would stay open. */
+export function withPermission(rules: Rules, name: string, permission: Permission): Rules {
+  const count = namesOf(rules).filter((each) => each === name).length;
+  check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
+  check(count > 0, `allow must follow the command, query or event with this name: name=${name}`);
+  check(count === 1, `a permission needs a name that only one call or event has: name=${name}`);
+  const isNew = rules.permissions.get(name) === rules.previous?.permissions.get(name);
+  check(isNew, `a version has two permissions for a name: name=${name}`);
+  return { ...rules, permissions: new Map(rules.permissions).set(name, permission) };
+}
+
+function namesOf({ commands, queries, events }: Rules): string[] {
+  return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
 }
 
 /** @throws ConfigurationError. */
@@ -102,22 +160,21 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
-/** Stays the same when older versions are dropped from the code. It does not cover what the handlers call. */
-export function fingerprintOf(rules: Rules): string {
-  const handlers = (['commands', 'queries', 'timers'] as const).flatMap((kind) =>
-    Array.from(rules[kind], ([name, { run }]) => `${kind}.${name}=${run}`),
+/**
+ * A hash of the declarations that decide what an entry of the log does. It covers no code, no queries, and no indexes
+ * that refuse nothing, so a release can change those. It stays the same when older versions are dropped from the code.
+ */
+export function outlineOf({ commands, timers, limits, tables }: Rules): string {
+  const uniqueIndexes = [...tables].flatMap(([table, indexes]) =>
+    [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `unique ${table} ${fields}`),
   );
-  const limits = Object.entries(rules.limits).map(([name, limit]) => `${name}=${limit}`);
-  return fingerprint([...handlers, ...limits].sort().join());
-}
-
-export function migrationFingerprintOf({ migrate }: Rules): string {
-  return fingerprint(String(migrate));
-}
-
-/** Leaves out what formatters change most. */
-function fingerprint(source: string): string {
-  return (mixText(0, source.replace(/[\s;]/g, '').replaceAll('"', "'")) >>> 0).toString(16).padStart(8, '0');
+  const lines = [
+    ...Array.from(commands.keys(), (name) => `command ${name}`),
+    ...Array.from(timers.keys(), (name) => `timer ${name}`),
+    ...Object.entries(limits).map(([name, limit]) => `limit ${name}=${limit}`),
+    ...uniqueIndexes,
+  ];
+  return (mixText(0, lines.sort().join('\n')) >>> 0).toString(16).padStart(8, '0');
 }
 
 function checkSchema(name: string, schema: unknown): void {

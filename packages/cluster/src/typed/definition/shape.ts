@@ -10,8 +10,43 @@ export type Frozen<Value> = Value extends Uint8Array | string | number | bigint 
   ? Value
   : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
 
-/** A table in a query. It iterates in the order in which the keys were added. */
-export interface ReadonlyTable<Row, Key extends TableKey = string> extends Iterable<[Key, Frozen<Row>]> {
+/** The part of an index that a range covers, by the values of one field. */
+export interface Bounds<Value> {
+  /** Only greater values. */
+  readonly gt?: Value | undefined;
+  /** Only this value and greater ones. */
+  readonly gte?: Value | undefined;
+  /** Only smaller values. */
+  readonly lt?: Value | undefined;
+  /** Only this value and smaller ones. */
+  readonly lte?: Value | undefined;
+  /** Begins at the end of the range. */
+  readonly reverse?: boolean | undefined;
+}
+
+/** The name of a field that an index can sort by. With a minus sign, greater values come first. */
+export type IndexField<Row> = unknown extends Row
+  ? string
+  : {
+      [Name in keyof Row & string]: NonNullable<Row[Name]> extends TableKey | boolean ? Name | `-${Name}` : never;
+    }[keyof Row & string];
+
+/** The types of the values of these fields. */
+export type FieldValues<Row, Fields extends readonly string[]> = {
+  readonly [At in keyof Fields]: (Fields[At] extends `-${infer Name}` ? Name : Fields[At]) extends infer Name extends
+    keyof Row
+    ? NonNullable<Row[Name]>
+    : TableKey | boolean;
+};
+
+/** The values of the first fields of an index, and the bounds for the field that follows them. */
+export type RangeOf<Values, Prefix extends unknown[] = []> = Values extends readonly [infer Next, ...infer Rest]
+  ? [prefix?: Readonly<Prefix>, bounds?: Bounds<Next>] | RangeOf<Rest, [...Prefix, Next]>
+  : [prefix: Readonly<Prefix>, bounds?: Bounds<never>];
+
+/** A table in a query. It behaves as a `Map`, so it iterates in the order in which the keys were added. */
+export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = None>
+  extends Iterable<[Key, Frozen<Row>]> {
   /** Number of rows. */
   readonly size: number;
   /** The row, or undefined. To change it, `set` a new one. */
@@ -24,24 +59,71 @@ export interface ReadonlyTable<Row, Key extends TableKey = string> extends Itera
   values(): IterableIterator<Frozen<Row>>;
   /** All keys with their rows. */
   entries(): IterableIterator<[Key, Frozen<Row>]>;
+  /**
+   * Keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A loop may change the
+   * table, and then goes on behind the last row that it has seen.
+   */
+  range<Name extends keyof Indexes>(
+    index: Name,
+    ...range: RangeOf<Indexes[Name]>
+  ): IterableIterator<[Key, Frozen<Row>]>;
+  /** The first key and row of that range, or undefined. */
+  first<Name extends keyof Indexes>(index: Name, ...range: RangeOf<Indexes[Name]>): [Key, Frozen<Row>] | undefined;
 }
 
 /** A table in a command, a timer or a migration. */
-export interface Table<Row, Key extends TableKey = string> extends ReadonlyTable<Row, Key> {
-  /** Stores a frozen copy. @throws AeronError INVALID_ARGUMENT unless the row is plain data. */
+export interface Table<Row, Key extends TableKey = string, Indexes = None> extends ReadonlyTable<Row, Key, Indexes> {
+  /**
+   * Stores a frozen copy. If a unique index has its values already, the call fails with NOT_UNIQUE.
+   *
+   * @throws AeronError INVALID_ARGUMENT unless the row is plain data.
+   */
   set(key: Key, row: Frozen<Row>): void;
   /** Removes a row. @returns whether there was one. */
   delete(key: Key): boolean;
 }
 
-/** The result of `table()`. It carries only types. */
-export interface TableType<Row = unknown, Key extends TableKey = TableKey> {
-  readonly types?: { readonly row: Row; readonly key: Key };
+/** An index as it was declared. */
+export interface IndexSpec {
+  readonly fields: readonly string[];
+  readonly isUnique: boolean;
+}
+
+/** The indexes of each table, by name. */
+export type TableSpecs = ReadonlyMap<string, ReadonlyMap<string, IndexSpec>>;
+
+/** A table of any type. */
+export interface TableDeclaration {
+  readonly indexes: readonly (readonly [name: string, spec: IndexSpec])[];
+}
+
+/** The result of `table()`. */
+export interface TableType<Row, Key extends TableKey, Indexes = None> extends TableDeclaration {
+  /** Only for type inference. */
+  readonly types?: { readonly row: Row; readonly key: Key; readonly indexes: Indexes };
+  /**
+   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in the order in which their
+   * keys were added. A row is left out if one of the fields is null or missing.
+   */
+  index<Name extends string, const Fields extends readonly IndexField<Row>[]>(
+    name: Name,
+    fields: Fields,
+    options?: { readonly unique?: boolean },
+  ): TableType<Row, Key, Indexes & Record<Name, FieldValues<Row, Fields>>>;
 }
 
 /** Declares a table of the state: `state: { accounts: table<Account>() }`. */
 export function table<Row, Key extends TableKey = string>(): TableType<Row, Key> {
-  return {};
+  return tableWith([]);
+}
+
+function tableWith<Row, Key extends TableKey, Indexes>(
+  indexes: TableDeclaration['indexes'],
+): TableType<Row, Key, Indexes> {
+  return {
+    indexes,
+    index: (name, fields, options) => tableWith([...indexes, [name, { fields, isUnique: options?.unique === true }]]),
+  };
 }
 
 /** The types of a service. Each part is a record by name. */
@@ -71,12 +153,16 @@ export type Merged<Base, Changes> = [keyof Base & keyof Changes] extends [never]
 
 /** The tables of a state. */
 export type Tables<State> = {
-  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key> ? Table<Row, Key> : never;
+  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
+    ? Table<Row, Key, Indexes>
+    : never;
 };
 
 /** The tables of a state, for reading. */
 export type ReadonlyTables<State> = {
-  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key> ? ReadonlyTable<Row, Key> : never;
+  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
+    ? ReadonlyTable<Row, Key, Indexes>
+    : never;
 };
 
 /** The parameter for a value of a schema. It is optional if the schema accepts undefined. */
@@ -85,9 +171,17 @@ export type Argument<S> = undefined extends InputOf<S> ? [value?: InputOf<S>] : 
 /** One of the names, and a value of its schema. */
 export type Named<Schemas> = { [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>] }[keyof Schemas];
 
-/** The context of a query. */
-export interface QueryContext<S extends Shape> {
+/** The context of a permission. */
+export interface CallerContext<S extends Shape> {
   readonly state: ReadonlyTables<S['state']>;
+  /** The principal from the authenticator, otherwise the name of the client's key. Empty if there is neither. */
+  readonly caller: string;
+}
+
+/** The context of a query. */
+export interface QueryContext<S extends Shape> extends CallerContext<S> {
+  /** The checkpoint after the newest event. A client that passes it as `from` gets all events after this answer. */
+  readonly checkpoint: string;
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
 }
@@ -95,6 +189,8 @@ export interface QueryContext<S extends Shape> {
 /** The context of a command, a timer or a migration. If it throws, nothing that it has done here takes effect. */
 export interface Context<S extends Shape> {
   readonly state: Tables<S['state']>;
+  /** As in `CallerContext`. It is empty in a timer and in a migration. */
+  readonly caller: string;
   /** The cluster's time, in ms since 1970. */
   readonly nowMs: number;
   /** Appends an event for consumers. */
@@ -109,19 +205,33 @@ export interface Context<S extends Shape> {
   readonly cancel: (timerId: number) => void;
 }
 
-/** Bounds for the memory that the layer itself uses. They are rules, so a change needs a new version. */
+/**
+ * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may use
+ * the memory for keys and answers, less half of what the other identities use.
+ */
 export interface ServiceLimits {
-  /** The lifetime of an idempotency key; default 1 hour. */
+  /**
+   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer 20.
+   * Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
+   */
+  readonly maxWork: number;
+  /** How long an idempotency key is sure to hold; default 2 minutes. */
   readonly keyTtlMs: number;
+  /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
+  readonly keyMaxTtlMs: number;
   /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
   readonly keyMemoryLength: number;
-  /** Bytes for events; default 64 MiB. Beyond that, the oldest are dropped. */
-  readonly eventMemoryLength: number;
   /**
-   * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client is
-   * forgotten.
+   * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client of the
+   * identity is forgotten.
    */
   readonly answerMemoryLength: number;
+  /** Bytes of the newest events, which are kept in memory for any consumer; default 16 MiB. */
+  readonly eventMemoryLength: number;
+  /** Bytes of older events, which are kept on disk while a named consumer lacks them; default 1 GiB. */
+  readonly eventDiskLength: number;
+  /** Beyond that, either the oldest events are dropped, which is the default, or commands that emit are refused. */
+  readonly whenEventsFull: 'drop' | 'refuse';
 }
 
 /** Schemas by name. */
@@ -138,9 +248,15 @@ export interface VersionOptions<State, Events, Errors> {
   /** The schemas of the errors that `fail` takes. */
   readonly errors?: Errors;
   readonly limits?: Partial<ServiceLimits>;
+}
+
+/** What only a later version has. */
+export interface UpgradeOptions<MigrationContext> {
   /**
-   * Fingerprints of other code of this version that behaves the same, such as that of another compiler. A refusal
-   * prints them.
+   * Runs once, when the version begins. For many rows, write a generator that yields after each: then it runs in steps,
+   * and `maxWork` applies to each step. If it throws, nothing has changed, and this version never begins.
    */
-  readonly sameRulesAs?: readonly string[];
+  readonly migrate?: (context: MigrationContext) => unknown;
+  /** With `manual`, the version waits for `client.activate`, so the members can be rolled back until then. */
+  readonly activation?: 'automatic' | 'manual';
 }

@@ -115,9 +115,18 @@ export class Announcer {
     if (session.isClosed) {
       this.close();
     } else if (this.#sent !== next) {
-      const { fromVersion, version, code } = next;
+      const { fromVersion, version, outline, needsActivation } = next;
       const secret = this.#state.scalars.memberSecret;
-      const announcement: AnnounceRequest = [ANNOUNCE, memberId, memberCount, fromVersion, version, code, secret];
+      const announcement: AnnounceRequest = [
+        ANNOUNCE,
+        memberId,
+        memberCount,
+        fromVersion,
+        version,
+        outline,
+        needsActivation,
+        secret,
+      ];
       this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
       this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;

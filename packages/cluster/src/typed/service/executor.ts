@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
-import { AeronError } from '@aeron/core';
+import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { Handler, HandlerKind, Rules } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/schema.ts';
-import type { StoredOutcome } from '../state/callers.ts';
+import { Rejection, refusal, type StoredOutcome, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
 import type { StoredEvent } from '../state/event-log.ts';
 import type { ServiceState, StoredTimer } from '../state/service-state.ts';
-import { type CallErrorCode, failure, messageOf } from '../wire/call-error.ts';
-import { endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
+import type { TableStore } from '../state/tables.ts';
+import { messageOf } from '../wire/call-error.ts';
+import { checkpointText, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { type ClusterValues, QUERY_VALUES, runDeterministically } from './determinism.ts';
 
@@ -17,22 +18,14 @@ const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 const MAX_DELAY_MS = 100 * 365 * 86_400_000;
 /** Upper bound for the fields of an event besides its name and data. */
 const EVENT_HEADER_LENGTH = 36;
+/** A migration gives up the thread after this much work, which takes a few milliseconds. */
+const STEP_WORK = 30_000;
+const EFFECTS_PER_STEP = 1000;
 const copier = new FrozenCopier();
 
 export interface Execution extends StoredOutcome {
   /** Set if the handler has thrown something other than a declared error. */
   readonly defect?: { readonly thrown: unknown };
-}
-
-/** The value that `fail` throws. It has no stack, because a refusal is an ordinary result. */
-class Rejection {
-  readonly execution: Execution;
-  readonly hash: number;
-
-  constructor(execution: Execution, hash: number) {
-    this.execution = execution;
-    this.hash = hash;
-  }
 }
 
 /** The effects that a handler has requested. */
@@ -43,42 +36,38 @@ interface Effects {
   hash: number;
 }
 
-export function refusal(code: CallErrorCode, message: string): Execution {
-  const outcome = failure(code, message);
-  return { outcome, length: 3 * (outcome[1] as string).length };
-}
-
 export class Executor {
   readonly rules: Rules;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
+  readonly #tables: TableStore;
   readonly #context: object;
   readonly #queryContext: object;
+  readonly #callerContext: object;
   readonly #values: ClusterValues;
+  #caller = '';
   /** Most commands have none. */
   #effects: Effects | undefined;
 
-  constructor(cluster: Cluster, state: ServiceState, rules: Rules) {
+  /** @param tables those of the state, or the copy on which this version's migration runs. */
+  constructor(cluster: Cluster, state: ServiceState, rules: Rules, tables = state.tables) {
     this.rules = rules;
     this.#cluster = cluster;
     this.#state = state;
+    this.#tables = tables;
     const values = { nowMs: () => this.nowMs, random: () => cluster.random() };
     this.#values = values;
-    const common = {
-      state: state.tables.view(rules.tableNames),
-      fail: (code: string, data: unknown) => this.#fail(code, data),
-    };
-    this.#queryContext = Object.freeze(common);
-    this.#context = Object.freeze({
-      ...common,
-      previous: common.state,
+    const common = { state: tables.view(rules.tables.keys()) };
+    const caller = () => this.#caller;
+    const fail = (code: string, data: unknown) => this.#fail(code, data);
+    this.#callerContext = contextOf(common, { caller });
+    this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
+    const effects = {
       emit: (name: string, data: unknown) => this.#emit(name, data),
       after: (delayMs: number) => this.#after(delayMs),
       cancel: (timerId: number) => this.#cancel(timerId),
-      get nowMs() {
-        return values.nowMs();
-      },
-    });
+    };
+    this.#context = contextOf({ ...common, ...effects, fail }, { caller, nowMs: values.nowMs });
   }
 
   get nowMs(): number {
@@ -86,83 +75,186 @@ export class Executor {
   }
 
   /** Runs a command or a timer. */
-  apply(kind: Exclude<HandlerKind, 'queries'>, name: string, input: unknown): Execution {
+  apply(kind: Exclude<HandlerKind, 'queries'>, name: string, input: unknown, caller = ''): Execution {
     const handler = this.rules[kind].get(name);
-    return handler === undefined
-      ? this.#unknown(kind, name)
-      : this.#transact(() => this.#call(handler, this.#context, input));
+    if (handler === undefined) {
+      return this.#unknown(kind, name);
+    }
+    const tables = this.#tables;
+    const isCommand = kind === 'commands';
+    this.#effects = undefined;
+    tables.begin();
+    let execution: Execution;
+    try {
+      const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
+      execution = success(this.#run(caller, this.#values, run));
+      if (isCommand) {
+        this.#requireRoomForEvents();
+      }
+    } catch (thrown) {
+      tables.rollBack();
+      return this.#failed(thrown);
+    }
+    this.#addToResultHash(copier.hash);
+    tables.commit();
+    for (const _ of this.#effects === undefined ? [] : this.#publish(this.#effects)) {
+      // The budget of a command bounds its effects.
+    }
+    return execution;
   }
 
-  migrate(): Execution {
-    return this.#transact(() => this.rules.migrate?.(this.#context as never), true);
+  /** Runs the migration and builds the new indexes, in steps. If it succeeds, the state gets the tables of this version. */
+  *migrate(): Generator<void, Execution> {
+    const { rules } = this;
+    const state = this.#state;
+    const tables = this.#tables;
+    const context = { ...this.#context, previous: state.tables.view(rules.tables.keys()) };
+    try {
+      tables.declare(rules.tables);
+      const steps = this.#step(() => rules.migrate?.(context as never));
+      if (isPromise(steps)) {
+        success(steps); // it throws, and says why
+      }
+      while (isGenerator(steps) && this.#step(() => this.#advance(steps))) {
+        yield;
+      }
+      yield* tables.buildIndexes(rules.tables);
+    } catch (thrown) {
+      return this.#failed(thrown);
+    }
+    this.#addToResultHash(0);
+    state.tables = tables;
+    yield* this.#effects === undefined ? [] : this.#publish(this.#effects);
+    return success(undefined);
   }
 
-  query(name: string, input: unknown): Execution {
+  query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
       return this.#unknown('queries', name);
     }
+    return this.read(caller, () => success(this.#call(handler, this.#queryContext, input, name)));
+  }
+
+  /** Runs code of the user that changes nothing, such as permissions. */
+  read(caller: string, run: () => Execution): Execution {
     try {
-      return success(runDeterministically(QUERY_VALUES, () => this.#call(handler, this.#queryContext, input)));
+      return this.#run(caller, QUERY_VALUES, run);
     } catch (thrown) {
-      return failed(thrown);
+      return executionOf(thrown);
     }
   }
 
-  #call({ schema, run }: Handler, context: object, input: unknown): unknown {
+  /** Call it within `read` or a handler. @param fallback applies if no permission does. */
+  isAllowed(name: string, value: unknown, fallback = true): boolean {
+    const { permissions } = this.rules;
+    const permission = permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+    return permission === undefined ? fallback : permission(this.#callerContext as never, value as never) === true;
+  }
+
+  /** As `isAllowed`. @throws Rejection FORBIDDEN. */
+  requirePermission(name: string, value: unknown, fallback?: boolean): void {
+    if (!this.isAllowed(name, value, fallback)) {
+      throw new Rejection(refusal('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`));
+    }
+  }
+
+  #run<Result>(caller: string, values: ClusterValues, run: () => Result): Result {
+    const { work } = this.#state;
+    this.#caller = caller;
+    work.begin(this.rules.limits.maxWork);
+    try {
+      const result = runDeterministically(values, run);
+      work.spend(0);
+      return result;
+    } finally {
+      work.end();
+    }
+  }
+
+  #call({ schema, run }: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
     let valid: unknown;
     try {
       // The copy also detaches bytes from the log.
       valid = validate(schema, copier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
     } catch (error) {
-      throw new Rejection(refusal('INVALID_INPUT', messageOf(error)), -1);
+      throw new Rejection(refusal('INVALID_INPUT', messageOf(error)));
+    }
+    if (permissionName !== undefined) {
+      this.requirePermission(permissionName, valid);
     }
     return run(context as never, valid as never);
   }
 
-  #transact(run: () => unknown, ignoresResult = false): Execution {
-    const { tables, scalars } = this.#state;
-    this.#effects = undefined;
+  /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
+  #step<Result>(run: () => Result): Result {
+    const tables = this.#tables;
+    const { hash } = tables;
     tables.begin();
-    let execution: Execution;
-    try {
-      const result = runDeterministically(this.#values, run);
-      execution = success(ignoresResult && !isPromise(result) ? undefined : result);
-    } catch (thrown) {
-      tables.rollBack();
-      // Not the text of an error: that can change with the version of Node or of the schema library.
-      scalars.resultHash = mix(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
-      return failed(thrown);
-    }
-    const effects = this.#effects as Effects | undefined;
-    scalars.resultHash = mix(mix(mix(scalars.resultHash, copier.hash), tables.hash), effects?.hash ?? 0);
+    tables.hash = hash;
+    const result = this.#run('', this.#values, run);
     tables.commit();
-    if (effects !== undefined) {
-      this.#publish(effects);
-    }
-    return execution;
+    return result;
   }
 
-  #publish({ events, timers, cancelledIds }: Effects): void {
+  /** @returns false when the migration has ended. */
+  #advance(steps: Iterator<unknown>): boolean {
+    const { work } = this.#state;
+    for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
+      if (steps.next().done) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  #requireRoomForEvents(): void {
+    const { events } = this.#state;
+    const { limits } = this.rules;
+    if (limits.whenEventsFull === 'refuse' && events.isFull(limits) && (this.#effects?.events.length ?? 0) > 0) {
+      const facts = `consumer=${events.slowest?.name} eventDiskLength=${limits.eventDiskLength}`;
+      throw new Rejection(
+        refusal('LIMIT_REACHED', `there is no room for events, because a consumer is behind: ${facts}`),
+      );
+    }
+  }
+
+  #addToResultHash(resultHash: number): void {
+    const { scalars } = this.#state;
+    scalars.resultHash = mix(mix(mix(scalars.resultHash, resultHash), this.#tables.hash), this.#effects?.hash ?? 0);
+  }
+
+  #failed(thrown: unknown): Execution {
+    const { scalars } = this.#state;
+    scalars.resultHash = mix(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
+    return executionOf(thrown);
+  }
+
+  *#publish({ events, timers, cancelledIds }: Effects): Generator<void> {
     const cluster = this.#cluster;
     const state = this.#state;
+    let count = 0;
     for (const event of events) {
-      state.events.append(event, this.rules.limits.eventMemoryLength);
+      state.events.append(event, this.rules.limits);
+      yield* pauseAt(++count);
     }
     for (const { timer, deadlineMs } of timers) {
       const timerId = ++state.scalars.lastTimerId;
       state.timers.set(timerId, timer);
       cluster.scheduleTimer(timerId, BigInt(deadlineMs) * BigInt(UNITS_PER_MS[cluster.timeUnit ?? 'MILLIS']));
+      yield* pauseAt(++count);
     }
     for (const timerId of cancelledIds) {
-      if (state.timers.delete(timerId)) {
+      if (state.timers.delete(timerId) !== undefined) {
         cluster.cancelTimer(timerId);
       }
+      yield* pauseAt(++count);
     }
   }
 
   #effectsOf(operation: string): Effects {
-    this.#state.tables.requireOpen(operation);
+    this.#tables.requireOpen(operation);
+    this.#state.work.spend(WRITE_WORK);
     this.#effects ??= { events: [], timers: [], cancelledIds: [], hash: 0 };
     return this.#effects;
   }
@@ -171,14 +263,15 @@ export class Executor {
     const effects = this.#effectsOf('emit');
     const frozen = checked(this.rules.events, 'event', name, data);
     const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
+    this.#state.work.spend(workOfBytes(length));
     effects.events.push(endingWith([length, mixText(copier.hash, name), name, this.nowMs], frozen));
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    const outcome: Outcome = endingWith([code, 'the service refuses the call'], frozen);
-    throw new Rejection({ outcome, length: copier.length + 3 * code.length }, mixText(copier.hash, code));
+    const outcome: Outcome = endingWith([code, `the service refuses the call with ${code}`], frozen);
+    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, mixText(copier.hash, code));
   }
 
   #after(delayMs: number): object {
@@ -190,6 +283,7 @@ export class Executor {
       // The input is stored as given. The version that runs the timer validates it again.
       validate(schema, input, `input of the timer ${name}`);
       const timer = endingWith([name], copier.copy(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
+      this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
       return (
         this.#state.scalars.lastTimerId + effects.timers.push({ timer, deadlineMs: this.nowMs + Math.ceil(delayMs) })
@@ -214,6 +308,26 @@ export class Executor {
   }
 }
 
+export function checkpointOf({ events }: ServiceState): string {
+  return checkpointText(events.nextPosition, events.fingerprintAt(events.nextPosition) as number);
+}
+
+/** All calls share a context, so what changes between them is read by getters. */
+function contextOf(fields: object, getters: Record<string, () => unknown>): object {
+  const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
+  return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
+}
+
+const NO_PAUSE: readonly undefined[] = [];
+
+function pauseAt(count: number): readonly undefined[] {
+  return count % EFFECTS_PER_STEP === 0 ? [undefined] : NO_PAUSE;
+}
+
+function isGenerator(value: unknown): value is Iterator<unknown> {
+  return (value as Generator | undefined)?.[Symbol.toStringTag as never] === 'Generator';
+}
+
 function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
@@ -227,9 +341,12 @@ function success(result: unknown): Execution {
   return { outcome: frozen === undefined ? [null] : [null, frozen], length: copier.length };
 }
 
-function failed(thrown: unknown): Execution {
+function executionOf(thrown: unknown): Execution {
+  if (thrown instanceof AgentTerminationError) {
+    throw thrown;
+  }
   return thrown instanceof Rejection
-    ? thrown.execution
+    ? thrown.result
     : { ...refusal('HANDLER_FAILED', messageOf(thrown)), defect: { thrown } };
 }
 

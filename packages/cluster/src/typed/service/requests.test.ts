@@ -19,23 +19,35 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   const sessionOf = (principal: string) =>
     ({
       id: 1,
-      responseChannel: 'aeron:ipc',
       encodedPrincipal: Buffer.from(principal),
       send: (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]),
     }) as unknown as ClientSession;
-  const cluster = { time: TIME_MS * 1000, timeUnit: 'MICROS', logPosition: 0, random: () => 0.25 } as Cluster;
-  const requests = new Requests(cluster, new ServiceState(), rules, { onSwitch() {}, onChange() {} });
+  const cluster = {
+    time: TIME_MS * 1000,
+    timeUnit: 'MICROS',
+    logPosition: 0,
+    random: () => 0.25,
+    reportFailure() {},
+  } as unknown as Cluster;
+  const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+  const requests = new Requests(cluster, state, rules, { onSwitch() {}, onChange() {}, onEntryEnd() {} });
   const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage') => {
     requests[path](sessionOf(principal), message);
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onFirstVersion([rules.version, nextVersion(rules, 0)?.code as string, 'secret']);
+  requests.onFirstVersion([rules.version, nextVersion(rules, 0)?.outline as string, 'secret']);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
     send([1, nextId, callerId, SECRET, nextId++, null, name, input])?.slice(1);
-  return { send, call, callerId, answers };
+  /** A caller with an identity of its own. */
+  const callerOf = (principal: string) => {
+    const id = send([0, 0, 1, SECRET], principal)?.[2];
+    return (name: string, input?: unknown, key: string | null = null) =>
+      send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
+  };
+  return { send, call, callerId, callerOf, answers };
 }
 
 describe('the service', () => {
@@ -94,9 +106,9 @@ describe('the service', () => {
   });
 
   it('takes its first version from no client', () => {
-    const forged = ['mine', ''].map((secret) => [6, 0, 1, 0, 7, 'code', secret]);
+    const forged = ['mine', ''].map((secret) => [6, 0, 1, 0, 7, 'code', false, secret]);
     const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
-    send([6, 0, 1, 1, 2, 'code', 'mine']);
+    send([6, 0, 1, 1, 2, 'code', false, 'mine']);
     expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
@@ -113,12 +125,112 @@ describe('the service', () => {
 
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
-    send([6, 0, 1, 1, 2, 'code', 'secret'], 'mallory');
-    send([6, 0, 3, 0, 2, 'code', 'mine']);
-    send([6, 0, 1, 1, 2, 'code', 'mine']);
+    send([6, 0, 1, 1, 2, 'code', false, 'secret'], 'mallory');
+    send([6, 0, 3, 0, 2, 'code', false, 'mine']);
+    send([6, 0, 1, 1, 2, 'code', false, 'mine']);
     send([6, 0, 1, 1, 2, 'code']);
     expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([6, 0, 1, 1, 2, 'code', 'secret'], 'member')).toThrow('lacks the rules');
+    expect(() => send([6, 0, 1, 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
+  });
+});
+
+describe('work', () => {
+  const service = defineService({ version: 1, state: { rows: table<number, number>() }, limits: { maxWork: 1000 } })
+    .command('fill', v.number(), ({ state }, count) => {
+      for (let i = 0; i < count; i++) {
+        state.rows.set(state.rows.size, i);
+      }
+    })
+    .command('catch', v.void(), ({ state }) => {
+      try {
+        while (!state.rows.has(-1)) {
+          // Only the budget ends this.
+        }
+      } catch {
+        return 'caught';
+      }
+      return 'found';
+    })
+    .command('text', v.number(), (_, length) => 'x'.repeat(length))
+    .query('pairs', v.void(), ({ state }) => [...state.rows].flatMap(() => [...state.rows]).length)
+    .query('size', v.void(), ({ state }) => state.rows.size);
+
+  it('is limited for each command and query, which fails by itself', () => {
+    const { send, call } = start(service);
+    expect([call('fill', 100)?.[0], call('catch')?.[0], call('fill', 40)]).toEqual([
+      'LIMIT_REACHED',
+      'LIMIT_REACHED',
+      [null],
+    ]);
+    expect(send([2, 1, 'pairs'], '', 'onQuery')).toEqual([1, 'LIMIT_REACHED', expect.stringContaining('maxWork=1000')]);
+    expect(send([2, 1, 'size'])).toEqual([1, null, 40]);
+  });
+
+  it('is limited for a list, however often it repeats a heavy command or a long answer', () => {
+    const { send, callerId, answers } = start(service);
+    const command = (id: number, name: string, input: unknown) => [1, id, callerId, SECRET, 1, null, name, input];
+    const list = send([1, 2, 3, 4, 5].map((id) => command(id, 'fill', 40))) as unknown[][];
+    expect(list.map(([, code]) => code)).toEqual([null, null, null, 'LIMIT_REACHED', 'LIMIT_REACHED']);
+    send(Array(1000).fill(command(9, 'text', 400_000)));
+    expect(answers).toHaveLength(0); // there was only the one that `send` has returned
+    expect(send(Array(1001).fill([]))?.[1]).toBe('INVALID_MESSAGE');
+  });
+});
+
+describe('a caller', () => {
+  const service = defineService({
+    version: 1,
+    state: { users: table<{ mail: string }>().index('mail', ['mail'], { unique: true }) },
+    events: { joined: v.string(), noted: v.string() },
+    limits: { keyMemoryLength: 3000 },
+  })
+    .command('join', v.string(), ({ state, caller, emit }, mail) => {
+      emit('joined', caller);
+      state.users.set(caller, { mail });
+    })
+    .command('note', v.string(), ({ caller, emit }, text) => {
+      emit('noted', text);
+      return caller;
+    })
+    .query('find', v.string(), ({ state, checkpoint }, mail) => [state.users.first('mail', [mail])?.[0], checkpoint])
+    .allow('note', ({ state, caller }) => state.users.has(caller))
+    .allow('joined', ({ caller }, name) => caller === name)
+    .allow('consumers', ({ caller }) => caller !== 'guest');
+
+  it('is known to handlers and permissions, and a unique index undoes its command', () => {
+    const { callerOf, send } = start(service);
+    const [ada, bob] = [callerOf('ada'), callerOf('bob')];
+    expect(ada('note', 'x', 'key')?.[0]).toBe('FORBIDDEN');
+    expect([ada('join', 'a@x'), ada('join', 'a@x'), ada('note', 'x', 'key')]).toEqual([[null], [null], [null, 'ada']]);
+    expect([bob('join', 'a@x')?.[0], bob('join', 'b@x')]).toEqual(['NOT_UNIQUE', [null]]);
+    expect(send([2, 1, 'find', 'b@x'])?.[2]).toEqual(['bob', expect.stringMatching(/^4-/)]);
+    const read = (principal: string, names: string[] | null) =>
+      (send([3, 1, 0, 1000, names], principal) as [1, null, [unknown[][]]])[2][0].map((event) => event[4]);
+    expect([read('bob', null), read('ada', ['joined'])]).toEqual([
+      ['x', 'bob'],
+      ['ada', 'ada'],
+    ]);
+  });
+
+  it('has keys and consumer names of its own, and only uses up its own share', () => {
+    const { callerOf, send } = start(service);
+    const [ada, bob] = [callerOf('ada'), callerOf('bob')];
+    const codes = Array.from({ length: 20 }, (_, key) => ada('join', 'a@x', `${key}`)?.[0]);
+    expect([codes[0], codes[19], bob('join', 'b@x', '0')]).toEqual([null, 'LIMIT_REACHED', [null]]);
+    const names = Array.from({ length: 10_001 }, (_, name) => send([4, 1, `${name}`, 1], 'ada')?.[1]);
+    expect([names[9999], names[10_000], send([4, 1, '0', 0], 'guest')?.[1]]).toEqual([
+      null,
+      'LIMIT_REACHED',
+      'FORBIDDEN',
+    ]);
+    expect([send([4, 1, '0', null], 'bob')?.[2], send([4, 1, '0', 0], 'bob')?.[1]]).toEqual([null, null]);
+    expect([send([8, 1, '0', 'ada'], 'bob')?.[1], send([7, 1, 2], 'bob')?.[1]]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
+    expect([send([8, 1, '0', 'ada'], 'member')?.[2], send([8, 1, '0'], 'ada')?.[2]]).toEqual([true, false]);
+  });
+
+  it('needs a permission for each call once there is one for *', () => {
+    const { callerOf, send } = start(service.allow('*', () => false));
+    expect([callerOf('ada')('join', 'a@x')?.[0], send([2, 1, 'find', ''])?.[1]]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
   });
 });
 
@@ -171,6 +283,11 @@ it.each([
   [() => base.command('a', {} as never, () => 1), 'Standard Schema'],
   [() => base.command('a', v.void(), () => 1).query('a', v.void(), () => 1), 'same name'],
   [() => base.command('a', v.void(), () => 1).command('a', v.void(), () => 2), 'twice'],
+  [() => base.allow('typo' as never, () => true), 'name=typo'],
+  [() => base.upgrade({ version: 2, migrate: async () => 1 }), 'async'],
+  [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', ['a', '-a']) } }), 'only once'],
+  // @ts-expect-error an index takes only fields of the row
+  [() => defineService({ version: 1, state: { t: table<{ a: 1 }>().index('i', [7]) } }), 'fields=7'],
 ])('a definition is refused: %s', (define, problem) => {
   expect(define).toThrow(problem);
 });

@@ -1,24 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
-
-import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
-import { ownerOf } from '../../state/session-owner.ts';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
-import type { StoredOutcome } from '../state/callers.ts';
+import { refusal, type StoredOutcome, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
-import { encode } from '../wire/encoding.ts';
 import {
+  ACTIVATE,
+  type Activate,
   ANNOUNCE,
   type Announce,
   type AnnounceRequest,
   COMMAND,
   type Command,
   CURSOR,
-  type Cursor,
-  checkpointText,
+  DROP_CONSUMER,
   FIELDS_LENGTH,
   type FirstVersion,
   HELLO,
@@ -26,22 +23,32 @@ import {
   isCount,
   isList,
   isRequest,
+  MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
   READ_EVENTS,
-  type ReadEvents,
   type ServiceStatus,
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
-import { type Execution, Executor, refusal } from './executor.ts';
+import { EventRequests, type RequestDependencies } from './event-requests.ts';
+import { checkpointOf, type Execution, Executor } from './executor.ts';
+import { identityOf, isMember, Replies } from './replies.ts';
 import { isAgreed, requireRules } from './versions.ts';
 
-const MEMBER_PRINCIPAL = 'member';
+/** A message begins no more commands when it has done the most work of this many. */
+const COMMANDS_OF_WORK = 2;
+/** After these refusals the same call may succeed later, so they do not use up a key. */
+const PASSING_REFUSALS = ['UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'LIMIT_REACHED'];
 const INVALID = refusal('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
+const SKIPPED = refusal(
+  'HANDLER_FAILED',
+  'the service hung on the message with this call, so an operator had it skipped',
+);
+const EXHAUSTED = refusal('LIMIT_REACHED', 'the commands before it in the same message have done too much work');
 const copier = new FrozenCopier();
 
 export interface RequestListener {
@@ -49,86 +56,143 @@ export interface RequestListener {
   onSwitch(isUpgrade: boolean): void;
   /** A command, a timer or a migration has run. */
   onChange(): void;
+  /** An entry has ended, and its answers are about to be sent. */
+  onEntryEnd(): void;
 }
 
 export class Requests {
-  /** The first error of an entry that is not a declared one. */
-  defect: AeronError | undefined;
+  readonly #dependencies: RequestDependencies;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
+  readonly #replies: Replies;
+  readonly #events: EventRequests;
   readonly #newest: Rules;
   readonly #listener: RequestListener;
-  #executor: Executor;
+  #isMigrating = false;
 
   /** @throws AgentTerminationError if this code lacks the version of the state. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
-    const { version, code } = state.scalars;
+    const { version, outline } = state.scalars;
+    const rules = version === 0 ? NO_RULES : requireRules(newest, version, outline, cluster.logPosition);
     this.#cluster = cluster;
     this.#state = state;
     this.#newest = newest;
     this.#listener = listener;
-    const rules = version === 0 ? NO_RULES : requireRules(newest, version, code, cluster.logPosition);
-    this.#executor = new Executor(cluster, state, rules);
+    this.#replies = new Replies(cluster);
+    this.#dependencies = { cluster, state, replies: this.#replies, executor: new Executor(cluster, state, rules) };
+    this.#events = new EventRequests(this.#dependencies);
+  }
+
+  /** The rules of the current version. */
+  get rules(): Rules {
+    return this.#dependencies.executor.rules;
+  }
+
+  /** The time of the current entry. */
+  get nowMs(): number {
+    return this.#dependencies.executor.nowMs;
   }
 
   /** A message of the log. */
   onMessage(session: ClientSession, message: unknown): void {
-    if (isList(message)) {
+    if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
-      return;
+    } else {
+      this.#onRequest(session, message);
     }
+    this.#endEntry();
+  }
+
+  /** Runs no code of the user. The refusal of a command is stored, so the copies that follow get it too. */
+  onSkippedMessage(session: ClientSession, message: unknown): void {
+    for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
+      const stored = isRequest(each) && each[0] === COMMAND ? this.#onCommand(session, each, SKIPPED) : SKIPPED;
+      this.#replies.answer(session, idOf(each), stored?.outcome);
+    }
+    this.#endEntry();
+  }
+
+  /** Each leader of a new cluster offers one. The first in the log counts. */
+  onFirstVersion([version, outline, secret]: FirstVersion): void {
+    const { scalars, tables } = this.#state;
+    if (scalars.version === 0) {
+      const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
+      scalars.memberSecret = secret;
+      tables.declare(rules.tables);
+      this.#begin(new Executor(this.#cluster, this.#state, rules), outline);
+      this.#listener.onSwitch(false);
+    }
+    this.#endEntry();
+  }
+
+  /** A message that has bypassed the log, and must change nothing. */
+  onQuery(session: ClientSession, message: unknown): void {
+    this.#answerQuery(session, message);
+    this.#replies.flush();
+  }
+
+  onTimer(timerId: number): void {
+    const [name, input] = this.#state.timers.delete(timerId)?.value ?? [];
+    if (name !== undefined) {
+      this.#replies.requireSuccess(
+        this.#dependencies.executor.apply('timers', name, input),
+        `the timer ${name} is dropped`,
+      );
+      this.#listener.onChange();
+    }
+    this.#endEntry();
+  }
+
+  #endEntry(): void {
+    if (!this.#isMigrating) {
+      this.#events.serveWaiting();
+      this.#listener.onEntryEnd();
+      this.#replies.flush();
+    }
+  }
+
+  #onRequest(session: ClientSession, message: unknown): void {
     if (!isRequest(message)) {
-      answer(session, idOf(message), INVALID.outcome);
+      this.#replies.answer(session, idOf(message), INVALID.outcome);
       return;
     }
     switch (message[0]) {
       case COMMAND:
-        answer(session, message[1], this.#onCommand(message)?.outcome);
+        this.#replies.answer(session, message[1], this.#onCommand(session, message)?.outcome);
         break;
       case HELLO:
         this.#onHello(session, message);
         break;
       case READ_EVENTS:
-        this.#onRead(session, message);
+        this.#events.onRead(session, message);
         break;
       case CURSOR:
-        this.#onCursor(session, message);
+        this.#events.onCursor(session, message);
+        break;
+      case DROP_CONSUMER:
+        this.#events.onDropConsumer(session, message);
         break;
       case ANNOUNCE:
         this.#onAnnounce(session, message);
         break;
+      case ACTIVATE:
+        this.#onActivate(session, message);
+        break;
       default:
-        this.onQuery(session, message);
+        this.#answerQuery(session, message);
     }
   }
 
-  /** Each leader of a new cluster offers one. The first in the log counts. */
-  onFirstVersion([version, code, secret]: FirstVersion): void {
-    if (this.#state.scalars.version === 0) {
-      this.#state.scalars.memberSecret = secret;
-      this.#begin(version, code);
-    }
-  }
-
-  /** A message that must change nothing. It may have come through the log, or bypassed it. */
-  onQuery(session: ClientSession, message: unknown): void {
+  #answerQuery(session: ClientSession, message: unknown): void {
+    const replies = this.#replies;
     if (isRequest(message) && message[0] === QUERY) {
       const [, id, name, input] = message;
-      answer(session, id, this.#trackDefect(this.#executor.query(name, input), name).outcome);
+      const execution = this.#dependencies.executor.query(name, input, identityOf(session));
+      replies.answer(session, id, replies.track(execution, name).outcome);
     } else if (isRequest(message) && message[0] === STATUS) {
-      answer(session, message[1], [null, this.#status()]);
+      replies.answer(session, message[1], [null, this.#status()]);
     } else {
-      answer(session, idOf(message), INVALID.outcome);
-    }
-  }
-
-  onTimer(timerId: number): void {
-    const { timers } = this.#state;
-    const timer = timers.get(timerId);
-    if (timer !== undefined) {
-      timers.delete(timerId);
-      this.#requireSuccess(this.#executor.apply('timers', timer[0], timer[1]), `the timer ${timer[0]} is dropped`);
-      this.#onChange();
+      replies.answer(session, idOf(message), INVALID.outcome);
     }
   }
 
@@ -136,42 +200,50 @@ export class Requests {
     const { scalars, callers, earlyHellos } = this.#state;
     if (protocolVersion !== PROTOCOL_VERSION) {
       const facts = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
-      answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
+      this.#replies.answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
     } else if (scalars.version === 0) {
       earlyHellos.set(session.id, [type, id, protocolVersion, secret]);
     } else {
-      callers.add(++scalars.lastCallerId, secret);
-      callers.trim(this.#executor.rules.limits.answerMemoryLength);
-      answer(session, id, [null, scalars.lastCallerId]);
+      callers.add(++scalars.lastCallerId, identityOf(session), secret);
+      callers.trim(identityOf(session), this.rules.limits.answerMemoryLength);
+      this.#replies.answer(session, id, [null, scalars.lastCallerId]);
     }
   }
 
   #onCommands(session: ClientSession, messages: readonly unknown[]): void {
+    const { work } = this.#state;
+    const workEnd = work.total + COMMANDS_OF_WORK * this.rules.limits.maxWork;
     let answers: unknown[] = [];
-    let room = MAX_LIST_LENGTH;
+    let room = 0;
     for (const message of messages) {
-      const stored = isRequest(message) && message[0] === COMMAND ? this.#onCommand(message) : INVALID;
-      if (stored !== undefined) {
+      const refused = work.total < workEnd ? undefined : EXHAUSTED;
+      const stored =
+        isRequest(message) && message[0] === COMMAND ? this.#onCommand(session, message, refused) : INVALID;
+      // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
+      if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
+        work.total += workOfBytes(stored.length);
         room -= FIELDS_LENGTH + stored.length;
-        if (room < 0 && answers.length > 0) {
-          session.send(encode(answers));
+        if (room < 0) {
           answers = [];
           room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
+          this.#replies.add(session, answers);
         }
         answers.push([idOf(message), ...stored.outcome]);
       }
     }
-    if (answers.length > 0) {
-      session.send(encode(answers));
-    }
   }
 
-  /** @returns undefined for a late copy of a command that nobody waits for. */
-  #onCommand(command: Command): StoredOutcome | undefined {
+  /**
+   * @param refused takes the place of running the command.
+   * @returns undefined for a late copy of a command that nobody waits for.
+   */
+  #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): StoredOutcome | undefined {
     const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: name, 7: input } = command;
     const { callers, keys } = this.#state;
-    const { rules, nowMs } = this.#executor;
-    const caller = callers.onCommand(callerId, secret, oldestPendingId);
+    const { executor } = this.#dependencies;
+    const { limits } = executor.rules;
+    const identity = identityOf(session);
+    const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId);
     if (caller === undefined) {
       return refusal('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
     }
@@ -180,159 +252,141 @@ export class Requests {
     }
     let stored = caller.answers.get(id);
     if (stored === undefined) {
-      keys.expire(nowMs, rules.limits.keyTtlMs);
+      keys.expire(executor.nowMs, limits);
       const execution =
-        key === null ? this.#executor.apply('commands', name, input) : this.#applyOnce(key, name, input);
+        refused ??
+        (key === null
+          ? executor.apply('commands', name, input, identity)
+          : this.#applyOnce(identity, key, name, input));
       // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
       stored = { outcome: execution.outcome, length: execution.length };
       callers.store(caller, id, stored);
-      callers.trim(rules.limits.answerMemoryLength);
-      this.#trackDefect(execution, name);
-      this.#onChange();
+      callers.trim(identity, limits.answerMemoryLength);
+      this.#replies.track(execution, name);
+      this.#listener.onChange();
     }
     return stored;
   }
 
-  #applyOnce(key: string, name: string, input: unknown): Execution {
+  #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
     const { keys } = this.#state;
-    const { rules, nowMs } = this.#executor;
+    const { executor } = this.#dependencies;
+    const { rules, nowMs } = executor;
     try {
       copier.copy(input, 'input', MAX_VALUE_LENGTH);
     } catch (error) {
       return refusal('INVALID_INPUT', messageOf(error));
     }
     const callHash = mixText(copier.hash, name);
-    const first = keys.get(key);
+    const first = keys.get(identity, key);
     if (first !== undefined) {
       return first.callHash === callHash ? first : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
-    const { keyMemoryLength } = rules.limits;
-    if (keys.length >= keyMemoryLength) {
-      return refusal('LIMIT_REACHED', `idempotency keys use all their memory: keyMemoryLength=${keyMemoryLength}`);
+    if (!keys.makeRoom(identity, nowMs, rules.limits)) {
+      const facts = `keyMemoryLength=${rules.limits.keyMemoryLength} keyTtlMs=${rules.limits.keyTtlMs}`;
+      return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
-    const execution = this.#executor.apply('commands', name, input);
+    const execution = executor.apply('commands', name, input, identity);
     const { outcome, length } = execution;
-    // A call that has not reached its handler may succeed after an upgrade.
-    if (outcome[0] !== 'UNKNOWN_CALL' && outcome[0] !== 'INVALID_INPUT') {
-      keys.add(key, { outcome, length, callHash, timeMs: nowMs });
+    if (!PASSING_REFUSALS.includes(outcome[0] as string)) {
+      keys.add(identity, key, { outcome, length, callHash, timeMs: nowMs });
     }
     return execution;
-  }
-
-  #onCursor(session: ClientSession, [, id, name, position, fingerprint]: Cursor): void {
-    const { events } = this.#state;
-    answer(session, id, events.checkHistory(position, fingerprint) ?? events.advance(name, position));
-  }
-
-  #onRead(session: ClientSession, [type, id, position, maxLength, fingerprint]: ReadEvents): void {
-    const { events } = this.#state;
-    const refused = events.checkHistory(position, fingerprint);
-    if (refused !== undefined || position !== events.nextPosition) {
-      answer(session, id, refused ?? events.read(position, maxLength));
-      return;
-    }
-    const replaced = events.waiting.get(session.id);
-    events.waiting.set(session.id, [type, id, position, maxLength]);
-    if (replaced !== undefined && replaced[1] !== id) {
-      answer(session, replaced[1], [null, []]);
-    }
-  }
-
-  /** Answers the readers that wait. All of them wait for the same position. */
-  #onChange(): void {
-    const { events } = this.#state;
-    this.#listener.onChange();
-    if (events.waiting.size === 0) {
-      return;
-    }
-    for (const [sessionId, [, id, position, maxLength]] of events.waiting) {
-      if (position === events.nextPosition) {
-        return;
-      }
-      events.waiting.delete(sessionId);
-      answer(this.#cluster.session(sessionId), id, events.read(position, maxLength));
-    }
   }
 
   #onAnnounce(session: ClientSession, message: AnnounceRequest): void {
-    const [, memberId, memberCount, fromVersion, version, code, secret] = message;
+    const [, memberId, memberCount, fromVersion, version, outline, needsActivation, secret] = message;
     const { announcements, scalars } = this.#state;
-    const principal = Buffer.from(session.encodedPrincipal).toString();
-    const owner = ownerOf(session.responseChannel) ?? '';
-    const hasMemberPrincipal = principal === '' || principal === MEMBER_PRINCIPAL;
-    const isMember = owner.startsWith('member:') || (hasMemberPrincipal && !owner.startsWith('client:'));
     // A forged version would stop all members, again at each replay.
-    if (secret !== scalars.memberSecret || !isMember) {
-      const problem =
-        secret === scalars.memberSecret
-          ? `its principal is not ${MEMBER_PRINCIPAL}, or its key is that of a client`
-          : 'its secret is wrong';
-      const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${principal}`;
-      this.defect = new AeronError('CLUSTER', `an announcement of a version is ignored: ${problem}: ${facts}`);
-    } else if (fromVersion === scalars.version && version > fromVersion) {
-      const announcement: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, code];
-      announcements.set(memberId, [session.id, announcement]);
-      const all = Array.from(announcements.values(), ([, each]) => each);
-      if (isAgreed(announcement, all)) {
-        this.#begin(version, code);
+    if (secret !== scalars.memberSecret || !isMember(session)) {
+      const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
+      const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
+      this.#replies.report(`an announcement of a version is ignored: ${problem}: ${facts}`);
+    } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
+      const announced: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, outline, needsActivation];
+      announcements.set(memberId, [session.id, announced]);
+      if (!needsActivation && isAgreed(announced, this.#announced())) {
+        this.#upgrade(announced, () => undefined);
       }
     }
   }
 
-  #begin(version: number, code: string): void {
-    const cluster = this.#cluster;
-    const { announcements, earlyHellos, scalars } = this.#state;
-    const executor = new Executor(cluster, this.#state, requireRules(this.#newest, version, code, cluster.logPosition));
-    const isUpgrade = scalars.version > 0;
-    announcements.clear();
-    if (!isUpgrade || this.#requireSuccess(executor.migrate(), `version ${version} does not begin`)) {
-      this.#executor = executor;
-      scalars.version = version;
-      scalars.code = code.split('+')[0] as string;
+  #onActivate(session: ClientSession, [, id, version]: Activate): void {
+    const { executor } = this.#dependencies;
+    const { scalars } = this.#state;
+    const answer = (outcome: Outcome): void => this.#replies.answer(session, id, outcome);
+    const permission = executor.read(identityOf(session), () => {
+      executor.requirePermission('admin', undefined, isMember(session));
+      return { outcome: [null], length: 0 };
+    });
+    const ready = this.#announced().filter((each) => each[4] === version);
+    if (this.#replies.track(permission, 'activate').outcome[0] !== null || version === scalars.version) {
+      answer(permission.outcome);
+    } else if (version === scalars.failedVersion) {
+      answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
+    } else if (ready[0] !== undefined && isAgreed(ready[0], ready)) {
+      this.#upgrade(ready[0], answer);
+    } else {
+      const facts = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each[1])}`;
+      answer(failure('NOT_READY', `not all members run this as their next version: ${facts}`));
     }
+  }
+
+  #announced(): Announce[] {
+    return Array.from(this.#state.announcements.values(), ([, each]) => each);
+  }
+
+  #upgrade([, , , , version, outline]: Announce, onEnd: (outcome: Outcome) => void): void {
+    const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
+    const executor = new Executor(this.#cluster, this.#state, rules, this.#state.tables.copy());
+    this.#isMigrating = true;
+    this.#cluster.continueEntry(this.#migrate(executor, outline, onEnd));
+  }
+
+  *#migrate(executor: Executor, outline: string, onEnd: (outcome: Outcome) => void): Generator<void> {
+    const { announcements, scalars } = this.#state;
+    const { version } = executor.rules;
+    const execution = yield* executor.migrate();
+    announcements.clear();
+    if (
+      this.#replies.requireSuccess(
+        execution,
+        `version ${version} never begins; repair it under a higher number. Its migration has failed`,
+      )
+    ) {
+      this.#begin(executor, outline);
+    } else {
+      scalars.failedVersion = version;
+    }
+    onEnd(execution.outcome);
+    this.#listener.onSwitch(true);
+    this.#isMigrating = false;
+    this.#endEntry();
+  }
+
+  #begin(executor: Executor, outline: string): void {
+    const { earlyHellos, events, scalars } = this.#state;
+    this.#dependencies.executor = executor;
+    scalars.version = executor.rules.version;
+    scalars.outline = outline;
+    events.trim(executor.rules.limits);
     for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
-      this.#onHello(cluster.session(sessionId) as ClientSession, hello);
+      this.#onHello(this.#cluster.session(sessionId) as ClientSession, hello);
     }
-    this.#onChange();
-    this.#listener.onSwitch(isUpgrade);
+    this.#listener.onChange();
   }
 
   #status(): ServiceStatus {
-    const { announcements, events, scalars } = this.#state;
+    const { events, scalars } = this.#state;
     return {
       version: scalars.version,
-      readyMembers: Array.from(announcements, ([memberId, [, [, , , , version, code]]]) => ({
-        memberId,
-        version,
-        code,
-      })),
+      readyMembers: this.#announced().map(([, memberId, , , version]) => ({ memberId, version })),
+      failedVersion: scalars.failedVersion,
       firstEventPosition: events.firstPosition,
       nextEventPosition: events.nextPosition,
-      checkpoint: checkpointText(events.nextPosition, events.fingerprintAt(events.nextPosition) as number),
+      checkpoint: checkpointOf(this.#state),
     };
-  }
-
-  #trackDefect(execution: Execution, name: string): Execution {
-    if (execution.defect !== undefined) {
-      this.#requireSuccess(execution, `the call ${name} has failed`);
-    }
-    return execution;
-  }
-
-  /** Checks the outcome of a handler that has no caller to receive its errors. */
-  #requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
-    if (code !== null) {
-      const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;
-      this.defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
-    }
-    return code === null;
-  }
-}
-
-function answer(session: ClientSession | undefined, id: number | null, outcome: Outcome | undefined): void {
-  if (outcome !== undefined) {
-    session?.send(encode([id, ...outcome]));
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A member notes the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
- * That finds what a fingerprint can't see: a changed helper, constant, schema or library.
+ * That finds a changed handler, helper, constant, schema or library.
  *
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */

@@ -1,21 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
+import { AeronError, type AtomicBuffer } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { Rules } from '../definition/rules.ts';
-import { readSections } from '../state/sections.ts';
-import { ServiceState } from '../state/service-state.ts';
+import { type Resource, ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { type FirstVersion, isFirstVersion } from '../wire/envelope.ts';
+import { type FirstVersion, isFirstVersion, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
-import { type NextVersion, nextVersion } from './versions.ts';
+import { type NextVersion, nextVersion, requireRules } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
+const USAGE_INTERVAL_MS = 250;
+/** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
+const WARNING_SHARE = 0.75;
+const RELIEF_SHARE = 0.5;
+const CONSEQUENCES: Readonly<Record<Resource, string>> = {
+  keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
+  answerMemoryLength: 'the longest silent clients are forgotten',
+  eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
+  consumerNames: 'new consumer names are refused',
+};
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
@@ -28,26 +38,32 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
   let running: RunningService;
   const service: ClusteredService = {
     async onStart(cluster, snapshot) {
-      const state = new ServiceState(snapshot && (await readSections(snapshot)));
-      running = new RunningService(service, cluster, state, options);
+      const { config, onError } = cluster.context;
+      const directory = `${config.clusterDirectoryName}/typed-events`;
+      const state = new ServiceState({ directory, files: cluster.aeron.platform.files, onError });
+      const { scalars } = state;
+      const rules = options.rules(cluster);
+      if (snapshot !== undefined) {
+        await state.load(snapshot, () => requireRules(rules, scalars.version, scalars.outline, cluster.logPosition));
+      }
+      running = new RunningService(service, cluster, state, rules, options);
     },
     onSessionMessage(session, _timestamp, buffer, offset, length) {
-      const message = decode(buffer.bytes.subarray(offset, offset + length));
+      const message = decodeMessage(buffer, offset, length);
       if (session !== undefined) {
         running.requests.onMessage(session, message);
       } else if (isFirstVersion(message)) {
         running.requests.onFirstVersion(message);
       }
-      running.endEntry();
     },
-    onQuery(session, buffer, offset, length) {
-      running.requests.onQuery(session, decode(buffer.bytes.subarray(offset, offset + length)));
-      running.throwDefect();
+    onSkippedMessage(session, buffer, offset, length) {
+      if (session !== undefined) {
+        running.requests.onSkippedMessage(session, decodeMessage(buffer, offset, length));
+      }
     },
-    onTimerEvent(timerId) {
-      running.requests.onTimer(Number(timerId));
-      running.endEntry();
-    },
+    onQuery: (session, buffer, offset, length) =>
+      running.requests.onQuery(session, decodeMessage(buffer, offset, length)),
+    onTimerEvent: (timerId) => running.requests.onTimer(Number(timerId)),
     onSessionClose: (session) => running.state.onSessionClose(session.id),
     onNewLeadershipTerm: () => running.onNewTerm(),
     onTakeSnapshot() {
@@ -60,6 +76,10 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
   return service;
 }
 
+function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
+  return length > MAX_MESSAGE_LENGTH ? undefined : decode(buffer.bytes.subarray(offset, offset + length));
+}
+
 class RunningService {
   readonly state: ServiceState;
   readonly requests: Requests;
@@ -70,20 +90,29 @@ class RunningService {
   readonly #rules: Rules;
   readonly #announcer: Announcer;
   readonly #record: ResultRecord;
+  readonly #warned = new Set<string>();
   #next: NextVersion | undefined;
+  #usageAtMs = 0;
   #requestAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(service: ClusteredService, cluster: Cluster, state: ServiceState, options: TypedServiceOptions) {
+  constructor(
+    service: ClusteredService,
+    cluster: Cluster,
+    state: ServiceState,
+    rules: Rules,
+    options: TypedServiceOptions,
+  ) {
     this.state = state;
     this.#service = service;
     this.#cluster = cluster;
-    this.#rules = options.rules(cluster);
+    this.#rules = rules;
     this.requests = new Requests(cluster, state, this.#rules, {
       onSwitch: (isUpgrade) => {
         this.isSnapshotDue ||= isUpgrade;
         this.planWork();
       },
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
+      onEntryEnd: () => this.#onEntryEnd(),
     });
     this.#announcer = new Announcer(cluster, state, options);
     this.#record = new ResultRecord(cluster);
@@ -94,41 +123,50 @@ class RunningService {
 
   onNewTerm(): void {
     if (this.state.scalars.version === 0) {
-      const { version, code } = nextVersion(this.#rules, 0) as NextVersion;
+      const { version, outline } = nextVersion(this.#rules, 0) as NextVersion;
       const { host } = this.#cluster.aeron.platform;
       const secret = Array.from({ length: SECRET_WORDS }, () =>
         (host.randomInt32() >>> 0).toString(16).padStart(8, '0'),
       );
-      this.#cluster.offerOwn(encode([version, code, secret.join('')] satisfies FirstVersion));
-    }
-  }
-
-  /** @throws what a handler has thrown, so that the container logs it, and the members vote on it. */
-  endEntry(): void {
-    this.#record.onEntry(this.state.scalars.resultHash);
-    this.throwDefect();
-  }
-
-  throwDefect(): void {
-    const { defect } = this.requests;
-    if (defect !== undefined) {
-      this.requests.defect = undefined;
-      throw defect;
+      this.#cluster.offerOwn(encode([version, outline, secret.join('')] satisfies FirstVersion));
     }
   }
 
   /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
   planWork(): void {
-    const { version } = this.state.scalars;
-    if (this.#next?.fromVersion !== version) {
-      this.#next = nextVersion(this.#rules, version);
-    }
+    const { version, failedVersion } = this.state.scalars;
+    this.#next = nextVersion(this.#rules, version, failedVersion);
     this.#service.doBackgroundWork = (nowNs) => this.#work(nowNs);
   }
 
   close(): void {
     this.#announcer.close();
     this.#record.close();
+  }
+
+  #onEntryEnd(): void {
+    const { resultHash } = this.state.scalars;
+    const { nowMs, rules } = this.requests;
+    this.#cluster.addToDigest(resultHash);
+    this.#record.onEntry(resultHash);
+    if (nowMs >= this.#usageAtMs) {
+      this.#usageAtMs = nowMs + USAGE_INTERVAL_MS;
+      this.#checkUsage(rules);
+    }
+  }
+
+  #checkUsage({ limits }: Rules): void {
+    for (const [resource, { identity, used, limit }] of Object.entries(this.state.usage(limits))) {
+      if (used < RELIEF_SHARE * limit) {
+        this.#warned.delete(resource);
+      } else if (used >= WARNING_SHARE * limit && !this.#warned.has(resource)) {
+        const consumer = resource === 'eventDiskLength' ? ` consumer=${this.state.events.slowest?.name}` : '';
+        const facts = `name=${resource} used=${used} limit=${limit} caller=${identity}${consumer}`;
+        const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[resource as Resource]}`;
+        this.#warned.add(resource);
+        this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+      }
+    }
   }
 
   #work(nowNs: number): number {

@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
 import { AgentTerminationError } from '@aeron/core';
-import { fingerprintOf, migrationFingerprintOf, type Rules, versionsOf } from '../definition/rules.ts';
+import { outlineOf, type Rules, versionsOf } from '../definition/rules.ts';
 import type { Announce } from '../wire/envelope.ts';
 
 /** The version that a member announces. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;
-  /** The fingerprint of the handlers. For an upgrade, `+` and that of the migration follow. */
-  readonly code: string;
+  readonly outline: string;
+  readonly needsActivation: boolean;
 }
 
-/** A new cluster begins at the newest version. @returns undefined if this code has nothing newer. */
-export function nextVersion(newest: Rules, fromVersion: number): NextVersion | undefined {
+/** A new cluster begins at the newest version. @returns undefined if this code has nothing newer that can begin. */
+export function nextVersion(newest: Rules, fromVersion: number, failedVersion = 0): NextVersion | undefined {
   const next = fromVersion === 0 ? newest : versionsOf(newest).find(({ version }) => version > fromVersion);
-  return next && { fromVersion, version: next.version, code: codeOf(next, fromVersion > 0).join('+') };
+  return next === undefined || next.version <= failedVersion
+    ? undefined
+    : { fromVersion, version: next.version, outline: outlineOf(next), needsActivation: next.needsActivation };
 }
 
 /** An upgrade needs the same announcement from all members. */
@@ -29,7 +31,7 @@ export function isAgreed(latest: Announce, all: readonly Announce[]): boolean {
  *
  * @throws AgentTerminationError that says what to do.
  */
-export function requireRules(newest: Rules, version: number, code: string, logPosition: number): Rules {
+export function requireRules(newest: Rules, version: number, outline: string, logPosition: number): Rules {
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
   const facts = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
@@ -40,19 +42,11 @@ export function requireRules(newest: Rules, version: number, code: string, logPo
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
     throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${facts}. ${advice}`);
   }
-  const logged = code.split('+');
-  const own = codeOf(rules, logged.length > 1);
-  const changed = logged.filter((each, index) => each !== own[index] && !rules.sameRulesAs.includes(each));
-  if (changed.length > 0) {
+  if (outline !== outlineOf(rules)) {
     throw new AgentTerminationError(
-      `the code has changed under an unchanged version: ${facts} loggedCode=${code} ownCode=${own.join('+')}. ` +
-        'Restore the code, and make the change in a new version with upgrade(). ' +
-        `If it behaves the same, add sameRulesAs: ['${changed.join("', '")}'] to this version`,
+      `this code has other commands, timers, unique indexes or limits than the version had when it began: ${facts}. ` +
+        'Restore them, and make the change in a new version with upgrade()',
     );
   }
   return rules;
-}
-
-function codeOf(rules: Rules, isUpgrade: boolean): string[] {
-  return isUpgrade ? [fingerprintOf(rules), migrationFingerprintOf(rules)] : [fingerprintOf(rules)];
 }

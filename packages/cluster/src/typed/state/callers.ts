@@ -3,21 +3,14 @@
  * Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
  * them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
  */
-import type { Outcome } from '../wire/envelope.ts';
-import type { LoadedSections, Section } from './sections.ts';
+import { ENTRY_LENGTH, Shares, type StoredOutcome, type Work } from './budgets.ts';
+import type { RowLoader, Section } from './sections.ts';
 
-/** Bytes that an entry of a map is taken to cost besides its data. */
-export const ENTRY_LENGTH = 128;
 /** More than the real cost. It bounds the number of callers, and with it the sections of a snapshot. */
 const CALLER_LENGTH = 4096;
 
-export interface StoredOutcome {
-  readonly outcome: Outcome;
-  /** Upper bound of the encoded length. */
-  readonly length: number;
-}
-
 export interface Caller {
+  readonly identity: string;
   /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
   readonly secret: number;
   /** The caller waits for no command below this id. */
@@ -25,88 +18,115 @@ export interface Caller {
   readonly answers: Map<number, StoredOutcome>;
 }
 
+type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number];
+
 export class Callers {
+  readonly shares = new Shares();
+  readonly #work: Work;
   /** Ordered by last activity, the longest silent caller first. */
   readonly #callers = new Map<number, Caller>();
+  /** The same for each identity, so that finding its silent callers does not visit those of others. */
+  readonly #idsByIdentity = new Map<string, Set<number>>();
   #newestId = -1;
-  #length = 0;
 
-  constructor(loaded: LoadedSections) {
-    for (const [callerId, [secret, oldestPendingId]] of loaded.get<number, [number, number]>('callers')) {
-      const answers = new Map(loaded.get<number, StoredOutcome>(`answers:${callerId}`));
-      this.#callers.set(callerId, { secret, oldestPendingId, answers });
-      this.#length += lengthOf(answers);
-    }
+  constructor(work: Work) {
+    this.#work = work;
   }
 
-  *sections(): Generator<Section> {
-    yield ['callers', new Map(Array.from(this.#callers, ([id, each]) => [id, [each.secret, each.oldestPendingId]]))];
-    for (const [callerId, { answers }] of this.#callers) {
-      yield [`answers:${callerId}`, answers];
-    }
+  sections(): Section[] {
+    const callers = [...this.#callers];
+    return [
+      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId]])],
+      ...callers.map(([id, { answers }]): Section => [['answers', id], [...answers]]),
+    ];
   }
 
-  add(callerId: number, secret: number): void {
-    this.#callers.set(callerId, { secret, oldestPendingId: 0, answers: new Map() });
-    this.#newestId = callerId;
-    this.#length += CALLER_LENGTH;
+  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId]) => {
+    this.add(callerId, identity, secret).oldestPendingId = oldestPendingId;
+  };
+
+  answerLoader(callerId: number): RowLoader<number, StoredOutcome> {
+    return (id, stored) => this.store(this.#callers.get(callerId) as Caller, id, stored);
+  }
+
+  add(callerId: number, identity: string, secret: number): Caller {
+    const caller = { identity, secret, oldestPendingId: 0, answers: new Map() };
+    this.#append(callerId, caller);
+    this.shares.add(identity, CALLER_LENGTH);
+    return caller;
   }
 
   /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
-  onCommand(callerId: number, secret: number, oldestPendingId: number): Caller | undefined {
+  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number): Caller | undefined {
     const caller = this.#callers.get(callerId);
-    if (caller?.secret !== secret) {
+    if (caller?.secret !== secret || caller.identity !== identity) {
       return undefined;
     }
     if (callerId !== this.#newestId) {
-      this.#newestId = callerId;
-      this.#callers.delete(callerId);
-      this.#callers.set(callerId, caller);
+      this.#remove(callerId, caller);
+      this.#append(callerId, caller);
     }
     const { answers } = caller;
     // The caller chooses the ids, so the range can be far longer than the map.
-    if (oldestPendingId - caller.oldestPendingId > answers.size) {
+    const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
+    this.#work.total += Math.min(rangeLength, answers.size);
+    if (rangeLength > answers.size) {
       for (const id of answers.keys()) {
         if (id < oldestPendingId) {
-          this.#drop(answers, id);
+          this.#drop(caller, id);
         }
       }
     } else {
       for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
-        this.#drop(answers, id);
+        this.#drop(caller, id);
       }
     }
-    caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
+    caller.oldestPendingId += rangeLength;
     return caller;
   }
 
-  store({ answers }: Caller, id: number, stored: StoredOutcome): void {
+  store({ identity, answers }: Caller, id: number, stored: StoredOutcome): void {
     answers.set(id, stored);
-    this.#length += ENTRY_LENGTH + stored.length;
+    this.shares.add(identity, ENTRY_LENGTH + stored.length);
   }
 
-  trim(maxLength: number): void {
-    if (this.#length <= maxLength) {
-      return;
-    }
-    for (const [callerId, { answers }] of this.#callers) {
-      this.#callers.delete(callerId);
-      this.#length -= lengthOf(answers);
-      if (this.#length <= maxLength) {
+  /** Forgets the longest silent callers of this identity, until it is within its share. */
+  trim(identity: string, limit: number): void {
+    for (const callerId of this.shares.isFull(identity, limit) ? (this.#idsByIdentity.get(identity) ?? []) : []) {
+      const caller = this.#callers.get(callerId) as Caller;
+      for (const id of caller.answers.keys()) {
+        this.#drop(caller, id);
+      }
+      this.#remove(callerId, caller);
+      this.shares.add(identity, -CALLER_LENGTH);
+      if (!this.shares.isFull(identity, limit)) {
         return;
       }
     }
   }
 
-  #drop(answers: Caller['answers'], id: number): void {
+  #append(callerId: number, caller: Caller): void {
+    this.#callers.set(callerId, caller);
+    this.#idsByIdentity.set(
+      caller.identity,
+      (this.#idsByIdentity.get(caller.identity) ?? new Set<number>()).add(callerId),
+    );
+    this.#newestId = callerId;
+  }
+
+  #remove(callerId: number, { identity }: Caller): void {
+    const ids = this.#idsByIdentity.get(identity);
+    this.#callers.delete(callerId);
+    if (ids?.delete(callerId) && ids.size === 0) {
+      this.#idsByIdentity.delete(identity);
+    }
+  }
+
+  #drop({ identity, answers }: Caller, id: number): void {
     const stored = answers.get(id);
     if (stored !== undefined) {
       answers.delete(id);
-      this.#length -= ENTRY_LENGTH + stored.length;
+      this.shares.add(identity, -ENTRY_LENGTH - stored.length);
     }
   }
-}
-
-function lengthOf(answers: Caller['answers']): number {
-  return [...answers.values()].reduce((sum, { length }) => sum + ENTRY_LENGTH + length, CALLER_LENGTH);
 }

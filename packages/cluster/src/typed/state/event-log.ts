@@ -1,13 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The newest events, and the positions of named consumers. Consumers ask for events, so a slow one holds up nobody. */
+/**
+ * The retained events, and the positions of named consumers. Consumers ask for events, so a slow one holds up nobody.
+ * The newest events are always retained, and older ones while a named consumer lacks them.
+ */
+import type { ServiceLimits } from '../definition/shape.ts';
 import { failure } from '../wire/call-error.ts';
-import { type EncodedEvent, endingWith, MAX_VALUE_LENGTH, type Outcome, type ReadEvents } from '../wire/envelope.ts';
+import { decodeAll, encode } from '../wire/encoding.ts';
+import { type EncodedEvent, type EventBatch, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { mix } from '../wire/frozen-copier.ts';
-import { ENTRY_LENGTH } from './callers.ts';
-import type { PagedMap } from './paged-map.ts';
-import type { LoadedSections, Section } from './sections.ts';
+import { Shares } from './budgets.ts';
+import { type Block, EventBlocks, type EventFiles } from './event-blocks.ts';
+import type { RowLoader, Section } from './sections.ts';
 
-const MAX_CURSORS = 10_000;
+export const MAX_CONSUMERS = 10_000;
+/** The most events that one read passes over because of its filter. */
+export const MAX_SKIPPED_EVENTS = 2000;
+/** By the upper bounds of the events. A read decodes a whole block. */
+const MAX_BLOCK_LENGTH = 256 * 1024;
+const MIN_BLOCKS_IN_MEMORY = 8;
 
 /**
  * @param length upper bound of the encoded length.
@@ -15,49 +25,84 @@ const MAX_CURSORS = 10_000;
  */
 export type StoredEvent = readonly [length: number, hash: number, name: string, timeMs: number, data?: unknown];
 
-export class EventLog {
-  firstPosition: number;
-  /** The pending request for the next event, by session id. All members keep it, so all give the same answers. */
-  readonly waiting: Map<number, ReadEvents>;
-  readonly #events: PagedMap<number, StoredEvent>;
-  readonly #cursors: PagedMap<string, number>;
-  #length = 0;
-  /** The hash of the events that were dropped. */
-  #firstFingerprint: number;
+export interface Consumer {
+  readonly identity: string;
+  readonly name: string;
+  position: number;
+}
 
-  constructor(loaded: LoadedSections) {
-    this.firstPosition = loaded.get<string, number>('eventRange').get('first') ?? 0;
-    this.#firstFingerprint = loaded.get<string, number>('eventRange').get('fingerprint') ?? 0;
-    this.waiting = new Map(loaded.get<number, ReadEvents>('eventReaders'));
-    this.#events = loaded.get('events');
-    this.#cursors = loaded.get('cursors');
-    for (const [, [length]] of this.#events) {
-      this.#length += ENTRY_LENGTH + length;
-    }
+/** The events that are in no block yet begin at `tailPosition`. */
+export interface EventScalars {
+  tailPosition: number;
+  tailFingerprint: number;
+}
+
+export class EventLog {
+  readonly consumerShares = new Shares();
+  readonly #scalars: EventScalars;
+  readonly #blocks: EventBlocks;
+  readonly #consumers = new Map<string, Consumer>();
+  #tail: StoredEvent[] = [];
+  #tailLength = 0;
+  #decoded: { readonly block: Block; readonly events: readonly StoredEvent[] } | undefined;
+
+  constructor(scalars: EventScalars, disk: EventFiles) {
+    this.#scalars = scalars;
+    this.#blocks = new EventBlocks(disk);
+  }
+
+  get firstPosition(): number {
+    return this.#blocks.all[0]?.firstPosition ?? this.#scalars.tailPosition;
   }
 
   get nextPosition(): number {
-    return this.firstPosition + this.#events.size;
+    return this.#scalars.tailPosition + this.#tail.length;
+  }
+
+  /** Bytes of the retained events, without the newest few. */
+  get length(): number {
+    return this.#blocks.length;
+  }
+
+  get consumers(): Iterable<Readonly<Consumer>> {
+    return this.#consumers.values();
+  }
+
+  /** The named consumer that is furthest behind. */
+  get slowest(): Readonly<Consumer> | undefined {
+    let slowest: Consumer | undefined;
+    for (const consumer of this.#consumers.values()) {
+      slowest = slowest === undefined || consumer.position < slowest.position ? consumer : slowest;
+    }
+    return slowest;
   }
 
   sections(): Section[] {
     return [
-      [
-        'eventRange',
-        new Map([
-          ['first', this.firstPosition],
-          ['fingerprint', this.#firstFingerprint],
-        ]),
-      ],
-      ['eventReaders', this.waiting],
-      ['events', this.#events],
-      ['cursors', this.#cursors],
+      [['consumers'], Array.from(this.consumers, ({ identity, name, position }) => [name, [identity, position]])],
+      [['eventBlocks'], this.#blocks.frozen()],
+      [['events'], [...this.#tail.entries()]],
     ];
+  }
+
+  readonly loadConsumer: RowLoader<string, readonly [string, number]> = (name, [identity, position]) =>
+    this.#addConsumer({ identity, name, position });
+
+  readonly loadEvent: RowLoader<number, StoredEvent> = (_, event) => this.#push(event);
+
+  blockLoader({ eventMemoryLength }: ServiceLimits): RowLoader<number, readonly [number, Uint8Array]> {
+    return (firstPosition, [fingerprint, bytes]) => {
+      this.#blocks.add(firstPosition, fingerprint, bytes);
+      this.#blocks.spill(eventMemoryLength);
+    };
   }
 
   /** The hash of all events before a position; undefined outside of the retained ones. */
   fingerprintAt(position: number): number | undefined {
-    return position === this.firstPosition ? this.#firstFingerprint : this.#events.get(position - 1)?.[1];
+    if (position === this.#scalars.tailPosition) {
+      return this.#scalars.tailFingerprint;
+    }
+    return position === this.firstPosition ? this.#blocks.all[0]?.fingerprint : this.#eventAt(position - 1)?.[1];
   }
 
   /** @returns the refusal of a position whose fingerprint is from another history. */
@@ -72,57 +117,130 @@ export class EventLog {
     return failure('HISTORY_CHANGED', `${problem}: ${facts}. It was restored or founded anew. ${advice}`);
   }
 
-  append([length, hash, name, timeMs, data]: StoredEvent, maxLength: number): void {
-    const { nextPosition } = this;
-    const fingerprint = mix(mix(this.fingerprintAt(nextPosition) as number, hash), timeMs | 0) >>> 0;
-    this.#events.set(nextPosition, endingWith([length, fingerprint, name, timeMs], data));
-    this.#length += ENTRY_LENGTH + length;
-    while (this.#length > maxLength) {
-      const oldest = this.#events.get(this.firstPosition) as StoredEvent;
-      this.#length -= ENTRY_LENGTH + oldest[0];
-      this.#firstFingerprint = oldest[1];
-      this.#events.delete(this.firstPosition++);
+  /** Whether the events that consumers lack have reached their limit. */
+  isFull({ eventMemoryLength, eventDiskLength }: ServiceLimits): boolean {
+    return this.length > eventMemoryLength + eventDiskLength;
+  }
+
+  append([length, hash, name, timeMs, data]: StoredEvent, limits: ServiceLimits): void {
+    const scalars = this.#scalars;
+    const fingerprint = mix(mix(this.fingerprintAt(this.nextPosition) as number, hash), timeMs | 0) >>> 0;
+    this.#push(endingWith([length, fingerprint, name, timeMs], data));
+    if (this.#tailLength >= Math.min(MAX_BLOCK_LENGTH, limits.eventMemoryLength / MIN_BLOCKS_IN_MEMORY)) {
+      this.#blocks.add(scalars.tailPosition, scalars.tailFingerprint, encode(this.#tail));
+      this.#decoded = { block: this.#blocks.all.at(-1) as Block, events: this.#tail };
+      scalars.tailPosition = this.nextPosition;
+      scalars.tailFingerprint = fingerprint;
+      this.#tail = [];
+      this.#tailLength = 0;
+      this.trim(limits);
     }
+  }
+
+  /** Drops the blocks that need not be retained, and moves others to the disk. */
+  trim(limits: ServiceLimits): void {
+    const blocks = this.#blocks;
+    if (blocks.length <= limits.eventMemoryLength) {
+      return;
+    }
+    const neededPosition = this.slowest?.position ?? Number.POSITIVE_INFINITY;
+    const mayDrop = (): boolean =>
+      (blocks.all[1]?.firstPosition ?? this.#scalars.tailPosition) <= neededPosition ||
+      (limits.whenEventsFull === 'drop' && this.isFull(limits));
+    while (blocks.length > limits.eventMemoryLength && mayDrop()) {
+      blocks.dropOldest();
+    }
+    blocks.spill(limits.eventMemoryLength);
   }
 
   /**
-   * The events from a position or the oldest one on: at least one if there is any, and otherwise at most `maxLength`
-   * bytes.
+   * The wanted events from a position or the oldest one on: about `maxLength` bytes, but at least one.
+   *
+   * @returns an `EventBatch`, which has no events if it has only passed over unwanted ones, or if there are none.
    */
-  read(wanted: number | null, maxLength: number): Outcome {
+  read(wanted: number | null, maxLength: number, isWanted: (name: string, data: unknown) => boolean): Outcome {
     const { firstPosition, nextPosition } = this;
-    const from = wanted ?? firstPosition;
-    if (from < firstPosition || from > nextPosition) {
-      return this.#gone(from);
+    let position = wanted ?? firstPosition;
+    if (position < firstPosition || position > nextPosition) {
+      return this.#gone(position);
     }
     const batch: EncodedEvent[] = [];
+    const start = [position, this.fingerprintAt(position) as number] as const;
+    let lastFingerprint = start[1];
     let room = Math.min(maxLength, MAX_VALUE_LENGTH);
-    for (let position = from; position < nextPosition; position++) {
-      const [length, fingerprint, name, timeMs, data] = this.#events.get(position) as StoredEvent;
-      room -= length;
-      if (room < 0 && batch.length > 0) {
+    // Long events that nobody wants must not make one read decode thousands of blocks.
+    let skipRoom = 4 * MAX_BLOCK_LENGTH;
+    for (
+      ;
+      position < nextPosition && position - start[0] - batch.length < MAX_SKIPPED_EVENTS && skipRoom > 0;
+      position++
+    ) {
+      const [length, fingerprint, name, timeMs, data] = this.#eventAt(position) as StoredEvent;
+      if (length > room && batch.length > 0) {
         break;
       }
-      batch.push(endingWith([position, fingerprint, name, timeMs], data));
+      if (isWanted(name, data)) {
+        room -= length;
+        batch.push(endingWith([position, fingerprint, name, timeMs], data));
+      } else {
+        skipRoom -= length;
+      }
+      lastFingerprint = fingerprint;
     }
-    return [null, batch];
+    return [null, [batch, start, [position, lastFingerprint]] satisfies EventBatch];
   }
 
   /** Moves a consumer forwards, never backwards. @returns its `EventPlace`, or null for a name without one. */
-  advance(name: string, position: number | null): Outcome {
-    const stored = this.#cursors.get(name);
-    if (position === null) {
-      return [null, stored === undefined ? null : endingWith([stored], this.fingerprintAt(stored))];
-    }
-    if (position > this.nextPosition) {
+  advance(identity: string, name: string, position: number | null): Outcome {
+    let consumer = this.#consumers.get(keyOf(identity, name));
+    if (position !== null && position > this.nextPosition) {
       return this.#gone(position);
     }
-    if (stored === undefined && this.#cursors.size >= MAX_CURSORS) {
-      return failure('LIMIT_REACHED', `there are too many consumer names: name=${name} limit=${MAX_CURSORS}`);
+    if (position !== null && consumer === undefined) {
+      if (this.consumerShares.isFull(identity, MAX_CONSUMERS)) {
+        const advice = 'Remove those that are no longer used with dropConsumer';
+        return failure('LIMIT_REACHED', `this caller has too many consumer names: name=${name}. ${advice}`);
+      }
+      consumer = { identity, name, position };
+      this.#addConsumer(consumer);
     }
-    const next = Math.max(stored ?? 0, position);
-    this.#cursors.set(name, next);
-    return [null, endingWith([next], this.fingerprintAt(next))];
+    if (consumer === undefined) {
+      return [null, null];
+    }
+    consumer.position = Math.max(consumer.position, position ?? 0);
+    return [null, endingWith([consumer.position], this.fingerprintAt(consumer.position))];
+  }
+
+  /** @returns whether there was such a consumer. */
+  dropConsumer(identity: string, name: string): boolean {
+    const isFound = this.#consumers.delete(keyOf(identity, name));
+    this.consumerShares.add(identity, isFound ? -1 : 0);
+    return isFound;
+  }
+
+  #addConsumer(consumer: Consumer): void {
+    this.#consumers.set(keyOf(consumer.identity, consumer.name), consumer);
+    this.consumerShares.add(consumer.identity, 1);
+  }
+
+  #push(event: StoredEvent): void {
+    this.#tail.push(event);
+    this.#tailLength += event[0];
+  }
+
+  #eventAt(position: number): StoredEvent | undefined {
+    const { tailPosition } = this.#scalars;
+    if (position >= tailPosition || position < this.firstPosition) {
+      return this.#tail[position - tailPosition];
+    }
+    const known = this.#decoded?.events[position - this.#decoded.block.firstPosition];
+    if (known !== undefined) {
+      return known;
+    }
+    const block = this.#blocks.all.findLast(({ firstPosition }) => firstPosition <= position) as Block;
+    const events = [...decodeAll(this.#blocks.read(block))][0] as StoredEvent[];
+    this.#decoded = { block, events };
+    return events[position - block.firstPosition];
   }
 
   #gone(position: number): Outcome {
@@ -132,4 +250,8 @@ export class EventLog {
       `the position is not among the retained events: ${facts}. To go on with a gap, pass from: "oldest"`,
     );
   }
+}
+
+function keyOf(identity: string, name: string): string {
+  return `${name.length} ${name}${identity}`;
 }

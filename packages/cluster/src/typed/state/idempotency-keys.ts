@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The first result for each idempotency key. A key is never dropped early: when memory is used up, new ones are
- * refused.
+ * The first result for each idempotency key of each identity. A key holds for `keyMaxTtlMs` if there is room, and
+ * always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
  */
-import { ENTRY_LENGTH, type StoredOutcome } from './callers.ts';
-import type { PagedMap } from './paged-map.ts';
-import type { LoadedSections, Section } from './sections.ts';
+import type { ServiceLimits } from '../definition/shape.ts';
+import { ENTRY_LENGTH, Shares, type StoredOutcome } from './budgets.ts';
+import { OrderedMap } from './ordered-map.ts';
+import type { RowLoader, Section } from './sections.ts';
 
 /** Bounds the pause after a quiet time, in which all keys have expired. */
-const MAX_DROPS_PER_SWEEP = 10_000;
-/** A map finds its first entry slowly after many deletions, so not each command may look for it. */
+const MAX_DROPS_PER_SWEEP = 5000;
 const SWEEP_INTERVAL_MS = 1000;
 
 export interface KeyRecord extends StoredOutcome {
@@ -19,52 +19,71 @@ export interface KeyRecord extends StoredOutcome {
 }
 
 export class IdempotencyKeys {
-  /** Bytes in use. */
-  length = 0;
-  /** Oldest first. */
-  readonly #records: PagedMap<string, KeyRecord>;
-  #nextSweepMs: number;
+  readonly shares = new Shares();
+  readonly #byIdentity = new Map<string, OrderedMap<string, KeyRecord>>();
+  readonly #scalars: { nextKeySweepMs: number };
 
-  constructor(loaded: LoadedSections) {
-    this.#records = loaded.get('keys');
-    this.#nextSweepMs = loaded.get<string, number>('keySweep').get('nextMs') ?? 0;
-    for (const [key, record] of this.#records) {
-      this.length += lengthOf(key, record);
-    }
+  constructor(scalars: { nextKeySweepMs: number }) {
+    this.#scalars = scalars;
   }
 
   sections(): Section[] {
-    return [
-      ['keys', this.#records],
-      ['keySweep', new Map([['nextMs', this.#nextSweepMs]])],
-    ];
+    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
   }
 
-  get(key: string): KeyRecord | undefined {
-    return this.#records.get(key);
+  loader(identity: string): RowLoader<string, KeyRecord> {
+    return (key, record) => this.add(identity, key, record);
   }
 
-  add(key: string, record: KeyRecord): void {
-    this.#records.set(key, record);
-    this.length += lengthOf(key, record);
+  get(identity: string, key: string): KeyRecord | undefined {
+    return this.#byIdentity.get(identity)?.get(key);
   }
 
-  expire(nowMs: number, ttlMs: number): void {
-    if (nowMs < this.#nextSweepMs) {
+  add(identity: string, key: string, record: KeyRecord): void {
+    const records = this.#byIdentity.get(identity) ?? new OrderedMap();
+    this.#byIdentity.set(identity, records);
+    records.set(key, record);
+    this.shares.add(identity, lengthOf(key, record));
+  }
+
+  /** @returns whether the identity has room for another key. */
+  makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
+    for (let count = 0; this.shares.isFull(identity, keyMemoryLength); count++) {
+      if (count === MAX_DROPS_PER_SWEEP || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  expire(nowMs: number, { keyMaxTtlMs }: ServiceLimits): void {
+    if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
     let dropCount = 0;
-    for (const [key, record] of this.#records) {
-      if (record.timeMs + ttlMs >= nowMs) {
-        break;
-      }
-      this.#records.delete(key);
-      this.length -= lengthOf(key, record);
-      if (++dropCount === MAX_DROPS_PER_SWEEP) {
-        return;
+    for (const identity of this.#byIdentity.keys()) {
+      while (this.#dropOldest(identity, nowMs - keyMaxTtlMs)) {
+        if (++dropCount === MAX_DROPS_PER_SWEEP) {
+          return;
+        }
       }
     }
-    this.#nextSweepMs = nowMs + SWEEP_INTERVAL_MS;
+    this.#scalars.nextKeySweepMs = nowMs + SWEEP_INTERVAL_MS;
+  }
+
+  /** @returns false if the identity has no key from before that time. */
+  #dropOldest(identity: string, beforeMs: number): boolean {
+    const records = this.#byIdentity.get(identity);
+    const oldest = records?.oldest;
+    if (records === undefined || oldest === undefined || oldest.value.timeMs >= beforeMs) {
+      return false;
+    }
+    records.delete(oldest.key);
+    this.shares.add(identity, -lengthOf(oldest.key, oldest.value));
+    if (records.size === 0) {
+      this.#byIdentity.delete(identity);
+    }
+    return true;
   }
 }
 

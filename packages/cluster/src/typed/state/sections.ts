@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All replicated state is a set of named maps with immutable values. So a snapshot only has to keep their
- * pages, and can be encoded while the service goes on.
+ * All replicated state is a set of named maps with immutable values. A snapshot takes a cheap copy of each, and
+ * encodes it while the service goes on.
  */
 import { AeronError } from '@aeron/core';
 import { decodeAll, encode } from '../wire/encoding.ts';
-import { PagedMap } from './paged-map.ts';
 
-const FORMAT = 'aeron-typed-1';
+const FORMAT = 'aeron-typed-2';
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
 const PIECE_LENGTH = 1024;
 /** Fits a message of the shortest term. */
@@ -15,32 +14,26 @@ const MAX_PIECE_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
-/** A snapshot copies a plain map, so that must be small. */
-export type Section = readonly [name: string, rows: PagedMap<unknown, unknown> | ReadonlyMap<unknown, unknown>];
-
-/** The maps of a snapshot. Without one, all are empty. */
-export class LoadedSections {
-  readonly byName = new Map<string, PagedMap<unknown, unknown>>();
-
-  get<Key, Value>(name: string): PagedMap<Key, Value> {
-    return (this.byName.get(name) ?? new PagedMap()) as PagedMap<Key, Value>;
-  }
-}
+export type SectionName = readonly [kind: string, detail?: string | number];
+/** The rows must not change any more. */
+export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
+export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 
 /**
- * Keeps the rows as they are now, and encodes them as the result is read. The values are: the format, for each section
- * its name and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
+ * Encodes the rows as the result is read. The values are: the format, for each section that has rows `{ section: name }`
+ * and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
  */
-export function writeSections(sections: Iterable<Section>): Iterable<Uint8Array> {
-  const copies = Array.from(sections)
-    .filter(([, rows]) => rows.size > 0)
-    .map(([name, rows]) => ({ name, pages: rows instanceof PagedMap ? rows.share() : [new Map(rows)] }));
+export function writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
   function* records(): Generator<unknown> {
     yield FORMAT;
-    for (const { name, pages } of copies) {
-      yield name;
-      for (const page of pages) {
-        yield* page;
+    for (const [section, rows] of sections) {
+      let isFirst = true;
+      for (const row of rows) {
+        if (isFirst) {
+          isFirst = false;
+          yield { section };
+        }
+        yield row;
       }
     }
     yield null;
@@ -70,36 +63,33 @@ function* piecesOf(records: Iterable<unknown>): Generator<Uint8Array> {
 }
 
 /** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
-export async function readSections(pieces: AsyncIterable<{ readonly data: Uint8Array }>): Promise<LoadedSections> {
-  const loaded = new LoadedSections();
+export async function readSections(
+  pieces: AsyncIterable<{ readonly data: Uint8Array }>,
+  loaderOf: (name: SectionName) => RowLoader<never, never>,
+): Promise<void> {
   const start = Buffer.concat([encode(FORMAT)]);
   const parts: Uint8Array[] = [];
-  let rows: PagedMap<unknown, unknown> | undefined;
+  let load: RowLoader<never, never> | undefined;
+  let pieceCount = 0;
   let isComplete = false;
   for await (const { data } of pieces) {
-    if (rows === undefined && !start.equals(data.subarray(1, 1 + start.length))) {
+    if (pieceCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
       throw new AeronError(
         'SNAPSHOT_UNUSABLE',
         `the snapshot is not that of a typed service: expectedFormat=${FORMAT}`,
       );
     }
-    rows ??= new PagedMap();
     parts.push(Buffer.from(data.subarray(1)));
     for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {
       isComplete = record === null;
-      if (typeof record === 'string') {
-        rows = new PagedMap();
-        loaded.byName.set(record, rows);
-      } else if (Array.isArray(record)) {
-        rows.set(record[0], record[1]);
+      if (Array.isArray(record)) {
+        load?.(record[0] as never, record[1] as never);
+      } else if (typeof record === 'object' && record !== null) {
+        load = loaderOf((record as { readonly section: SectionName }).section);
       }
     }
   }
   if (!isComplete) {
-    throw new AeronError(
-      'SNAPSHOT_UNUSABLE',
-      `the snapshot of the typed service ends early: sections=${loaded.byName.size}`,
-    );
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot of the typed service ends early: pieceCount=${pieceCount}`);
   }
-  return loaded;
 }

@@ -1,10 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import type { Table } from '../definition/shape.ts';
-import { readSections } from './sections.ts';
+import { NO_RULES, nextRules } from '../definition/rules.ts';
+import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
+import type { EventBatch } from '../wire/envelope.ts';
+import { Shares } from './budgets.ts';
 import { ServiceState } from './service-state.ts';
 
-const rowsOf = <Row>(state: ServiceState) => state.tables.view(['rows'])['rows'] as unknown as Table<Row>;
+interface Row {
+  readonly a?: number | undefined;
+  readonly b: number;
+}
+
+type Indexes = { both: readonly [number, number] };
+
+const rules = nextRules(NO_RULES, {
+  version: 1,
+  state: { rows: table<Row>().index('both', ['a', '-b']) },
+  limits: { eventMemoryLength: 400, eventDiskLength: 4000, keyMemoryLength: 3000 },
+});
+const { limits } = rules;
+const rowsOf = <Each>({ tables }: ServiceState) => tables.view(['rows'])['rows'] as Table<Each, TableKey, Indexes>;
+
+function newState(contents = new Map<string, Uint8Array>(), errors: Error[] = []): ServiceState {
+  const files = {
+    createDirectories() {},
+    deleteTree: () => contents.clear(),
+    deleteFile: (path: string) => contents.delete(path),
+    read: (path: string) => contents.get(path) as Uint8Array,
+    write: (path: string, bytes: Uint8Array) => contents.set(path, bytes.slice()),
+  };
+  const state = new ServiceState({ directory: 'events', files, onError: (error) => errors.push(error) });
+  state.scalars.version = 1;
+  state.tables.declare(rules.tables);
+  return state;
+}
 
 function commit(state: ServiceState, change: () => unknown): void {
   state.tables.begin();
@@ -18,36 +47,89 @@ async function load(pieces: Iterable<Uint8Array>): Promise<ServiceState> {
       yield { data };
     }
   }
-  return new ServiceState(await readSections(messages()));
+  const state = newState();
+  await state.load(messages(), () => rules);
+  return state;
 }
 
+function emit({ events }: ServiceState, count: number, given = limits): void {
+  for (let i = 0; i < count; i++) {
+    events.append([40, 7, 'counted', 1, events.nextPosition], given);
+  }
+}
+
+const dataFrom = ({ events }: ServiceState, position: number | null): unknown[] =>
+  (events.read(position, 1e6, () => true)[1] as EventBatch)[0].map((event) => event[4]);
+
 describe('a table', () => {
-  it('has the same rows in the same order after an undo', () => {
-    const changes = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd'), fc.option(fc.nat())));
+  const keys = fc.constantFrom<TableKey>('a', 'b', '', '1', 1, 1n, 0, -0, Number.NaN, ...Array(60).keys());
+  const small = fc.nat(3);
+  const rowValues = fc.record({ a: fc.option(small, { nil: undefined }), b: small });
+  const changes = fc.array(fc.tuple(keys, fc.option(rowValues, { freq: 3 }), fc.boolean()), { size: 'medium' });
+  const bound = fc.option(small, { nil: undefined });
+  const ranges = fc.tuple(fc.array(small, { maxLength: 1 }), bound, bound, fc.boolean(), fc.boolean(), fc.boolean());
+
+  function expectedRange(model: Map<TableKey, Row>, prefix: number[], bounds: Bounds<number>) {
+    const { gt = -1, gte = -1, lt = 9, lte = 9, reverse } = bounds;
+    const within = [...model].filter(([, { a, b }]) => {
+      const value = (prefix.length === 0 ? a : b) as number;
+      return a !== undefined && a === (prefix[0] ?? a) && value > gt && value >= gte && value < lt && value <= lte;
+    });
+    within.sort(([, x], [, y]) => (x.a as number) - (y.a as number) || y.b - x.b);
+    return reverse ? within.reverse() : within;
+  }
+
+  it('behaves as a Map, also for a loop that runs meanwhile, and its index as a sorted copy', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(changes, fc.boolean())), (transactions) => {
-        const state = new ServiceState();
-        const rows = rowsOf<number>(state);
-        for (const [steps, commits] of transactions) {
-          const before = [...rows];
-          const model = new Map(before);
+      fc.property(fc.array(fc.tuple(changes, fc.boolean(), ranges)), (transactions) => {
+        const state = newState();
+        const rows = rowsOf<Row>(state);
+        let model = new Map<TableKey, Row>();
+        for (const [steps, commits, [prefix, low, high, isLowOpen, isHighOpen, reverse]] of transactions) {
+          const before = new Map(model);
+          const [loop, modelLoop] = [rows.entries(), model.entries()];
           state.tables.begin();
-          for (const [key, row] of steps) {
-            for (const target of [rows, model]) {
-              void (row === null ? target.delete(key) : target.set(key, row));
-            }
-            expect([rows.size, rows.has(key), rows.get(key)]).toEqual([model.size, model.has(key), model.get(key)]);
+          for (const [key, row, advances] of steps) {
+            const [own, expected] = [rows, model].map((each) =>
+              row === null ? each.delete(key) : void each.set(key, row),
+            );
+            expect([own, rows.size, rows.has(key), rows.get(key)]).toEqual([
+              expected,
+              model.size,
+              model.has(key),
+              model.get(key),
+            ]);
+            expect(advances && loop.next().value).toEqual(advances && modelLoop.next().value);
           }
           state.tables[commits ? 'commit' : 'rollBack']();
-          expect(commits ? new Map(rows) : [...rows]).toEqual(commits ? model : before);
+          model = commits ? model : before;
+          expect([...rows]).toEqual([...model]);
+          const bounds = { [isLowOpen ? 'gt' : 'gte']: low, [isHighOpen ? 'lt' : 'lte']: high, reverse };
+          expect([...rows.range('both', prefix as [], bounds)]).toEqual(expectedRange(model, prefix, bounds));
         }
       }),
-      { numRuns: 50 },
+      { numRuns: 60 },
     );
   });
 
+  it.each([false, true])('can be emptied by a loop over an index: reverse=%s', (reverse) => {
+    const state = newState();
+    const rows = rowsOf<Row>(state);
+    const seen: TableKey[] = [];
+    commit(state, () => {
+      for (let key = 0; key < 200; key++) {
+        rows.set(key, { a: 1, b: -key });
+      }
+      for (const [key] of rows.range('both', [1], { reverse })) {
+        seen.push(key);
+        rows.delete(key);
+      }
+    });
+    expect([rows.size, reverse ? seen.reverse() : seen]).toEqual([0, [...Array(200).keys()]]);
+  });
+
   it('changes only by set and delete, within a command', () => {
-    const state = new ServiceState();
+    const state = newState();
     const rows = rowsOf<{ list: number[]; bytes: Uint8Array }>(state);
     const row = { list: [1], bytes: Buffer.of(1) };
     commit(state, () => rows.set('a', row));
@@ -62,21 +144,17 @@ describe('a table', () => {
 
 describe('a snapshot', () => {
   function filled(): ServiceState {
-    const state = new ServiceState();
+    const state = newState();
     commit(state, () => {
       for (let i = 0; i < 500; i++) {
-        rowsOf(state).set(
-          `key ${i}`,
-          i % 100 === 0 ? { long: new Uint8Array(7900 + 100 * i).fill(i) } : { n: BigInt(i) },
-        );
+        const row = i % 100 === 0 ? { long: new Uint8Array(7900 + 100 * i).fill(i) } : { n: BigInt(i), a: i % 3, b: 1 };
+        rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.add(7, 42);
-    state.callers.store(state.callers.onCommand(7, 42, 3) as never, 4, { outcome: [null, 'kept'], length: 20 });
-    state.keys.add('key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
-    state.events.append([40, 7, 'first', 1], 200);
-    state.events.append([40, 8, 'second', 2, null], 200);
-    state.events.advance('journal', 2);
+    state.callers.store(state.callers.add(7, 'shop', 42), 4, { outcome: [null, 'kept'], length: 20 });
+    state.keys.add('shop', 'key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
+    state.events.advance('shop', 'journal', 0);
+    emit(state, 101);
     state.timers.set(1, ['expire', 'id']);
     return state;
   }
@@ -84,24 +162,25 @@ describe('a snapshot', () => {
   it('holds the state of its beginning, whatever changes while it is written', async () => {
     const state = filled();
     const pieces: Uint8Array[] = [];
-    for (const piece of state.snapshot()) {
+    const snapshot = state.snapshot();
+    state.events.dropConsumer('shop', 'journal');
+    emit(state, 10);
+    for (const piece of snapshot) {
       pieces.push(piece);
       commit(state, () => {
         rowsOf(state).delete(`key ${500 - pieces.length}`);
         rowsOf(state).set('key 450', pieces.length);
       });
-      state.events.append([40, 9, 'later', 3], 200);
-      state.callers.onCommand(7, 42, 5);
-      void state.snapshot()[Symbol.iterator]().next(); // uses the encoder
+      emit(state, 2); // uses the encoder
+      state.callers.onCommand(7, 'shop', 42, 5);
     }
     const loaded = await load(pieces);
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
     expect([...rowsOf(loaded)]).toEqual([...rowsOf(filled())]);
+    expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
-    expect([loaded.events.read(1, 100), loaded.keys.length]).toEqual([
-      [null, [[1, filled().events.fingerprintAt(2), 'second', 2, null]]],
-      filled().keys.length,
-    ]);
+    expect(dataFrom(loaded, 0)).toEqual([...Array(101).keys()]);
+    expect(loaded.usage(limits)).toEqual(filled().usage(limits));
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
 
@@ -118,13 +197,76 @@ describe('a snapshot', () => {
   });
 });
 
-it('a caller keeps only the answers that it may lack', () => {
-  const { callers } = new ServiceState();
-  callers.add(1, 42);
+describe('events', () => {
+  it('are on disk while a named consumer lacks them, up to the limit', () => {
+    const files = new Map<string, Uint8Array>();
+    const state = newState(files);
+    emit(state, 100);
+    expect([files.size, state.events.firstPosition > 50]).toEqual([0, true]);
+    state.events.advance('', 'journal', 100);
+    emit(state, 200);
+    expect([files.size > 10, dataFrom(state, 100).length]).toEqual([true, 200]);
+    emit(state, 200);
+    expect(state.events.read(100, 1, () => true)[0]).toBe('EVENTS_GONE');
+    expect(state.events.length).toBeLessThanOrEqual(4400);
+    state.events.advance('', 'journal', 500);
+    state.events.trim(limits);
+    expect(files.size).toBe(0);
+  });
+
+  it('stay in memory while the disk is full, and a damaged file is never read', () => {
+    const files = new Map<string, Uint8Array>();
+    const errors: Error[] = [];
+    const state = newState(files, errors);
+    const full = jest.spyOn(files, 'set').mockImplementation(() => JSON.parse('ENOSPC'));
+    state.events.advance('', 'journal', 0);
+    emit(state, 100);
+    expect([dataFrom(state, 0).length, errors.length]).toEqual([100, 1]);
+    full.mockRestore();
+    emit(state, 2);
+    files.get('events/0.dat')?.fill(1, 9, 10);
+    expect(() => dataFrom(state, 0)).toThrow('a file of events is damaged: path=events/0.dat');
+  });
+});
+
+it('a caller keeps only the answers that it may lack, and no other identity can push it out', () => {
+  const { callers } = newState();
+  callers.add(1, 'shop', 42);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.onCommand(1, 42, id - 2) as never, id, { outcome: [null], length: 100 });
-    callers.trim(5000);
+    callers.store(callers.onCommand(1, 'shop', 42, id - 2) as never, id, { outcome: [null], length: 100 });
+    callers.trim('shop', 20_000);
+    callers.add(2 + id, 'greedy', 1);
+    callers.trim('greedy', 20_000);
   }
-  expect([...(callers.onCommand(1, 42, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
-  expect(callers.onCommand(1, 42, Number.MAX_SAFE_INTEGER)?.answers.size).toBe(0);
+  expect(callers.shares.usage(20_000).used).toBeLessThan(20_000);
+  expect([...(callers.onCommand(1, 'shop', 42, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
+  expect(callers.onCommand(1, 'greedy', 42, 0)).toBeUndefined();
+  expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER)?.answers.size).toBe(0);
+});
+
+it('the default limits carry 5,000 keys a second for good, each for two minutes', () => {
+  const { keyMemoryLength, keyTtlMs } = NO_RULES.limits;
+  const { keys } = newState();
+  // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.
+  const scaled = { ...NO_RULES.limits, keyMemoryLength: keyMemoryLength / 100 };
+  const keyAt = (timeMs: number) => String(timeMs).padStart(36);
+  for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 20) {
+    if (keys.makeRoom('', timeMs, scaled)) {
+      keys.add('', keyAt(timeMs), { outcome: [null], length: 100, callHash: 0, timeMs });
+    }
+  }
+  const held = Array.from({ length: keyTtlMs / 20 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 20 * age)));
+  expect([keyTtlMs, held.includes(undefined), keys.get('', keyAt(0))]).toEqual([120_000, false, undefined]);
+});
+
+it('identities that take all they can get leave room for the next, and stay below twice the limit', () => {
+  const shares = new Shares();
+  const amounts = ['a', 'b', 'c', 'd'].map((identity) => {
+    let amount = 0;
+    for (; !shares.isFull(identity, 1024); amount++) {
+      shares.add(identity, 1);
+    }
+    return amount;
+  });
+  expect(amounts).toEqual([1024, 512, 256, 128]);
 });

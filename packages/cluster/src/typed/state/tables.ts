@@ -1,56 +1,87 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
-import type { Table, TableKey } from '../definition/shape.ts';
+import type { Bounds, IndexSpec, TableKey, TableSpecs } from '../definition/shape.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
-import { PagedMap } from './paged-map.ts';
-import type { LoadedSections, Section } from './sections.ts';
+import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from './budgets.ts';
+import { type Entry, Index, OrderedMap } from './ordered-map.ts';
+import type { RowLoader, Section } from './sections.ts';
 
-const PREFIX = 'table:';
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 const MAX_KEY_LENGTH = 64 * 1024;
-/** Holds the place of a row until the commit, so that an undo keeps the order of the keys. */
-const DELETED = Symbol('deleted');
+const ROWS_PER_INDEX_STEP = 2000;
 const copier = new FrozenCopier();
+/** The rows that must be copied when they are handed out. */
+const withBytes = new WeakSet<object>();
+
+type Rows = OrderedMap<TableKey, unknown>;
 
 interface Change {
-  readonly table: ManagedTable;
+  readonly rows: Rows;
   readonly key: TableKey;
-  /** Undefined if the key was new. */
-  readonly before: unknown;
+  readonly before: Entry | undefined;
   readonly previous: Change | undefined;
 }
 
 export class TableStore {
+  readonly work: Work;
   /** The hash of all changes since `begin`. */
   hash = 0;
-  /** The end of the undo log. */
-  lastChange: Change | undefined;
   readonly #tables = new Map<string, ManagedTable>();
+  /** The end of the undo log. */
+  #lastChange: Change | undefined;
   #isOpen = false;
 
-  constructor(loaded: LoadedSections) {
-    for (const [name, rows] of loaded.byName) {
-      if (name.startsWith(PREFIX)) {
-        const tableName = name.slice(PREFIX.length);
-        this.#tables.set(tableName, new ManagedTable(this, tableName, rows as PagedMap<TableKey, unknown>));
+  constructor(work: Work) {
+    this.work = work;
+  }
+
+  /** The tables with these names, as handlers get them. Tables that no version names keep their rows. */
+  view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
+    return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
+  }
+
+  /** Later changes of either store do not show in the other. */
+  copy(): TableStore {
+    const copy = new TableStore(this.work);
+    for (const [name, { rows }] of this.#tables) {
+      copy.#tables.set(name, new ManagedTable(copy, name, rows.copy()));
+    }
+    return copy;
+  }
+
+  /** Drops the indexes that are not declared so, and adds those of empty tables. `buildIndexes` adds the others. */
+  declare(specs: TableSpecs): void {
+    for (const [tableName, indexSpecs] of specs) {
+      const { indexes, size } = this.#table(tableName).rows;
+      for (const [name, { spec }] of indexes) {
+        if (JSON.stringify(spec) !== JSON.stringify(indexSpecs.get(name))) {
+          indexes.delete(name);
+        }
+      }
+      for (const [name, spec] of size === 0 ? indexSpecs : []) {
+        indexes.set(name, new Index(spec));
       }
     }
   }
 
-  /** The tables with these names, as handlers get them. Tables that no version names keep their rows. */
-  view(names: readonly string[]): Readonly<Record<string, Table<unknown, TableKey>>> {
-    for (const name of names.filter((each) => !this.#tables.has(each))) {
-      this.#tables.set(name, new ManagedTable(this, name, new PagedMap()));
+  /** @throws Rejection NOT_UNIQUE. */
+  *buildIndexes(specs: TableSpecs): Generator<void> {
+    for (const [tableName, indexSpecs] of specs) {
+      for (const [name, spec] of indexSpecs) {
+        yield* this.#table(tableName).build(name, spec);
+      }
     }
-    return Object.freeze(Object.fromEntries(names.map((name) => [name, this.#tables.get(name) as ManagedTable])));
   }
 
   /** Sorted, because the order in which tables were created depends on the snapshot that was loaded. */
   sections(): Section[] {
-    return [...this.#tables.keys()]
-      .sort()
-      .map((name) => [PREFIX + name, (this.#tables.get(name) as ManagedTable).rows]);
+    return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#table(name).rows.frozen()]);
+  }
+
+  loader(name: string): RowLoader<TableKey, unknown> {
+    const table = this.#table(name);
+    return (key, row) => table.load(key, row);
   }
 
   begin(): void {
@@ -68,135 +99,203 @@ export class TableStore {
     }
   }
 
+  onChange(rows: Rows, key: TableKey, before: Entry | undefined, hash: number): void {
+    this.#lastChange = { rows, key, before, previous: this.#lastChange };
+    this.hash = mix(this.hash, hash);
+  }
+
   commit(): void {
-    for (; this.lastChange !== undefined; this.lastChange = this.lastChange.previous) {
-      this.lastChange.table.purge(this.lastChange.key);
-    }
+    this.#lastChange = undefined;
     this.#isOpen = false;
   }
 
   rollBack(): void {
-    for (; this.lastChange !== undefined; this.lastChange = this.lastChange.previous) {
-      this.lastChange.table.put(this.lastChange.key, this.lastChange.before);
+    for (let change = this.#lastChange; change !== undefined; change = change.previous) {
+      change.rows.restore(change.key, change.before);
     }
-    this.#isOpen = false;
+    this.commit();
+  }
+
+  #table(name: string): ManagedTable {
+    let table = this.#tables.get(name);
+    if (table === undefined) {
+      table = new ManagedTable(this, name, new OrderedMap());
+      this.#tables.set(name, table);
+    }
+    return table;
   }
 }
 
-class ManagedTable implements Table<unknown, TableKey> {
-  readonly rows: PagedMap<TableKey, unknown>;
+/** It has the methods of `Table`. */
+class ManagedTable {
+  readonly rows: Rows;
   readonly #store: TableStore;
+  readonly #name: string;
   readonly #nameHash: number;
   readonly #rowLabel: string;
-  /** The rows that `get` must copy. */
-  #withBytes: WeakSet<object> | undefined;
-  #deletedCount = 0;
+  #hasBytes: boolean;
 
-  constructor(store: TableStore, name: string, rows: PagedMap<TableKey, unknown>) {
+  constructor(store: TableStore, name: string, rows: Rows) {
     this.rows = rows;
     this.#store = store;
+    this.#name = name;
     this.#nameHash = mixText(0, name);
     this.#rowLabel = `row of the table ${name}`;
-    for (const [key, row] of rows) {
-      rows.set(key, this.#frozenCopy(row));
-    }
+    this.#hasBytes = rows.size > 0;
   }
 
   get size(): number {
-    return this.rows.size - this.#deletedCount;
+    return this.rows.size;
   }
 
-  get(key: TableKey): never | undefined {
-    const row = this.rows.get(key);
-    return row === DELETED ? undefined : this.#handOut(row);
+  get(key: TableKey): unknown {
+    this.#store.work.spend(LOOKUP_WORK);
+    return this.#handOut(this.rows.get(key));
   }
 
   has(key: TableKey): boolean {
-    const row = this.rows.get(key);
-    return row !== undefined && row !== DELETED;
+    this.#store.work.spend(LOOKUP_WORK);
+    return this.rows.find(key) !== undefined;
   }
 
   set(key: TableKey, row: unknown): void {
     if (row === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
     }
+    const storedKey = this.#beginChange(key);
+    const keyHash = copier.hash;
     const frozen = this.#frozenCopy(row);
-    this.#change(key, frozen, copier.hash);
+    const hash = mix(mix(this.#nameHash, keyHash), copier.hash);
+    this.#store.work.spend(workOfBytes(copier.length));
+    for (const [name, index] of this.rows.indexes) {
+      this.#requireUnique(name, index, storedKey, frozen);
+    }
+    this.#store.onChange(this.rows, storedKey, this.rows.set(storedKey, frozen), hash);
   }
 
   delete(key: TableKey): boolean {
-    const isFound = this.has(key);
-    if (isFound) {
-      this.#change(key, DELETED, -1);
+    if (!this.has(key)) {
+      return false;
     }
-    return isFound;
+    this.#beginChange(key);
+    this.#store.onChange(this.rows, key, this.rows.delete(key), mix(~this.#nameHash, copier.hash));
+    return true;
   }
 
   *keys(): IterableIterator<TableKey> {
-    for (const [key, row] of this.rows) {
-      if (row !== DELETED) {
-        yield key;
-      }
+    for (const { key } of this.rows) {
+      this.#store.work.spend(1);
+      yield key;
     }
   }
 
-  *values(): IterableIterator<never> {
-    for (const [, row] of this.entries()) {
-      yield row;
+  *values(): IterableIterator<unknown> {
+    for (const { value } of this.rows) {
+      this.#store.work.spend(1);
+      yield this.#handOut(value);
     }
   }
 
-  *entries(): IterableIterator<[TableKey, never]> {
-    for (const [key, row] of this.rows) {
-      if (row !== DELETED) {
-        yield [key, this.#handOut(row)];
-      }
-    }
+  entries(): IterableIterator<[TableKey, unknown]> {
+    return this.#pairs(this.rows);
   }
 
-  [Symbol.iterator](): IterableIterator<[TableKey, never]> {
+  [Symbol.iterator](): IterableIterator<[TableKey, unknown]> {
     return this.entries();
   }
 
-  /** @param row undefined removes the key. @returns what was there. */
-  put(key: TableKey, row: unknown): unknown {
-    const before = this.rows.get(key);
-    if (row === undefined) {
-      this.rows.delete(key);
-    } else {
-      this.rows.set(key, row);
+  range(indexName: string, prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}) {
+    const index = this.rows.indexes.get(indexName);
+    const facts = `table=${this.#name} index=${indexName}`;
+    if (index === undefined) {
+      const hint = 'A new index of a table with rows is built after the migration';
+      throw new AeronError('INVALID_ARGUMENT', `the table has no such index: ${facts}. ${hint}`);
     }
-    this.#deletedCount += Number(row === DELETED) - Number(before === DELETED);
-    return before;
+    const problem = rangeProblem(index.spec, prefix, bounds);
+    if (problem !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `${problem}: ${facts} fields=${index.spec.fields.join()}`);
+    }
+    this.#store.work.spend(WRITE_WORK);
+    return this.#pairs(index.range(prefix, bounds));
   }
 
-  purge(key: TableKey): void {
-    if (this.#deletedCount > 0 && this.rows.get(key) === DELETED) {
-      this.put(key, undefined);
+  first(indexName: string, prefix?: readonly unknown[], bounds?: Bounds<unknown>): [TableKey, unknown] | undefined {
+    return this.range(indexName, prefix, bounds).next().value;
+  }
+
+  /** Adds a row of a snapshot. */
+  load(key: TableKey, row: unknown): void {
+    this.rows.set(key, this.#frozenCopy(row));
+  }
+
+  /** Adds an index in steps, unless the table has it. The rows must not change meanwhile. */
+  *build(name: string, spec: IndexSpec): Generator<void> {
+    const index = new Index(spec);
+    let count = 0;
+    if (!this.rows.indexes.has(name)) {
+      for (const entry of this.rows) {
+        this.#requireUnique(name, index, entry.key, entry.value);
+        index.replace(undefined, entry);
+        if (++count % ROWS_PER_INDEX_STEP === 0) {
+          yield;
+        }
+      }
+      this.rows.indexes.set(name, index);
     }
   }
 
-  #change(key: TableKey, row: unknown, rowHash: number): void {
-    const store = this.#store;
-    store.requireOpen('changing a table');
+  *#pairs(entries: Iterable<Entry>): IterableIterator<[TableKey, unknown]> {
+    for (const { key, value } of entries) {
+      this.#store.work.spend(1);
+      yield [key, this.#handOut(value)];
+    }
+  }
+
+  /** Leaves the hash of the key in the copier. @returns the key as it is stored. */
+  #beginChange(key: TableKey): TableKey {
+    this.#store.requireOpen('changing a table');
     if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
       throw new AeronError('INVALID_ARGUMENT', `a key must be a string, a number or a bigint: type=${typeof key}`);
     }
-    copier.copy(key, 'key', MAX_KEY_LENGTH);
-    store.lastChange = { table: this, key, before: this.put(key, row), previous: store.lastChange };
-    store.hash = mix(mix(mix(store.hash, this.#nameHash), copier.hash), rowHash);
+    const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
+    this.#store.work.spend(WRITE_WORK + workOfBytes(copier.length));
+    return storedKey;
+  }
+
+  #requireUnique(name: string, index: Index, key: TableKey, row: unknown): void {
+    if (index.findConflict(key, row) !== undefined) {
+      const facts = `table=${this.#name} index=${name} key=${key}`;
+      throw new Rejection(refusal('NOT_UNIQUE', `another row has the same values in a unique index: ${facts}`));
+    }
   }
 
   #frozenCopy(row: unknown): unknown {
     const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
     if (copier.hasBytes) {
-      this.#withBytes ??= new WeakSet();
-      this.#withBytes.add(frozen as object);
+      this.#hasBytes = true;
+      withBytes.add(frozen as object);
     }
     return frozen;
   }
 
-  #handOut(row: unknown): never {
-    return (this.#withBytes?.has(row as object) ? copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH) : row) as never;
+  #handOut(row: unknown): unknown {
+    if (!this.#hasBytes || !withBytes.has(row as object)) {
+      return row;
+    }
+    const copy = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#store.work.spend(workOfBytes(copier.length));
+    return copy;
   }
+}
+
+function rangeProblem({ fields }: IndexSpec, prefix: readonly unknown[], bounds: Bounds<unknown>): string | undefined {
+  const { gt, gte, lt, lte } = bounds;
+  if (!Array.isArray(prefix)) {
+    return 'the values of the first fields must be an array';
+  }
+  if ((gt !== undefined && gte !== undefined) || (lt !== undefined && lte !== undefined)) {
+    return 'a range has two bounds on the same side';
+  }
+  const count = prefix.length + ((gt ?? gte ?? lt ?? lte) === undefined ? 0 : 1);
+  return count > fields.length ? 'a range has more values than the index has fields' : undefined;
 }

@@ -11,6 +11,11 @@ export const MAX_VALUE_LENGTH = 500_000;
 export const MAX_LIST_LENGTH = 8000;
 /** Upper bound for the fields of a command or an answer besides its texts and its value. */
 export const FIELDS_LENGTH = 64;
+/** A longer message is not decoded. The rest is for the fields of a command. */
+export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
+/** No list of `MAX_LIST_LENGTH` bytes has more commands. */
+export const MAX_LIST_COUNT = 1000;
+export const MAX_FILTER_COUNT = 64;
 const MAX_NAME_LENGTH = 255;
 
 export const HELLO = 0;
@@ -20,6 +25,8 @@ export const READ_EVENTS = 3;
 export const CURSOR = 4;
 export const STATUS = 5;
 export const ANNOUNCE = 6;
+export const ACTIVATE = 7;
+export const DROP_CONSUMER = 8;
 
 export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number];
 export type Command = readonly [
@@ -44,8 +51,11 @@ export type ReadEvents = readonly [
   id: number,
   position: number | null,
   maxLength: number,
+  names: readonly string[] | null,
   fingerprint?: number,
 ];
+/** The answer to a read: the wanted events between two places. */
+export type EventBatch = readonly [events: readonly EncodedEvent[], start: EventPlace, next: EventPlace];
 export type Cursor = readonly [
   type: typeof CURSOR,
   id: number,
@@ -54,6 +64,9 @@ export type Cursor = readonly [
   fingerprint?: number,
 ];
 export type Status = readonly [type: typeof STATUS, id: number];
+export type Activate = readonly [type: typeof ACTIVATE, id: number, version: number];
+/** Without an identity, it is a consumer of the sender. */
+export type DropConsumer = readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string];
 /** A member has the code of the version that follows `fromVersion`. It has no answer. */
 export type Announce = readonly [
   type: typeof ANNOUNCE,
@@ -61,13 +74,23 @@ export type Announce = readonly [
   memberCount: number,
   fromVersion: number,
   version: number,
-  code: string,
+  outline: string,
+  needsActivation: boolean,
 ];
 /** Only members know the secret, because it is in the log and in no answer. */
 export type AnnounceRequest = readonly [...announcement: Announce, secret: string];
 /** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
-export type FirstVersion = readonly [version: number, code: string, secret: string];
-export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | AnnounceRequest;
+export type FirstVersion = readonly [version: number, outline: string, secret: string];
+export type Request =
+  | Hello
+  | Command
+  | Query
+  | ReadEvents
+  | Cursor
+  | Status
+  | AnnounceRequest
+  | Activate
+  | DropConsumer;
 
 /** An answer without its id. */
 export type Outcome =
@@ -87,8 +110,10 @@ export type EncodedEvent = readonly [
 export interface ServiceStatus {
   /** The version whose rules apply. */
   readonly version: number;
-  /** Members that run the code of the next version. It begins when all of them have the same `code`. */
-  readonly readyMembers: readonly { readonly memberId: number; readonly version: number; readonly code: string }[];
+  /** Members that run the code of the next version. It can begin when all of them do. */
+  readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
+  /** The last version whose migration has failed; 0 if there is none. */
+  readonly failedVersion: number;
   /** Position of the oldest event that is retained. */
   readonly firstEventPosition: number;
   /** Position that the next event gets. */
@@ -118,15 +143,20 @@ export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
+const isFilter: Check = (field) =>
+  field === null || (Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isName));
+
 /** The fields after the type, by type. Further fields are ignored. */
 const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount, isCount],
   [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isName],
   [isCount, isName],
-  [isCount, isCountOrNull, isCount, isCountOrAbsent],
+  [isCount, isCountOrNull, isCount, isFilter, isCountOrAbsent],
   [isCount, isName, isCountOrNull, isCountOrAbsent],
   [isCount],
-  [isCount, isCount, isCount, isCount, isName, isName],
+  [isCount, isCount, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
+  [isCount, isCount],
+  [isCount, isName, (identity) => identity === undefined || typeof identity === 'string'],
 ];
 
 export function isRequest(message: unknown): message is Request {

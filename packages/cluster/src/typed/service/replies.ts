@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Collects what an entry has to say, and says it when the entry has ended. So a failure is reported before any answer,
+ * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be skipped.
+ */
+import { AeronError } from '@aeron/core';
+import type { Cluster } from '../../service/cluster.ts';
+import type { ClientSession } from '../../service/sessions/client-session.ts';
+import { encode } from '../wire/encoding.ts';
+import { isName, type Outcome } from '../wire/envelope.ts';
+import type { Execution } from './executor.ts';
+
+export class Replies {
+  readonly #cluster: Cluster;
+  readonly #messages: (readonly [ClientSession, unknown])[] = [];
+  /** The first error of the entry that is not a declared one. */
+  #defect: AeronError | undefined;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  answer(session: ClientSession | undefined, id: number | null, outcome: Outcome | undefined): void {
+    if (session !== undefined && outcome !== undefined) {
+      this.add(session, [id, ...outcome]);
+    }
+  }
+
+  add(session: ClientSession, message: unknown): void {
+    this.#messages.push([session, message]);
+  }
+
+  report(text: string, cause?: unknown): void {
+    this.#defect ??= new AeronError('CLUSTER', text, { cause });
+  }
+
+  /** Reports a call whose handler has thrown. */
+  track(execution: Execution, name: string): Execution {
+    if (execution.defect !== undefined) {
+      this.requireSuccess(execution, `the call ${name} has failed`);
+    }
+    return execution;
+  }
+
+  /** Checks the outcome of a handler that may have no caller to receive its errors. */
+  requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
+    if (code !== null) {
+      this.report(`${consequence}, and its changes are undone: ${message}: code=${code}`, defect?.thrown);
+    }
+    return code === null;
+  }
+
+  flush(): void {
+    if (this.#defect !== undefined) {
+      this.#cluster.reportFailure(this.#defect);
+      this.#defect = undefined;
+    }
+    for (const [session, message] of this.#messages.splice(0)) {
+      session.send(encode(message));
+    }
+  }
+}
+
+const identities = new WeakMap<ClientSession, string>();
+
+/** The principal of a session as text. One that is no plain name is in hexadecimal, so different ones never look alike. */
+export function identityOf(session: ClientSession): string {
+  let identity = identities.get(session);
+  if (identity === undefined) {
+    const bytes = Buffer.from(session.encodedPrincipal);
+    const text = bytes.toString();
+    const isPlain = text === '' || (isName(text) && !text.startsWith('hex:') && bytes.equals(Buffer.from(text)));
+    identity = isPlain ? text : `hex:${bytes.toString('hex')}`;
+    identities.set(session, identity);
+  }
+  return identity;
+}
+
+const MEMBER_PRINCIPAL = 'member';
+
+/** Whether the session may be that of a member. In a cluster that tells no clients apart, each may. */
+export function isMember(session: ClientSession): boolean {
+  const { keyRole } = session;
+  return keyRole === undefined ? ['', MEMBER_PRINCIPAL].includes(identityOf(session)) : keyRole === 'member';
+}

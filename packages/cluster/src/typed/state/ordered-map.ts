@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A map that behaves as a `Map` does, and has ordered indexes. It consists of B-trees that share their nodes with their
+ * copies. So no operation takes longer as it grows by more than the logarithm, not even a copy. See ADR 197.
+ */
+import library from 'sorted-btree';
+import type { Bounds, IndexSpec, TableKey } from '../definition/shape.ts';
+
+interface Tree<Key, Value> {
+  readonly size: number;
+  get(key: Key): Value | undefined;
+  set(key: Key, value: Value): boolean;
+  delete(key: Key): boolean;
+  minKey(): Key | undefined;
+  clone(): Tree<Key, Value>;
+  entries(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
+  entriesReversed(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
+}
+
+type TreeClass = new <Key, Value>(entries: undefined, compare: (a: Key, b: Key) => number) => Tree<Key, Value>;
+
+/** Loaders differ in what the default export of a CommonJS module is. */
+const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
+
+/** It never changes. */
+export interface Entry<Key = TableKey, Value = unknown> {
+  readonly key: Key;
+  readonly value: Value;
+  /** Rises with each new key. */
+  readonly order: number;
+}
+
+/** An entry, or a place between entries. Of a place, only the first `fieldCount` fields count. */
+type Place = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
+type Row = Readonly<Record<string, TableKey>>;
+
+interface Field {
+  readonly name: string;
+  readonly sign: 1 | -1;
+}
+
+/** The entries in one order. Entries whose fields are equal are in the order in which their keys were added. */
+export class Index {
+  readonly spec: IndexSpec;
+  readonly #fields: readonly Field[];
+  readonly #compare: (a: Place, b: Place) => number;
+  readonly #tree: Tree<Place, undefined>;
+  #changeCount = 0;
+
+  constructor(spec: IndexSpec, tree?: Tree<Place, undefined>) {
+    this.spec = spec;
+    this.#fields = spec.fields.map((text) => ({ name: text.replace(/^-/, ''), sign: text.startsWith('-') ? -1 : 1 }));
+    this.#compare = comparatorOf(this.#fields);
+    this.#tree = tree ?? new BTree(undefined, this.#compare);
+  }
+
+  get first(): Entry | undefined {
+    return this.#tree.minKey() as Entry | undefined;
+  }
+
+  copy(): Index {
+    return new Index(this.spec, this.#tree.clone());
+  }
+
+  replace(before: Entry | undefined, after: Entry | undefined): void {
+    const isAdded = after !== undefined && this.#covers(after.value);
+    this.#changeCount++;
+    if (before !== undefined && this.#covers(before.value) && !(isAdded && this.#compare(before, after) === 0)) {
+      this.#tree.delete(before);
+    }
+    if (isAdded) {
+      this.#tree.set(after, undefined); // it also replaces an equal key
+    }
+  }
+
+  /** For a unique index, the entry of another key that has the same fields. */
+  findConflict(key: TableKey, value: unknown): Entry | undefined {
+    if (!this.spec.isUnique || !this.#covers(value)) {
+      return undefined;
+    }
+    const [found] = this.range(this.#fields.map(({ name }) => (value as Row)[name] as TableKey));
+    return found !== undefined && compareValues(found.key, key) !== 0 ? found : undefined;
+  }
+
+  /**
+   * The entries whose first fields are `prefix`, and whose next field is within the bounds. It goes on behind the last
+   * entry that it has returned, so it sees the changes that are made meanwhile.
+   */
+  *range(prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}): Generator<Entry> {
+    const { gt, gte, lt, lte, reverse = false } = bounds;
+    const sign = this.#fields[prefix.length]?.sign ?? 1;
+    const low = this.#edge(prefix, gt ?? gte, -sign, gt !== undefined);
+    const high = this.#edge(prefix, lt ?? lte, sign, lt !== undefined);
+    const direction = reverse ? -1 : 1;
+    let [last, end] = sign === direction ? [low, high] : [high, low];
+    for (let changeCount = -1; changeCount !== this.#changeCount; ) {
+      changeCount = this.#changeCount;
+      let isFirst = true;
+      for (const { 0: entry } of reverse ? this.#tree.entriesReversed(last, []) : this.#tree.entries(last, [])) {
+        if (direction * this.#compare(entry, end) > 0) {
+          return;
+        }
+        if (!isFirst || direction * this.#compare(entry, last) > 0) {
+          isFirst = false;
+          last = entry;
+          yield entry as Entry;
+        }
+        if (changeCount !== this.#changeCount) {
+          break;
+        }
+      }
+    }
+  }
+
+  /** @param side -1 for the place before the entries of the range, and 1 for that behind them. */
+  #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): Place {
+    const values = bound === undefined ? prefix : [...prefix, bound];
+    const value: Record<string, unknown> = {};
+    values.forEach((each, index) => {
+      value[(this.#fields[index] as Field).name] = each;
+    });
+    return { value, order: (isExclusive ? -side : side) * Number.POSITIVE_INFINITY, fieldCount: values.length };
+  }
+
+  #covers(value: unknown): boolean {
+    for (const { name } of this.#fields) {
+      const type = typeof (value as Row | null)?.[name];
+      if (type === 'undefined' || type === 'object' || type === 'function') {
+        return false;
+      }
+    }
+    return true;
+  }
+}
+
+const BY_ORDER: IndexSpec = { fields: [], isUnique: false };
+
+export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<Key, Value>> {
+  /** Whoever adds an index must fill it. */
+  readonly indexes = new Map<string, Index>();
+  #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues);
+  #byOrder = new Index(BY_ORDER);
+  #nextOrder = 0;
+
+  get size(): number {
+    return this.#byKey.size;
+  }
+
+  /** The entry whose key was added first. */
+  get oldest(): Entry<Key, Value> | undefined {
+    return this.#byOrder.first as Entry<Key, Value> | undefined;
+  }
+
+  find(key: Key): Entry<Key, Value> | undefined {
+    return this.#byKey.get(treeKey(key));
+  }
+
+  get(key: Key): Value | undefined {
+    return this.#byKey.get(treeKey(key))?.value;
+  }
+
+  /** @returns the entry that was there. */
+  set(key: Key, value: Value): Entry<Key, Value> | undefined {
+    const before = this.find(key);
+    this.#replace(key, before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++ });
+    return before;
+  }
+
+  /** @returns the entry that was there. */
+  delete(key: Key): Entry<Key, Value> | undefined {
+    return this.restore(key, undefined);
+  }
+
+  /** Undoes a change, including the place of the key. @param entry what the change has returned. */
+  restore(key: Key, entry: Entry<Key, Value> | undefined): Entry<Key, Value> | undefined {
+    const before = this.find(key);
+    if (before !== entry) {
+      this.#replace(key, before, entry);
+    }
+    return before;
+  }
+
+  [Symbol.iterator](): Generator<Entry<Key, Value>> {
+    return this.#byOrder.range() as Generator<Entry<Key, Value>>;
+  }
+
+  /** The entries as they are now, whatever changes later. */
+  frozen(): Iterable<readonly [Key, Value]> {
+    return pairsOf(this.#byOrder.copy().range() as Iterable<Entry<Key, Value>>);
+  }
+
+  copy(): OrderedMap<Key, Value> {
+    const copy = new OrderedMap<Key, Value>();
+    copy.#byKey = this.#byKey.clone();
+    copy.#byOrder = this.#byOrder.copy();
+    copy.#nextOrder = this.#nextOrder;
+    for (const [name, index] of this.indexes) {
+      copy.indexes.set(name, index.copy());
+    }
+    return copy;
+  }
+
+  #replace(key: Key, before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
+    if (after === undefined) {
+      this.#byKey.delete(treeKey(key));
+    } else {
+      this.#byKey.set(treeKey(after.key), after);
+    }
+    this.#byOrder.replace(before, after);
+    for (const index of this.indexes.values()) {
+      index.replace(before, after);
+    }
+  }
+}
+
+/** The library needs keys that are identical to themselves, so a boolean stands for NaN. */
+function treeKey<Key>(key: Key): Key {
+  return Number.isNaN(key) ? (true as Key) : key;
+}
+
+function* pairsOf<Key, Value>(entries: Iterable<Entry<Key, Value>>): Generator<readonly [Key, Value]> {
+  for (const { key, value } of entries) {
+    yield [key, value];
+  }
+}
+
+function comparatorOf(fields: readonly Field[]): (a: Place, b: Place) => number {
+  if (fields.length === 0) {
+    return (a, b) => a.order - b.order;
+  }
+  return (a, b) => {
+    const count = a.fieldCount ?? b.fieldCount ?? fields.length;
+    for (let i = 0; i < count; i++) {
+      const { name, sign } = fields[i] as Field;
+      const result = compareValues((a.value as Row)[name] as TableKey, (b.value as Row)[name] as TableKey);
+      if (result !== 0) {
+        return sign * result;
+      }
+    }
+    return a.order - b.order;
+  };
+}
+
+/** A total order in which exactly those values are equal that are the same key of a `Map`. */
+function compareValues(a: TableKey, b: TableKey): number {
+  if (typeof a !== typeof b) {
+    return typeof a < typeof b ? -1 : 1;
+  }
+  if (a < b) {
+    return -1;
+  }
+  return a === b ? 0 : a > b ? 1 : Number(Number.isNaN(b)) - Number(Number.isNaN(a));
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A command on which the service hangs for good, and the documented way past it. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, defineService } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 200_000;
+
+jest.setTimeout(LIMIT_MS);
+
+const directory = mkdtempSync(join(tmpdir(), 'aeron-hang-'));
+const service = defineService({ version: 1 })
+  .command('add', v.void(), () => 0)
+  .command('hang', v.void(), () => 0);
+let member: Child | undefined;
+
+afterAll(async () => {
+  await member?.kill();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+it('a member names the entry, and skips it, but not one that it has applied', async () => {
+  const self = await freeAddress();
+  const start = (skipped = ''): Child => {
+    const properties = { 'aeron.dir': join(directory, 'driver'), 'aeron.cluster.service.skip.positions': skipped };
+    const options = JSON.stringify({ self, directory, properties, step: 1 });
+    member = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
+    return member;
+  };
+  const first = start();
+  await using client = await connect(service, { peers: [self], connectTimeoutMs: LIMIT_MS, errorHandler() {} });
+  const wait = { timeoutMs: LIMIT_MS };
+  expect(await client.add(undefined, wait)).toBe(1);
+  const hanging = client.hang(undefined, wait).catch((error) => error);
+  const report = /hangs on an entry of the log: serviceId=0 logPosition=(\d+)/;
+  await until(
+    () => report.test(first.stderr),
+    () => first.stderr,
+    LIMIT_MS / 2,
+  );
+  const position = Number(report.exec(first.stderr)?.[1]);
+  await first.kill();
+
+  const earlier = Array.from({ length: position / 32 - 1 }, (_, index) => 32 * (index + 1));
+  expect(await start(earlier.join()).ended).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("can't be skipped, because this member has applied it"),
+  });
+
+  start(String(position));
+  expect(await hanging).toMatchObject({ code: 'HANDLER_FAILED', outcome: 'not-applied' });
+  expect(await client.add(undefined, wait)).toBe(2);
+});

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a typed service does when one member differs, a call takes too long, or a consumer stays away. */
+import { type ServiceSimulation, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
+import { defineService, type Shape, table } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+
+/** Each member has the same handlers, and its own helper. */
+const release = (helper: () => number) =>
+  defineService({ version: 1, state: { paid: table<number>() } })
+    .command('pay', v.number(), ({ state }, amount) => {
+      state.paid.set('total', (state.paid.get('total') ?? 0) + amount * helper());
+    })
+    .query('total', v.void(), ({ state }) => state.paid.get('total') ?? 0);
+const differing = { service: release(() => 1), allowsServiceErrors: true, checksDeterminism: false, stepMs: 4 };
+
+/** @returns a function that makes the next call of the leader's helper run `odd`. */
+async function deployHelpers({ cluster, deploy }: ServiceSimulation<Shape>) {
+  const odds = new Map<SimulatedNode | undefined, () => number>();
+  for (const node of cluster.nodes) {
+    deploy(
+      node,
+      release(() => {
+        const odd = odds.get(node);
+        odds.delete(node);
+        return odd?.() ?? 1;
+      }),
+    );
+    await cluster.settle();
+  }
+  await cluster.advance(1000);
+  return (odd: () => number) => odds.set(cluster.leader, odd);
+}
+
+describe('a leader that differs', () => {
+  it('does not say "not applied" of a command that the others have applied', () =>
+    simulateService(differing, async (simulation) => {
+      const onLeader = await deployHelpers(simulation);
+      const client = await simulation.connect();
+      onLeader(() => JSON.parse('{'));
+      await client.pay(100);
+      expect(await client.total()).toBe(100);
+    }));
+
+  it('is noticed within two seconds if only a row differs', () =>
+    simulateService(differing, async (simulation) => {
+      const onLeader = await deployHelpers(simulation);
+      const client = await simulation.connect();
+      const { leader } = simulation.cluster;
+      onLeader(() => 2);
+      await client.pay(100);
+      await simulation.cluster.advance(2000);
+      expect([leader?.errors.join(), await client.total()]).toEqual([expect.stringContaining('diverged'), 100]);
+    }));
+});
+
+it('a query is sent to the next leader only if the last one has ended soon after it', () =>
+  simulateService({ service: release(() => 1), stepMs: 4 }, async ({ cluster, connect }) => {
+    const client = await connect();
+    const crashed = cluster.leader as SimulatedNode;
+    crashed.kill();
+    expect(await client.total()).toBe(0);
+    crashed.start();
+    await cluster.settle();
+    const blocked = cluster.leader as SimulatedNode;
+    Object.assign(blocked.service, { onQuery() {} });
+    const answer = client.total().catch((error) => error);
+    await cluster.advance(10_000);
+    blocked.kill();
+    expect(await answer).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('not sent to the next') });
+  }));
+
+it('random numbers of different entries have no values in common', () => {
+  const service = defineService({ version: 1 }).command('draw', v.void(), () =>
+    Array.from({ length: 200 }, Math.random),
+  );
+  return simulateService({ service, nodes: 1 }, async ({ connect }) => {
+    const client = await connect();
+    const numbers = [...(await client.draw()), ...(await client.draw())];
+    expect(new Set(numbers).size).toBe(400);
+    expect(numbers.filter((each) => each < 1 && !Number.isInteger(each * 2 ** 48)).length).toBeGreaterThan(350);
+  });
+});
+
+describe('events for a consumer that is away', () => {
+  const serviceWith = (whenEventsFull: 'drop' | 'refuse', eventDiskLength: number) =>
+    defineService({
+      version: 1,
+      events: { even: v.number(), odd: v.number() },
+      limits: { eventMemoryLength: 2000, eventDiskLength, whenEventsFull },
+    })
+      .command('count', v.number(), ({ emit }, from) => {
+        for (let n = from; n < from + 100; n++) {
+          emit(n % 2 === 0 ? 'even' : 'odd', n);
+        }
+      })
+      .query('now', v.void(), ({ checkpoint }) => checkpoint);
+
+  async function take(events: AsyncIterable<{ readonly data: number }>, count: number): Promise<number[]> {
+    const taken: number[] = [];
+    for await (const { data } of events) {
+      if (taken.push(data) === count) {
+        break;
+      }
+    }
+    return taken;
+  }
+
+  it('outlive snapshots and restarts of all members', () =>
+    simulateService({ service: serviceWith('drop', 1e6), stepMs: 4 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const from = await client.now();
+      // Two loops of one client wait with different filters.
+      const loops = [take(client.events({ name: 'odd', only: ['odd'] }), 1), take(client.events({ from }), 1)];
+      await cluster.advance(200);
+      for (let n = 0; n < 2000; n += 100) {
+        await client.count(n);
+        await (n === 1000 && cluster.snapshot());
+      }
+      expect(await Promise.all(loops)).toEqual([[1], [0]]);
+      for (const node of cluster.nodes) {
+        node.losePower();
+        node.start();
+      }
+      const odd = Array.from({ length: 1000 }, (_, index) => 2 * index + 1);
+      expect(await take(client.events({ name: 'odd', only: ['odd'] }), 1000)).toEqual(odd);
+      expect((await client.status()).firstEventPosition).toBeGreaterThan(1500);
+    }));
+
+  it('can refuse commands at their limit, after a warning', () =>
+    simulateService({ service: serviceWith('refuse', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      await Promise.all([
+        take(client.events({ name: 'journal' }), 1),
+        cluster.advance(200).then(() => client.count(0)),
+      ]);
+      let count = 100;
+      for (
+        ;
+        await client.count(count).then(
+          () => true,
+          ({ code }) => code !== 'LIMIT_REACHED',
+        );
+        count += 100
+      ) {
+        await cluster.advance(300);
+      }
+      expect(cluster.leader?.errors.join()).toMatch(
+        /limit of the service is near: name=eventDiskLength.*consumer=journal/,
+      );
+      expect(await client.status()).toMatchObject({ firstEventPosition: 0, nextEventPosition: count });
+      expect(await client.dropConsumer('journal')).toBe(true);
+      await client.count(count);
+    }));
+});
