@@ -23,7 +23,7 @@ import {
   ManyToOneRingBuffer,
   nodePlatform,
   type Platform,
-  savedErrorsPath,
+  saveErrorText,
 } from '@aeron/core/internal';
 
 /** Options of a {@link DriverDirectory}. */
@@ -144,10 +144,7 @@ export class DriverDirectory {
     if (distinctErrorCount === 0) {
       return undefined;
     }
-    const { files, clock } = this.#platform;
-    const path = savedErrorsPath(this.path, clock.epochMs());
-    files.write(path, new TextEncoder().encode(text));
-    return path;
+    return saveErrorText(this.#platform, this.path, text);
   }
 
   /** Deletes the directory and its content. A missing directory is ignored. Never call this while a driver is running in it. */

@@ -22,6 +22,7 @@ export * from './concurrent/many-to-one-ring-buffer.ts';
 export * from './concurrent/message-handler.ts';
 export * from './concurrent/one-to-one-ring-buffer.ts';
 export * from './concurrent/ring-buffer-descriptor.ts';
+export * from './config/file-access-setting.ts';
 export * from './config/idle-strategy-settings.ts';
 export * from './config/properties.ts';
 export * from './config/quantities.ts';

@@ -4,5 +4,5 @@ import { nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/i
 import { type AgentThreadData, startThreadAgent } from '../server/threads/agent-thread.ts';
 
 void serveAgentThread<AgentThreadData>(nodeThreadContext(), (data, onError) =>
-  startThreadAgent(data, nodePlatform(), onError),
+  startThreadAgent(data, nodePlatform({ fileAccess: data.config.fileAccess }), onError),
 );

@@ -12,7 +12,7 @@ void serveServerThread<ArchiveThreadData, ArchiveThreadMessage>(nodeThreadContex
   const { config } = thread.data;
   const hooks = { onError: thread.onError, notice: (notice: string) => thread.post({ notice }) };
   const security = await loadSecurity(config);
-  const platform = thread.platform(nodePlatform());
+  const platform = thread.platform(nodePlatform({ fileAccess: config.fileAccess }));
   const setup = { platform, config, hooks, ...security, driverAgentInvoker: undefined, signal: undefined };
   const { server, archiveId } = await startInCallingThread(setup, 'owner');
   return { server, info: archiveId };

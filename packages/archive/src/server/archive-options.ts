@@ -76,7 +76,12 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   refuseUnfit(config, options);
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
   const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
-  return { config, platform, hooks: { onError, notice }, dependencies };
+  return {
+    config,
+    platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
+    hooks: { onError, notice },
+    dependencies,
+  };
 }
 
 function withoutThreads(

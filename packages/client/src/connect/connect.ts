@@ -135,7 +135,7 @@ function finalError(reason: AeronError, config: ClientConfig): AeronError {
 
 function adviceFor({ message }: AeronError, { platform, aeronDirectory }: ClientConfig): string {
   if (/\b(EACCES|EPERM)\b/.test(message)) {
-    return 'its driver runs as another user, or with a umask that denies access to others. Use the same user';
+    return 'its driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
   }
   const nearby = driverDirectoriesNearby(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;

@@ -73,7 +73,8 @@ export function planBackup(options: ClusterBackupOptions) {
     ...clusterArchive,
   };
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`cluster backup: ${error.message}`));
-  return { config, platform, properties, localOptions, sourceOptions, credentialsSupplier, notice, onError };
+  const ports = options.platform ?? nodePlatform({ fileAccess: config.fileAccess });
+  return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, notice, onError };
 }
 
 export function withEndpoint(channel: string, endpoint: string): string {

@@ -4,7 +4,7 @@
  *
  * @source aeron-cluster/ClusterBackup.Context
  */
-import { choice, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
+import { choice, duration, fileAccessSetting, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 
 /** Every setting of a {@link ClusterBackup}. */
 export const clusterBackupSettings = settingsTable(
@@ -95,6 +95,7 @@ export const clusterBackupSettings = settingsTable(
       property: 'aeron.dir',
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
+    fileAccess: fileAccessSetting,
     errorBufferLength: size({
       property: 'aeron.cluster.error.buffer.length',
       default: '1m',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: its identity, its directories and its error log. */
-import { boolean, INT32_MAX, integer, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, fileAccessSetting, INT32_MAX, integer, settingsTable, size, text } from '@aeron/core/internal';
 
 const MARK_FILE_HEADER_LENGTH = 8192;
 const MAX_SERVICES = 10;
@@ -54,6 +54,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.dir',
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
+    fileAccess: fileAccessSetting,
     errorBufferLength: size({
       property: 'aeron.cluster.error.buffer.length',
       default: '1m',

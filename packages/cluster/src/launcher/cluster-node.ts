@@ -6,6 +6,7 @@
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
+
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
@@ -19,6 +20,7 @@ import {
 } from '@aeron/core/internal';
 import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
 import { longestParkNs, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { directorySettings } from '../config/directory-settings.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { NodeAgent } from './node-agent.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, withDefaults, withNodeDefaults } from './node-defaults.ts';
@@ -92,7 +94,8 @@ class NodeLauncher {
     if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
       throw new ConfigurationError(`the threading mode INVOKER needs the part module: parts=${options.parts.join()}`);
     }
-    const platform = nodePlatform(driver && platformOptions(driver));
+    const { fileAccess } = resolveSettings(directorySettings, this.#sources);
+    const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
     const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
     this.#agent = new NodeAgent(this.#platform);

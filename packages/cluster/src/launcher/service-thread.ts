@@ -3,7 +3,6 @@
 import type { ErrorHandler } from '@aeron/core';
 import {
   describeSettings,
-  nodePlatform,
   type Platform,
   type RunningServer,
   runServer,
@@ -44,12 +43,12 @@ export function startServiceThread(
 /** The main function of the thread. */
 export async function runService({ data, onError }: ServerThread<ServiceThreadData, never>): Promise<StartedServer> {
   const { options } = data;
-  const platform = threadPlatform(nodePlatform());
-  const plan = await planContainer({ ...options, platform, errorHandler: onError });
+  const plan = await planContainer({ ...options, errorHandler: onError });
+  const platform = threadPlatform(plan.platform);
   if (plan.config.printConfiguration) {
     plan.notice(describeSettings(containerSettings, plan.config));
   }
-  const container = await assembleContainer(plan);
+  const container = await assembleContainer({ ...plan, platform });
   // A message can make the service start a promise or a timer that fails. That would end each member, at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));

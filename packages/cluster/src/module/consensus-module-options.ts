@@ -90,7 +90,7 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
   const { authenticatorSupplier, authorisationServiceSupplier } = config;
   return {
     config: await withAppVersionValidator(config, appVersionValidator),
-    platform,
+    platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
     notice,
     callingThread,
     signal,

@@ -68,7 +68,7 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   return {
     config: await withAppVersionValidator(config, appVersionValidator),
     sources: { properties, environment },
-    platform,
+    platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
     notice,
     callingThread,
     driverAgentInvoker,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The text form of a distinct error log, for tools and for saved error files. */
+
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import type { OpenFile, Platform } from '../platform/ports.ts';
 import { readErrorLog } from './distinct-error-log-reader.ts';
 
 export interface ErrorLogReport {
@@ -32,6 +34,36 @@ export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
  */
 export function savedErrorsPath(prefix: string, epochMs: number): string {
   return `${prefix}-${formatTimestamp(epochMs).replace(/[ :.]/g, '-')}-error.log`;
+}
+
+/**
+ * Writes errors to a new file. It may lie in a directory of all users, so a name that is taken is never used.
+ *
+ * @returns the path. @throws what the file system reports, and then leaves no file.
+ */
+export function saveErrorText(
+  { files, clock }: Pick<Platform, 'files' | 'clock'>,
+  prefix: string,
+  text: string,
+): string {
+  const content = new TextEncoder().encode(text);
+  for (let epochMs = clock.epochMs(); ; epochMs++) {
+    let file: OpenFile | undefined;
+    try {
+      file = files.open(savedErrorsPath(prefix, epochMs), 'create');
+      file.write(0, content, 0, content.length);
+      return file.path;
+    } catch (error) {
+      if (file !== undefined) {
+        files.deleteFile(file.path);
+      }
+      if ((error as { readonly code?: unknown }).code !== 'EEXIST') {
+        throw error;
+      }
+    } finally {
+      file?.close();
+    }
+  }
 }
 
 const FIRST_EPOCH_MS = -62_135_596_800_000;

@@ -2,7 +2,7 @@
 /** The errors of the last owner of a mark file, which are moved to a text file. */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord } from '../errors/distinct-error-log.ts';
-import { formatErrorLog, savedErrorsPath } from '../errors/error-log-text.ts';
+import { formatErrorLog, saveErrorText } from '../errors/error-log-text.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Platform } from '../platform/ports.ts';
 
@@ -20,7 +20,7 @@ export interface SaveErrorsOptions {
  * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
  */
 export function saveOldErrors(
-  { files, clock }: Pick<Platform, 'files' | 'clock'>,
+  ports: Pick<Platform, 'files' | 'clock'>,
   errorLog: AtomicBuffer,
   { pathPrefix, notice }: SaveErrorsOptions,
 ): number {
@@ -28,24 +28,16 @@ export function saveOldErrors(
   if (usedLength === 0) {
     return 0;
   }
-  let path = '';
+  let path: string;
   try {
-    path = unusedPath(files, pathPrefix, clock.epochMs());
-    files.write(path, new TextEncoder().encode(formatErrorLog(errorLog).text));
+    path = saveErrorText(ports, pathPrefix, formatErrorLog(errorLog).text);
   } catch (error) {
     notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
-    deleteIncomplete(files, path);
     return usedLength;
   }
   errorLog.setMemory(0, usedLength, 0);
   notice(`WARNING: errors of the last run saved to: ${path}`);
   return 0;
-}
-
-/** Two starts in one millisecond must not overwrite each other's file. */
-function unusedPath(files: Platform['files'], prefix: string, nowMs: number): string {
-  const path = savedErrorsPath(prefix, nowMs);
-  return files.kind(path) === 'none' ? path : unusedPath(files, prefix, nowMs + 1);
 }
 
 /** Where the next error would be recorded. */
@@ -62,12 +54,4 @@ function usedErrorLogLength(errorLog: AtomicBuffer): number {
     offset += alignErrorRecord(length);
   }
   return errorLog.capacity;
-}
-
-function deleteIncomplete(files: Platform['files'], path: string): void {
-  try {
-    files.deleteFile(path);
-  } catch {
-    // It was not even created, or the disk has failed altogether. The notice has said why.
-  }
 }

@@ -99,7 +99,10 @@ export interface FileSync {
   readonly error: Error | undefined;
 }
 
-/** Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST, …). */
+/**
+ * Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST, …), or FILE_ACCESS for a symbolic link that another
+ * user could have placed.
+ */
 export interface Files {
   kind(path: string): PathKind;
   /** Bytes. */

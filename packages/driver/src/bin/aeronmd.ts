@@ -22,14 +22,17 @@ void runProgram({
   versionText: `aeronmd <${VERSION}> major ${major} minor ${minor} patch ${patch} git ${COMMIT}`,
   signalStatus: (signalNumber) => signalNumber,
   isServer: true,
-  run: async ({ sources, signal }) => {
+  run: async ({ sources, resolve, signal }) => {
     let endInOrder: () => void = () => undefined;
-    const ending = new Promise<undefined>((resolve) => {
-      endInOrder = () => resolve(undefined);
+    const ending = new Promise<undefined>((end) => {
+      endInOrder = () => end(undefined);
     });
     signal.addEventListener('abort', () => endInOrder());
+    // As in the reference, the umask decides which other users can be clients. With keys, the messages are meant to be secret.
+    const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({
       ...sources,
+      properties: { ...defaults, ...sources.properties },
       callingThread: 'owner',
       onTerminationRequested: endInOrder,
     });

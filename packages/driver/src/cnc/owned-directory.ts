@@ -113,10 +113,15 @@ export class OwnedDirectory {
   }
 }
 
-/** Deletes a directory, or empties it if it can't be deleted. The lock file goes last, so that an interrupted deletion is completed later. */
-export function deleteDirectory(files: Files, path: string, lock?: OpenFile): void {
+/** The directory stays, with its mode. The lock file goes last, so that an interrupted deletion is completed later. */
+export function emptyDirectory(files: Files, path: string): void {
   deleteContent(files, path);
   files.deleteTree(`${path}/${LOCK_FILE}`);
+}
+
+/** Deletes a directory, or empties it if it can't be deleted. */
+export function deleteDirectory(files: Files, path: string, lock?: OpenFile): void {
+  emptyDirectory(files, path);
   lock?.close(); // Windows keeps the name of an open file
   try {
     if (files.list(path).length === 0) {

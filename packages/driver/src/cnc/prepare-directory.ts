@@ -23,12 +23,13 @@ import {
   formatErrorLog,
   isAeronError,
   NS_PER_MS,
-  savedErrorsPath,
+  saveErrorText,
   WAKE_DIRECTORY,
 } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 import {
   deleteDirectory,
+  emptyDirectory,
   type LastDriver,
   LOCK_FILE,
   LOST_AND_FOUND,
@@ -94,7 +95,7 @@ export async function prepareDirectory(
       await inspectOldDriver(ports, config, preparation, 'unknown');
     }
     if (isForeign || config.dirDeleteOnStart) {
-      onFiles(path, 'delete', () => deleteDirectory(files, path));
+      onFiles(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
     }
   }
   const directory = onFiles(path, 'create', () => OwnedDirectory.lock(files, path));
@@ -169,13 +170,11 @@ async function mapOldCncFile(
 function saveErrors(ports: DriverActivityPorts, directory: string, cnc: CncFile, notice: Notice): void {
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0) {
-    const path = savedErrorsPath(directory, ports.clock.epochMs());
     try {
-      ports.files.write(path, Buffer.from(report.text));
-      notice(`WARNING: Existing errors saved to: ${path}`);
+      notice(`WARNING: Existing errors saved to: ${saveErrorText(ports, directory, report.text)}`);
     } catch {
       // Around a mount point, the file system is often read-only.
-      notice(`WARNING: Existing errors can't be saved to: ${path}\n${report.text}`);
+      notice(`WARNING: Existing errors can't be saved next to: ${directory}\n${report.text}`);
     }
   }
 }

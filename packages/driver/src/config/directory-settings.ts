@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for the driver's directory, its life cycle and diagnostics. */
-import { boolean, choice, integer, settingsTable, text } from '@aeron/core/internal';
+import { boolean, choice, fileAccessSetting, integer, settingsTable, text } from '@aeron/core/internal';
 
 export const directorySettings = settingsTable(
   {
@@ -8,6 +8,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.dir',
       doc: 'Directory that the driver and its clients share. Default: aeron-<user> in /dev/shm, or in the temporary directory if there is no /dev/shm.',
     }),
+    fileAccess: fileAccessSetting,
     dirWarnIfExists: boolean({
       property: 'aeron.dir.warn.if.exists',
       default: false,
@@ -16,7 +17,7 @@ export const directorySettings = settingsTable(
     dirDeleteOnStart: boolean({
       property: 'aeron.dir.delete.on.start',
       default: false,
-      doc: 'Deletes the directory at start, even if another driver is active in it.',
+      doc: 'Empties the directory at start, even if another driver is active in it.',
     }),
     dirDeleteOnShutdown: boolean({
       property: 'aeron.dir.delete.on.shutdown',

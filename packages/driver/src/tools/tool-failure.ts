@@ -20,8 +20,8 @@ export function failureLines(error: unknown, ports: ToolPorts, directory: string
 
 function permissionAdvice(): string[] {
   return [
-    'This user has no access to the file. The driver runs as another user, or with a restrictive umask.',
-    'Run the tool as the same user as the driver.',
+    'This user has no access to the file. The driver runs as another user.',
+    'Run the tool as the same user as the driver, or join its group and start the driver with aeron.file.access=group.',
   ];
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows: the directories of the archive, its catalog, its error log and its identity. */
-import { boolean, INT32_MAX, int64, integer, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, fileAccessSetting, INT32_MAX, int64, integer, settingsTable, size, text } from '@aeron/core/internal';
 
 const MARK_FILE_HEADER_LENGTH = 8192;
 
@@ -15,6 +15,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.archive.mark.file.dir',
       doc: 'Directory of the mark file, which shows that the archive is running and holds its error log. Unset: the archive directory.',
     }),
+    fileAccess: fileAccessSetting,
     deleteArchiveOnStart: boolean({
       property: 'aeron.archive.dir.delete.on.start',
       default: false,

@@ -53,6 +53,7 @@ const identity = settingsTable(
     isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
     appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
     aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
+    fileAccess: directorySettings.rows.fileAccess,
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
       default: 'aeron-cluster',

@@ -1,21 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operating system's files. All calls block. */
+
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../ports.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
+import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
+
+const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
 const OPEN_FLAGS = {
   // Without O_NONBLOCK, a FIFO in the place of a file would block the thread for ever. Regular files ignore the flag.
-  read: fs.constants.O_RDONLY | fs.constants.O_NONBLOCK,
-  'read-write': 'r+',
-  create: 'wx+',
-  'open-or-create': fs.constants.O_RDWR | fs.constants.O_CREAT,
-} as const satisfies Record<FileMode, string | number>;
+  read: O_RDONLY | O_NONBLOCK,
+  'read-write': O_RDWR,
+  create: O_RDWR | O_CREAT | O_EXCL,
+  'open-or-create': O_RDWR | O_CREAT,
+} as const satisfies Record<FileMode, number>;
 
 export class NodeFiles implements Files {
   readonly #syncs = new BackgroundSyncs();
+  readonly #access: FileAccess | undefined;
+
+  constructor(access?: FileAccess) {
+    this.#access = access;
+  }
 
   get pendingSyncCount(): number {
     return this.#syncs.pendingCount;
@@ -51,18 +60,18 @@ export class NodeFiles implements Files {
   }
 
   isOfOtherUser(name: string): boolean {
-    const { uid } = fs.statSync(name);
-    return uid !== 0 && uid !== (process.geteuid?.() ?? uid);
+    return isOfOtherUser(fs.statSync(name));
   }
 
   // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);
+    refuseForeignLinks(absolute);
     const existing = nearestExisting(absolute);
     let directory = existing;
     for (const part of path.relative(existing, absolute).split(path.sep)) {
       directory = path.join(directory, part);
-      createDirectory(directory);
+      createDirectory(directory, this.#access);
     }
   }
 
@@ -112,15 +121,26 @@ export class NodeFiles implements Files {
   }
 
   write(name: string, content: Uint8Array): void {
-    fs.writeFileSync(name, content);
+    this.#write(name, content, O_TRUNC);
   }
 
   append(name: string, content: Uint8Array): void {
-    fs.appendFileSync(name, content);
+    this.#write(name, content, O_APPEND);
+  }
+
+  #write(name: string, content: Uint8Array, flag: number): void {
+    const descriptor = openForWriting(name, O_WRONLY | O_CREAT | flag, this.#access);
+    try {
+      fs.writeFileSync(descriptor, content);
+    } finally {
+      fs.closeSync(descriptor);
+    }
   }
 
   open(name: string, mode: FileMode): OpenFile {
-    return new NodeOpenFile(name, fs.openSync(name, OPEN_FLAGS[mode]), this.#syncs);
+    const flags = OPEN_FLAGS[mode];
+    const descriptor = mode === 'read' ? fs.openSync(name, flags) : openForWriting(name, flags, this.#access);
+    return new NodeOpenFile(name, descriptor, this.#syncs);
   }
 
   usableSpace(name: string): number {
@@ -135,6 +155,7 @@ export class NodeFiles implements Files {
 
   canonical(name: string): string {
     const absolute = path.resolve(name);
+    refuseForeignLinks(absolute);
     const existing = nearestExisting(absolute);
     return path.join(fs.realpathSync.native(existing), path.relative(existing, absolute)).replaceAll(path.sep, '/');
   }
@@ -165,14 +186,20 @@ function isBelowFile(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOTDIR';
 }
 
-function createDirectory(directory: string): void {
+function createDirectory(directory: string, access: FileAccess | undefined): void {
+  const modes = modesFor(directory, access);
   try {
-    fs.mkdirSync(directory);
+    fs.mkdirSync(directory, modes.directory);
   } catch (error) {
+    refuseForeignLinks(directory); // somebody may have been faster
     const isThere = fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory() ?? false;
     if (!isThere) {
       throw error;
     }
+    return;
+  }
+  if (modes.ignoresUmask) {
+    fs.chmodSync(directory, modes.directory);
   }
 }
 

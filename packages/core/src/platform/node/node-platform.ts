@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ports of this thread, over Node and the operating system. */
+
 import type { Platform } from '../ports.ts';
 import { NodeClock } from './clock.ts';
 import { NodeCryptography } from './crypto/node-cryptography.ts';
@@ -7,6 +8,7 @@ import { BatchTransport } from './datagram/batch/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
 import { NodeDiagnostics } from './diagnostics.ts';
 import { nodeDoorbells } from './doorbells/node-doorbells.ts';
+import type { FileAccess } from './file-access.ts';
 import { NodeFiles } from './files.ts';
 import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
@@ -20,6 +22,8 @@ export interface NodePlatformOptions {
   readonly mapping?: ChooseMapperOptions;
   /** Transport of datagrams; default `dgram`, which works in every thread that returns to its event loop. */
   readonly datagrams?: ChooseTransportOptions;
+  /** Who may use new files. By default only this user, except in a directory that was made for a group. */
+  readonly fileAccess?: FileAccess;
 }
 
 /** @throws AeronError MAPPING if there is no provider of mapped files, or if the selected one can't be used. */
@@ -27,10 +31,10 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
   const datagrams = chooseTransport({ transport: 'dgram', ...options.datagrams });
   return {
     clock: new NodeClock(),
-    files: new NodeFiles(),
-    mapper: chooseMapper(options.mapping),
+    files: new NodeFiles(options.fileAccess),
+    mapper: chooseMapper(options.mapping, options.fileAccess),
     datagrams,
-    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams : undefined),
+    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams : undefined, options.fileAccess),
     names: new NodeNames(),
     threads: new NodeThreads(),
     host: new NodeHost(),

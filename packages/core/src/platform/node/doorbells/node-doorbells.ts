@@ -5,12 +5,12 @@ import { chmodSync, statSync } from 'node:fs';
 import type { BellPush, Doorbell, Doorbells, WaitResult } from '../../ports.ts';
 import { NS_PER_SECOND } from '../../time-units.ts';
 import { POLLIN } from '../datagram/batch/linux-constants.ts';
+import { type FileAccess, modesFor } from '../file-access.ts';
 import { tryLock } from '../file-lock.ts';
 import { Fifo } from './fifo.ts';
 import { type NativeCalls, nativeCalls } from './native-calls.ts';
 
-/** The umask decides who may write, as for all files of a driver. */
-const MODE = 0o222;
+const WRITE_BITS = 0o222;
 /** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
 const BELL = 0;
 const SOCKETS = 2;
@@ -24,30 +24,33 @@ export interface PolledSockets {
   prepareWait(): number;
 }
 
-export function nodeDoorbells(sockets: PolledSockets | undefined): Doorbells | undefined {
+export function nodeDoorbells(sockets: PolledSockets | undefined, access?: FileAccess): Doorbells | undefined {
   const native = nativeCalls();
-  return native && new NodeDoorbells(native, sockets);
+  return native && new NodeDoorbells(native, sockets, access);
 }
 
 class NodeDoorbells implements Doorbells {
   readonly fallbackIntervalMs = 1000;
   readonly #native: NativeCalls;
   readonly #sockets: PolledSockets | undefined;
+  readonly #access: FileAccess | undefined;
   readonly #polled: Int32Array;
   readonly #timespec = new Int32Array(4);
 
-  constructor(native: NativeCalls, sockets: PolledSockets | undefined) {
+  constructor(native: NativeCalls, sockets: PolledSockets | undefined, access: FileAccess | undefined) {
     this.#native = native;
+    this.#access = access;
     this.#sockets = sockets;
     this.#polled = Int32Array.of(NO_DESCRIPTOR, POLLIN, NO_DESCRIPTOR, POLLIN, native.eventLoopDescriptor, POLLIN);
   }
 
   create(path: string): boolean {
-    if (this.#native.mkfifo(path, MODE) !== 0) {
+    const { file, ignoresUmask } = modesFor(path, this.#access);
+    if (this.#native.mkfifo(path, file & WRITE_BITS) !== 0) {
       return false;
     }
     // Only writers may read, because a reader can take a ring away from the sleeper.
-    const writers = statSync(path).mode & MODE;
+    const writers = (ignoresUmask ? file : statSync(path).mode) & WRITE_BITS;
     chmodSync(path, writers | (writers << 1));
     return true;
   }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting can select one of them. */
+
 import { AeronError } from '../../../errors/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileAccess } from '../file-access.ts';
 import { needsArena } from './arenas.ts';
 import { KoffiMapper } from './koffi-mapper.ts';
 import { requestedLength } from './mapped-path.ts';
@@ -19,19 +21,21 @@ export interface ChooseMapperOptions {
 }
 
 /** @throws AeronError MAPPING if there is no provider, or if the selected one can't be used. */
-export function chooseMapper(options: ChooseMapperOptions = {}): FileMapper {
+export function chooseMapper(options: ChooseMapperOptions = {}, access?: FileAccess): FileMapper {
   const provider = options.provider ?? 'auto';
   if (provider === 'koffi') {
-    return new KoffiMapper();
+    return new KoffiMapper(access);
   }
   const mmapIo = loadMmapIo(options.mmapIoModule);
   const native = nativeMemory();
   if (!(mmapIo instanceof Error)) {
-    const small = new MmapIoMapper(mmapIo);
-    return provider === 'mmap-io' || native instanceof Error ? small : new FallbackMapper(small, new KoffiMapper());
+    const small = new MmapIoMapper(mmapIo, access);
+    return provider === 'mmap-io' || native instanceof Error
+      ? small
+      : new FallbackMapper(small, new KoffiMapper(access));
   }
   if (provider === 'auto' && !(native instanceof Error)) {
-    return new KoffiMapper();
+    return new KoffiMapper(access);
   }
   const koffiProblem = native instanceof Error ? `; koffi: ${native.message}` : '';
   const message = `mapping provider can't be used: provider=${provider}: mmap-io: ${firstLine(mmapIo)}${koffiProblem}`;

@@ -5,9 +5,11 @@
  * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which can't, and in an arena, empty pages
  * take its place until the garbage collector finds that no view is left.
  */
+
 import { AeronError } from '../../../errors/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileAccess } from '../file-access.ts';
 import { countSingle, type Slot, takeSlot, unmapWith } from './arenas.ts';
 import { detach } from './detach.ts';
 import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
@@ -29,8 +31,10 @@ export class KoffiMapper implements FileMapper {
   readonly name = 'koffi';
   readonly #native: NativeMemory;
 
-  /** @throws AeronError MAPPING if koffi can't be loaded. */
-  constructor() {
+  /** @throws AeronError MAPPING if koffi can't be loaded. */ readonly #access: FileAccess | undefined;
+
+  constructor(access?: FileAccess) {
+    this.#access = access;
     const native = nativeMemory();
     if (native instanceof Error) {
       throw new AeronError('MAPPING', `mapping provider can't be used: provider=koffi: ${native.message}`, {
@@ -45,7 +49,9 @@ export class KoffiMapper implements FileMapper {
   }
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
-    return withNewFile(path, length, options.sparse, (range) => this.#mapRange(path, range, 'read-write'));
+    return withNewFile(path, length, { ...options, access: this.#access }, (range) =>
+      this.#mapRange(path, range, 'read-write'),
+    );
   }
 
   #mapRange(path: string, range: FileRange, access: MapOptions['access']): MappedFile {

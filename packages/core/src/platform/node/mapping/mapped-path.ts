@@ -2,12 +2,16 @@
 /**
  * Opens, checks, creates and reserves files for both mapping providers, and adds the path to their errors.
  */
+
 import * as fs from 'node:fs';
 import { AeronError } from '../../../errors/aeron-error.ts';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
 import type { MapOptions } from '../../ports.ts';
+import { type FileAccess, openForWriting } from '../file-access.ts';
 import { reserveSpace } from '../reserve-space.ts';
 import { pageSize } from './native-memory.ts';
+
+const { O_CREAT, O_EXCL, O_RDWR } = fs.constants;
 
 /** A checked range of an open file. */
 export interface FileRange extends MapRange {
@@ -18,7 +22,7 @@ export interface FileRange extends MapRange {
 export function withExistingFile<T>(path: string, options: MapOptions, use: (range: FileRange) => T): T {
   let descriptor = -1;
   try {
-    descriptor = fs.openSync(path, options.access === 'read-write' ? 'r+' : 'r');
+    descriptor = options.access === 'read-write' ? openForWriting(path, O_RDWR) : fs.openSync(path, 'r');
     const stats = fs.fstatSync(descriptor);
     if (!stats.isFile()) {
       throw new AeronError('FILE_ACCESS', `not a regular file: path=${path}`);
@@ -32,11 +36,16 @@ export function withExistingFile<T>(path: string, options: MapOptions, use: (ran
 }
 
 /** Creates a zeroed file, and closes it after `use`. Deletes it if anything fails. */
-export function withNewFile<T>(path: string, length: number, sparse: boolean, use: (range: FileRange) => T): T {
+export function withNewFile<T>(
+  path: string,
+  length: number,
+  { sparse, access }: { readonly sparse: boolean; readonly access: FileAccess | undefined },
+  use: (range: FileRange) => T,
+): T {
   checkNewLength(path, length);
   let descriptor = -1;
   try {
-    descriptor = fs.openSync(path, 'wx+');
+    descriptor = openForWriting(path, O_RDWR | O_CREAT | O_EXCL, access);
     if (sparse) {
       fs.ftruncateSync(descriptor, length);
     } else {

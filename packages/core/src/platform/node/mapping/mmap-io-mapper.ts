@@ -3,10 +3,12 @@
  * Maps files with the optional package mmap-io. It has signed 32-bit lengths and offsets, and only one thread of a process can load it. So it is used on the
  * main thread, for ranges below 2 GiB.
  */
+
 import { isMainThread } from 'node:worker_threads';
 import { AeronError } from '../../../errors/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileAccess } from '../file-access.ts';
 import { loadOptionalModule } from '../optional-module.ts';
 import { countSingle } from './arenas.ts';
 import { detach } from './detach.ts';
@@ -65,8 +67,10 @@ export function loadMmapIo(module = 'mmap-io'): MmapIo | Error {
 export class MmapIoMapper implements FileMapper {
   readonly name = 'mmap-io';
   readonly #mmapIo: MmapIo;
+  readonly #access: FileAccess | undefined;
 
-  constructor(mmapIo: MmapIo) {
+  constructor(mmapIo: MmapIo, access?: FileAccess) {
+    this.#access = access;
     this.#mmapIo = mmapIo;
   }
 
@@ -82,7 +86,7 @@ export class MmapIoMapper implements FileMapper {
 
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile {
     assertWithinLimit(path, { offset: 0, length }); // before disk space is reserved
-    return withNewFile(path, length, options.sparse, (range) => {
+    return withNewFile(path, length, { ...options, access: this.#access }, (range) => {
       const mmapIo = this.#mmapIo;
       return this.#mapRange(path, range, mmapIo.PROT_READ | mmapIo.PROT_WRITE, mmapIo.MAP_SHARED);
     });

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The settings row that driver, archive and cluster have in common for the modes of their files. */
+import { choice } from './setting-kinds.ts';
+
+export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
+  property: 'aeron.file.access',
+  default: 'owner',
+  doc:
+    'Who may use new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or whoever the umask allows. ' +
+    'Existing ones keep their modes. For the program `aeronmd` without keys, the default is `umask`.',
+});

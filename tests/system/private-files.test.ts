@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The modes of all files that a member and a stand-alone driver create. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freeAddress } from '../support/ports.ts';
+import { onStage, PROGRAMS } from '../support/stage.ts';
+
+jest.setTimeout(120_000);
+
+const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
+const modeOf = (path: string): string => (statSync(path).mode & 0o7777).toString(8);
+const namesIn = (folder: string): string[] => readdirSync(folder, { recursive: true, encoding: 'utf8' });
+
+(process.platform === 'linux' ? describe : describe.skip)('new files', () => {
+  it.each([
+    ['its user by default', {}, ['600', '700']],
+    [
+      'its group with one setting, also from threads of their own',
+      { AERON_FILE_ACCESS: 'group', AERON_THREADING_MODE: 'DEDICATED', AERON_ARCHIVE_THREADING_MODE: 'DEDICATED' },
+      ['660', '2770'],
+    ],
+  ])('of a member are for %s, and an existing directory keeps its mode', async (_, environment, modes) => {
+    await onStage(async (stage) => {
+      const folder = stage.newFolder();
+      mkdirSync(join(folder, 'driver'));
+      chmodSync(join(folder, 'driver'), 0o751);
+      const args = [folder, await freeAddress()];
+      const { ended } = stage.start(join(PROGRAMS, 'write-files.mjs'), args, {
+        env: { ...process.env, ...environment },
+      });
+      expect(await ended).toMatchObject({ signal: 'SIGKILL' });
+      const names = namesIn(folder);
+      expect(names).toEqual(
+        expect.arrayContaining(['data/archive/0-0.rec', 'data/cluster/recording.log', 'driver/cnc.dat']),
+      );
+      const others = names
+        .map((name) => [name, modeOf(join(folder, name))])
+        .filter(([, mode = '']) => !modes.includes(mode));
+      expect(others).toEqual([['driver', '751']]);
+    });
+  });
+
+  it('of aeronmd follow the umask, unless it has keys', async () => {
+    await onStage(async (stage) => {
+      const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.folder, 'probe')];
+      writeFileSync(probe, '');
+      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--peers', 'peers.txt'], { cwd: stage.folder });
+      const keys = {
+        'aeron.security.key.file': join(stage.folder, 'a.key'),
+        'aeron.security.peers.file': join(stage.folder, 'peers.txt'),
+      };
+      await Promise.all([stage.startDriver(open), stage.startDriver(secret, keys)]);
+      const paths = [join(open, 'cnc.dat'), secret, join(secret, 'cnc.dat')];
+      expect(paths.map(modeOf)).toEqual([modeOf(probe), '700', '600']);
+    });
+  });
+});

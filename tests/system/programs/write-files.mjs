@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs a member in the given folder until it has applied a command, and leaves its files there. Settings come from the environment. */
+import { defineService, serve } from '@aeron/cluster/typed';
+
+const [folder, self] = process.argv.slice(2);
+process.umask(0o022);
+const anything = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
+const service = defineService({ version: 1, state: {} }).command('echo', anything, (_, input) => input);
+const member = await serve(service, {
+  self,
+  directory: `${folder}/data`,
+  properties: {
+    'aeron.dir': `${folder}/driver`,
+    'aeron.dir.delete.on.start': 'true',
+    'aeron.archive.segment.file.length': '1m',
+    'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+    'aeron.term.buffer.length': '64k',
+    'aeron.ipc.term.buffer.length': '64k',
+  },
+});
+await (await member.connect()).echo('secret');
+process.kill(process.pid, 'SIGKILL');
