@@ -398,6 +398,7 @@ const OWN_FIELDS = [
   'LOG_METADATA_ABANDONED_POSITION_OFFSET',
   'LOG_METADATA_CONFIRMED_POSITION_OFFSET',
   'LOG_METADATA_HAS_RECEIPTS_OFFSET',
+  'LOG_METADATA_IDENTITY_OFFSET',
   'LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET',
   'LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET',
 ];
@@ -429,6 +430,12 @@ describe.each(Object.entries(STRUCTS))('%s', (prefix, { members, size }) => {
     const expected = last?.ours.endsWith('_LENGTH') ? last.offset : size;
     expect(CONSTANTS[`${prefix}_BLOCK_LENGTH`]).toBe(expected);
   });
+});
+
+it('keeps our own fields of a log behind the last field of the C struct', () => {
+  const last = SHARED_MEMORY.LOG_METADATA?.members.at(-1)?.offset ?? Number.NaN;
+  const own = OWN_FIELDS.filter((name) => name.startsWith('LOG_METADATA_')).map((name) => Number(CONSTANTS[name]));
+  expect(Math.min(...own)).toBeGreaterThanOrEqual(last + int64);
 });
 
 it('covers every layout but the counter keys', () => {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { replacedSession, withReplacedSession } from './replaced-session.ts';
+import { newSessionSecret } from './session-owner.ts';
 import { type SessionIdentity, SessionTable } from './session-table.ts';
 
 const LIMITS = { maxConcurrentSessions: 2, sessionTimeoutMs: 1000 };
@@ -54,7 +55,7 @@ describe('client sessions', () => {
 
   it('leave room for a client that replaces its own session', () => {
     const sessions = new SessionTable(LIMITS);
-    sessions.onOpened(session(1, 96), 0);
+    sessions.onOpened({ ...session(1, 96), correlationId: newSessionSecret({ randomInt32: () => 7 }) }, 0);
     expect(sessions.hasRoom(0)).toBe(true);
     expect(sessions.hasRoom(1)).toBe(false);
     expect(sessions.hasRoom(1, 1)).toBe(true);
@@ -63,6 +64,12 @@ describe('client sessions', () => {
     expect(replacedSession(withReplacedSession('name=trader', old), sessions)).toBe(old);
     expect(replacedSession(withReplacedSession('', { ...old, correlationId: 999 }), sessions)).toBeUndefined();
     expect(replacedSession('name=trader', sessions)).toBeUndefined();
+  });
+
+  it('can not be replaced by naming a correlation id that is easy to guess', () => {
+    const sessions = new SessionTable(LIMITS);
+    sessions.onOpened(session(1, 96), 0);
+    expect(replacedSession(withReplacedSession('', session(1, 96)), sessions)).toBeUndefined();
   });
 
   it('are closed when the whole cluster was down', () => {

@@ -143,6 +143,7 @@ describe('a SETUP', () => {
     expect(harness.take('create-image')).toEqual([
       {
         kind: 'create-image',
+        identity: 'address:10.0.0.1',
         endpointId: ENDPOINT_ID,
         transportIndex: 0,
         streamId: STREAM_ID,
