@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Kinds of UDP channels beyond plain ones, between drivers of both implementations, in both directions. */
 
+import { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
@@ -10,6 +11,7 @@ import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
 const SETTINGS = { 'aeron.timer.interval': '100ms', 'aeron.image.liveness.timeout': '2s' };
+const TERM_LIMIT = 'aeron.driver.peer.max.term.length';
 const SEND_CHANNEL_STATUS_TYPE_ID = 6;
 const IMAGE_REJECTED = 13;
 
@@ -23,13 +25,19 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     const setting = new Setting(version);
     let publisher: InteropClient;
     let subscriber: InteropClient;
+    let receiverView: DriverView;
     let streamId = 2000;
 
     beforeAll(async () => {
       publisher = await setting.client(clientOf(publisherDriver), await setting.driver(publisherDriver, SETTINGS));
-      subscriber = await setting.client(clientOf(subscriberDriver), await setting.driver(subscriberDriver, SETTINGS));
+      const receiver = await setting.driver(subscriberDriver, { ...SETTINGS, [TERM_LIMIT]: '1g' });
+      subscriber = await setting.client(clientOf(subscriberDriver), receiver);
+      receiverView = DriverView.open(receiver.directory);
     }, 60 * SECONDS);
-    afterAll(() => setting.close(), 60 * SECONDS);
+    afterAll(() => {
+      receiverView?.close();
+      return setting.close();
+    }, 60 * SECONDS);
     beforeEach(() => {
       streamId += 10;
     });
@@ -253,7 +261,10 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       // By default, 1.47 writes to every page of an image. For 3 GiB, that stalls it beyond the liveness timeout.
       await subscriber.addSubscription('s', `${channel}|sparse=true`, streamId);
       await publisher.addExclusivePublication('p', `${channel}|term-length=${text}|${position}|sparse=true`, streamId);
-      await publisher.awaitConnected('p');
+      await eventually('connected', async () => {
+        expect(receiverView.errorLog()).not.toContain(TERM_LIMIT);
+        return (await publisher.describe('p')).isConnected;
+      });
       await subscriber.awaitImages('s', 1);
       expect((await subscriber.images('s'))[0]?.joinPosition).toBe(termLength - 32768);
       await Promise.all([publisher.publish('p', run(100)), subscriber.consume('s', run(100))]);
@@ -262,5 +273,24 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await subscriber.awaitImages('s', 0);
       await subscriber.closeSubscription('s');
     });
+
+    if (publisherDriver === 'reference') {
+      it('refuses a term beyond the default limit, and both drivers show that', async () => {
+        const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
+        const strict = await setting.driver(subscriberDriver, SETTINGS);
+        const errorFrames = async () =>
+          [...(await publisher.counters()).values()].find(({ label }) => /^error frames received/i.test(label))?.value;
+        const countBefore = Number(await errorFrames());
+        await (await setting.client('node', strict)).addSubscription('s', channel, streamId);
+        await publisher.addExclusivePublication('p', `${channel}|term-length=256m|sparse=true`, streamId);
+        await eventually('error frame', async () => Number(await errorFrames()) > countBefore);
+        expect((await publisher.describe('p')).isConnected).toBe(false);
+        const view = DriverView.open(strict.directory);
+        const errorLog = view.errorLog();
+        view.close();
+        expect(errorLog).toContain(`limit=134217728 identity=address:127.0.0.1: use less, or raise ${TERM_LIMIT}`);
+        await publisher.closePublication('p');
+      });
+    }
   });
 });

@@ -9,7 +9,7 @@ import {
   SystemCounterId,
 } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
-import { isAeronError, nodePlatform } from '@aeron/core/internal';
+import { formatErrorLog, isAeronError, nodePlatform } from '@aeron/core/internal';
 
 export interface CounterView {
   readonly counterId: number;
@@ -59,6 +59,10 @@ export class DriverView {
       }
     });
     return found;
+  }
+
+  errorLog(): string {
+    return formatErrorLog(this.#cnc.errorLog).text;
   }
 
   close(): void {
