@@ -10,13 +10,14 @@ import { IPC, openScene } from './call-scene.ts';
 
 const COUNT = 40;
 const MESSAGE = Buffer.alloc(1000);
-const CHANNEL = 'aeron:udp?endpoint=far:9000|term-length=256k';
+const DESTINATION = 'aeron:udp?endpoint=far:9000';
+const CHANNEL = `${DESTINATION}|term-length=256k`;
 
 jest.setTimeout(60_000);
 
 /** A publisher, and on another host a subscriber that reads nothing. */
-async function openStream(seed = 1) {
-  const stage = new ArchiveStage(new SimulatedWorld(seed));
+async function openStream(channel = CHANNEL) {
+  const stage = new ArchiveStage(new SimulatedWorld(1));
   const { world } = stage;
   await stage.startDriver();
   const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
@@ -30,7 +31,10 @@ async function openStream(seed = 1) {
   });
   const receiver = Aeron.connectNow({ ...far, errorHandler: () => undefined });
   const subscription = await stage.settle(receiver.addSubscription(CHANNEL, 1));
-  const publication = await stage.settle(aeron.addPublication(CHANNEL, 1));
+  const publication = await stage.settle(aeron.addPublication(channel, 1));
+  if (channel.includes('manual')) {
+    await stage.settle(publication.addDestination(DESTINATION));
+  }
   await stage.settle(Promise.all([publication.waitForSubscriber(), subscription.waitForImage()]));
   const { countersReader: counters } = receiver;
   const counterId = counters.findByTypeIdAndRegistrationId(
@@ -105,6 +109,39 @@ describe('closing a client', () => {
     await stage.settle(aeron.close(), 100);
     expect(errors).toEqual([]);
   });
+});
+
+it('a publication that has ended does not wait for a receiver that leaves with a gap', async () => {
+  const { stage, network, aeron, publication, subscription, errors, offerAll } = await openStream();
+  network.setDefaultLink({ lossRate: 1 });
+  offerAll();
+  await stage.advance(20);
+  network.partitionOneWay(stage.world.host('far').addresses[0] as string, stage.host.addresses[0] as string);
+  network.setDefaultLink({ lossRate: 0 });
+  publication.close();
+  await stage.advance(200); // the end of the stream arrives, but no NAK gets through
+  subscription.close();
+  await stage.advance(20);
+  network.heal();
+  await stage.settle(aeron.close(), 5000);
+  expect(errors).toEqual([]);
+});
+
+it('a closed publication stays until it has its receipts, however short its linger time is', async () => {
+  const { stage, network, aeron, publication, errors, offerAll, received } = await openStream(`${CHANNEL}|linger=0`);
+  network.setDefaultLink({ lossRate: 1 });
+  const position = offerAll();
+  publication.close();
+  await stage.advance(2500, 10);
+  network.setDefaultLink({ lossRate: 0 });
+  expect([await stage.settle(aeron.close().then(received)), errors]).toEqual([position, []]);
+});
+
+it('a flush does not wait for a destination that was removed', async () => {
+  const { stage, publication, offerAll } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
+  await stage.settle(publication.removeDestination(DESTINATION));
+  expect(offerAll()).toBeGreaterThan(0);
+  await stage.settle(publication.flush({ timeoutMs: 100 }));
 });
 
 it('a responder that drains answers the requests that it is handling', async () => {

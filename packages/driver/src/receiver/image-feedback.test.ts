@@ -113,14 +113,14 @@ describe('status messages', () => {
     expect(harness.peer.takeFields(FrameType.SM)).toEqual([expect.objectContaining({ flags: EOS_FLAG })]);
   });
 
-  it('do not have that flag while data is missing, even without interest', () => {
+  it('have that flag although data is missing, if nobody wants the stream any more', () => {
     const harness = ReceiverHarness.connected();
     harness.peer.heartbeat(64, { flags: 0xe0 });
     harness.run(1 * MS);
     harness.removeInterest();
     harness.run(250 * MS);
     expect(harness.image.state.isDeactivated).toBe(true);
-    expect(harness.peer.takeFields(FrameType.SM).map(({ flags }) => flags)).toEqual([0]);
+    expect(harness.peer.takeFields(FrameType.SM).map(({ flags }) => flags)).toEqual([EOS_FLAG, EOS_FLAG]);
   });
 
   it('have that flag when the conductor requests it', () => {

@@ -199,13 +199,13 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
+  /** The image takes no more packets, so the sender must not wait for it, even if it has a gap. */
   deactivate(): void {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
       this.#isDeactivated = true;
-      if (!this.feedback.isSendingEos && (!this.#isEndOfStream || this.#isComplete())) {
-        this.feedback.startSendingEos();
-      }
+      this.idlePasses = 0;
+      this.feedback.startSendingEos();
       state.isDeactivated = true;
     }
   }

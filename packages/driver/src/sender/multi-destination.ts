@@ -17,6 +17,7 @@ import type { TermRun } from './term-run.ts';
 
 /** Maximum number of dynamic destinations per endpoint. Further receivers are added when others have left. */
 export const MAX_DYNAMIC_DESTINATIONS = 4096;
+const MAX_REMOVED_DESTINATIONS = 256;
 /** Result for a frame that came from no known destination. */
 export const NO_DESTINATION = -1;
 
@@ -44,6 +45,8 @@ interface Destination {
 export class MultiDestination {
   readonly mode: 'manual' | 'dynamic';
   readonly #destinations: Destination[] = [];
+  /** The last manual destinations that were removed. Their receivers go on reporting until they time out. */
+  readonly #removed: Destination[] = [];
   readonly #clock: Clock;
   readonly #countIndicator: AtomicCounter | undefined;
   #startIndex = 0;
@@ -217,6 +220,13 @@ export class MultiDestination {
     }
   }
 
+  /** Whether this receiver gets nothing any more, because a command has removed its destinations. @cold */
+  wasRemoved(idLow: number, idHigh: number): boolean {
+    const isIts = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
+      isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh;
+    return this.#removed.some(isIts) && !this.#destinations.some(isIts);
+  }
+
   #indexOf(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): number {
     for (let i = 0; i < this.#destinations.length; i++) {
       const { address, isReceiverIdKnown, receiverIdLow, receiverIdHigh } = this.#destinations[i] as Destination;
@@ -269,6 +279,12 @@ export class MultiDestination {
     const last = this.#destinations.length - 1;
     if (index < 0 || index > last) {
       return false;
+    }
+    if (
+      this.mode === 'manual' &&
+      this.#removed.push(this.#destinations[index] as Destination) > MAX_REMOVED_DESTINATIONS
+    ) {
+      this.#removed.shift();
     }
     this.#destinations[index] = this.#destinations[last] as Destination;
     this.#destinations.pop();

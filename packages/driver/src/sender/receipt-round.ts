@@ -8,6 +8,7 @@
  *   replies without a NAK count as a receipt.
  */
 import type { ReceiverReport } from '../flow-control/flow-control.ts';
+import type { MultiDestination } from './multi-destination.ts';
 import type { ReceiverLiveness } from './receiver-liveness.ts';
 
 const FIRST_PROBE_INTERVAL_NS = 500_000;
@@ -32,12 +33,14 @@ export class ReceiptRound {
   /** Whether a receiver has timed out or failed before it confirmed. */
   isAbandoned = false;
   readonly #liveness: ReceiverLiveness;
+  readonly #destinations: MultiDestination | undefined;
   /** Those that have not confirmed yet. Receivers that connect later are not asked. */
   #receivers: AskedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   #intervalNs = FIRST_PROBE_INTERVAL_NS;
 
-  constructor(position: number, liveness: ReceiverLiveness) {
+  constructor(position: number, liveness: ReceiverLiveness, destinations: MultiDestination | undefined) {
+    this.#destinations = destinations;
     this.position = position;
     this.#liveness = liveness;
     this.#receivers = liveness
@@ -54,6 +57,7 @@ export class ReceiptRound {
     if (nowNs < this.#nextProbeNs) {
       return false;
     }
+    this.#receivers = this.#receivers.filter(({ idLow, idHigh }) => !this.#destinations?.wasRemoved(idLow, idHigh));
     const live = this.#receivers.filter(({ idLow, idHigh }) => this.#liveness.contains(idLow, idHigh));
     this.isAbandoned ||= live.length < this.#receivers.length;
     this.#receivers = live;

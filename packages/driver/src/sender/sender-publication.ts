@@ -281,14 +281,14 @@ export class SenderPublication {
     this.#round?.onStatusMessage(report);
     if (report.isEndOfStream) {
       this.#liveness.remove(idLow, idHigh);
-      if (!this.spec.isMulticastSemantics) {
-        this.#state.hasUnicastEos = true;
-      }
     } else {
       this.#liveness.onStatusMessage(idLow, idHigh, now, report);
     }
     if (!this.spec.isMulticastSemantics) {
       this.#liveness.forgetSilent();
+      if (this.#state.hasUnicastEos !== report.isEndOfStream) {
+        this.#state.hasUnicastEos = report.isEndOfStream; // a later receiver needs the linger time again
+      }
       this.#setupDeadlineNs = Number.NEGATIVE_INFINITY;
     }
     this.#hasInitialConnection = true;
@@ -389,7 +389,7 @@ export class SenderPublication {
     if (this.#round === undefined) {
       this.#servedRequestCount = this.#receipts.requestCount;
       const published = producerPosition(this.#log.metadata, this.termLength, this.#initialTermId);
-      this.#round = new ReceiptRound(published, this.#liveness);
+      this.#round = new ReceiptRound(published, this.#liveness, this.output.endpoint.destinations);
     }
     const round = this.#round;
     const position = this.#position.getPlain();
@@ -400,6 +400,7 @@ export class SenderPublication {
     }
     if (round.isOver) {
       this.#receipts.answer(round.position, !round.isAbandoned);
+      this.#state.answeredRequestCount = this.#servedRequestCount;
       this.#round = undefined;
     }
   }

@@ -367,6 +367,14 @@ describe('receivers', () => {
     expect(publication.senderLimit).toBe(32 * 1024);
   });
 
+  it('that come after one has left are waited for again', () => {
+    const { harness, peer, publication } = connected();
+    peer.sendStatusMessage({ flags: EOS_FLAG });
+    peer.sendStatusMessage({ receiverId: 2n });
+    harness.run(2 * MS);
+    expect(publication.state.hasUnicastEos).toBe(false);
+  });
+
   it('of a group leave without ending the stream for others', () => {
     const { harness, peer, publication } = connected({ isMulticastSemantics: true });
     peer.sendStatusMessage({ flags: EOS_FLAG });

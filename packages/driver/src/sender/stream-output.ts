@@ -9,12 +9,14 @@ import type { AtomicBuffer, SocketAddress } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
+import type { MultiDestination } from './multi-destination.ts';
 import type { TermRun } from './term-run.ts';
 
 /** A `SendChannelEndpoint`, as its publications see it. */
 export interface OutputEndpoint {
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;
+  readonly destinations: MultiDestination | undefined;
   readonly isOpen: boolean;
   readonly multicastTtl: number;
   readonly runLimit: number;

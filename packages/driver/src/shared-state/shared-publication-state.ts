@@ -10,6 +10,7 @@ import { Waker } from './wake-flags.ts';
 const RECEIVERS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
 const RESEND_START_POSITION_OFFSET = 8;
+const ANSWERED_REQUEST_COUNT_OFFSET = 16;
 const HAS_SPIES_OFFSET = 64;
 const IS_END_OF_STREAM_OFFSET = 68;
 const IS_REVOKED_OFFSET = 72;
@@ -73,6 +74,14 @@ export class SharedPublicationState {
 
   putResendStart(position: Int64Cell): void {
     storeInt64ReleaseCell(this.#buffer, (this.#start + RESEND_START_POSITION_OFFSET) >> 3, position);
+  }
+
+  /** Writer: sender. How many of the publishers' requests for receipts it has answered. */
+  get answeredRequestCount(): number {
+    return this.#buffer.getInt32Volatile(this.#start + ANSWERED_REQUEST_COUNT_OFFSET);
+  }
+  set answeredRequestCount(value: number) {
+    this.#buffer.putInt32Release(this.#start + ANSWERED_REQUEST_COUNT_OFFSET, value);
   }
 
   /** Writer: conductor. */

@@ -6,7 +6,7 @@
  * When it is DONE the sender is asked to release it. It is removed after the sender has done so.
  */
 
-import { unblockLog } from '@aeron/codecs/internal';
+import { Receipts, unblockLog } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../../shared-state/shared-publication-state.ts';
 import type { SubscriptionLink } from '../registry/subscription-link.ts';
@@ -116,7 +116,11 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     }
   }
 
+  /** A publisher that waits for receipts needs the sender, however short the linger time is. */
   protected override isLingerOver(nowNs: number): boolean {
+    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.answeredRequestCount) {
+      return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
+    }
     return this.#shared.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;
   }
 
