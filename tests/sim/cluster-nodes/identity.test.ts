@@ -90,6 +90,21 @@ it('neither uses nor deletes the log of another cluster, if only the archive is 
   });
 });
 
+it('a member whose empty log was filled from another member takes it for its own at the next start', () =>
+  run(1, async (cluster, [leader, emptied]) => {
+    const client = await cluster.connect();
+    await count(client);
+    await leader.stop(); // the log of an earlier term is replicated, not caught up
+    await cluster.awaitLeader();
+    await expectCount(cluster, await count(client));
+    emptied.kill();
+    emptied.wipeDisk();
+    await expectCount(cluster, 2);
+    emptied.kill();
+    await expectCount(cluster, 2);
+    expect(hasReported(emptied, 'needs a repair')).toBe(false);
+  }));
+
 it('a log that begins anew from a snapshot is not mixed with the old log of a member that was left out', () =>
   run(1, async (cluster, [leader, second, forgotten]) => {
     await expectCount(cluster, await count(await cluster.connect()));

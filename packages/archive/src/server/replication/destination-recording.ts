@@ -15,8 +15,8 @@ const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamI
  * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like
  * its source.
  *
- * @param keepsPosition whether an empty recording goes on where it is, instead of where its source starts. The log of a
- * member begins at its snapshots: it must neither go back nor skip a part.
+ * @param isOfMember whether an empty recording keeps its own beginning. The log of a member begins at its snapshots, so
+ * it must neither go back nor skip a part. And the member recognises its log by the start time and the first channel.
  * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its
  * source.
  */
@@ -24,7 +24,7 @@ export function prepareDestination(
   dependencies: ConductorDependencies,
   dstRecordingId: number,
   source: SourceDescriptor,
-  keepsPosition: boolean,
+  isOfMember: boolean,
 ): RecordingDescriptor {
   const { catalog } = dependencies;
   const { recordingId, ...facts } = source;
@@ -38,14 +38,18 @@ export function prepareDestination(
     throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
   }
   if (destination.startPosition === destination.stopPosition) {
-    const position = keepsPosition ? destination.startPosition : startPosition;
-    const changes = { ...empty, startPosition: position, stopPosition: position };
+    const changes = isOfMember ? { ...empty, ...beginningOf(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
     return catalog.update(dstRecordingId, changes);
   }
   checkContinuation(destination, source);
   return destination;
+}
+
+function beginningOf(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
+  const { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel } = empty;
+  return { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel };
 }
 
 /** Its length may not be that of the new segments. */
