@@ -67,6 +67,41 @@ describe('an ArchiveClient', () => {
     await stage.until(() => sessionCount(archive) === 1);
   });
 
+  it('lets a consumer go on after the archive was stopped at any step of opening its replay', async () => {
+    const archive = await connect();
+    const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    await stage.settle(archive.awaitRecorded(recording.recordingId, await stage.settle(publication.offerAsync('a'))));
+    for (let delayMs = 0; delayMs < 16; delayMs++) {
+      const messages = archive.consume({ name: `after-${delayMs}`, streamId: STREAM_ID })[Symbol.asyncIterator]();
+      const first = messages.next().then(({ value }) => value?.text(), String);
+      await stage.advance(delayMs);
+      const disconnected = once(archive, 'disconnected');
+      await stage.stopArchive();
+      await stage.settle(disconnected);
+      await stage.startArchive();
+      expect(await stage.settle(first)).toBe('a');
+      await stage.settle(messages.return(undefined));
+      await stage.until(() => archive.isConnected);
+    }
+  });
+
+  it('lets a call wait for the next driver, if it is made as soon as the last one is known to be gone', async () => {
+    let listing: Promise<unknown> | undefined;
+    const errorHandler = (): void => {
+      listing ??= archive.listRecordings(0, 10).catch(String);
+    };
+    const { aeronDirectoryName } = stage.driver;
+    const options = { aeronDirectoryName, platform: stage.platform(), errorHandler };
+    const archive: ArchiveClient = await stage.settle(ArchiveClient.connect(options));
+    // The session stays open, so the client hears first that the driver has gone.
+    stage.killArchive();
+    await stage.settle(stage.driver.close());
+    await stage.until(() => listing !== undefined);
+    await stage.startDriver();
+    await stage.startArchive();
+    expect(await stage.settle(Promise.resolve(listing))).toEqual([]);
+  });
+
   it('keeps the order of requests that wait for the connection', async () => {
     const archive = await connect();
     const disconnected = once(archive, 'disconnected');

@@ -172,6 +172,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const deadlineNs = this.#deadlineNs(options);
     for (;;) {
       const session = await this.#awaitSession(deadlineNs, options.signal);
+      if (session !== this.session) {
+        continue; // it was lost before this call went on, so nothing was sent
+      }
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
         const request = requestOf(session, name, fields, { ...options, timeoutMs });

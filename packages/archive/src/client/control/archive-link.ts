@@ -41,7 +41,8 @@ export class ArchiveLink {
 
   /** Undefined while there is no connection. */
   get session(): ArchiveSession | undefined {
-    return this.#session?.state === 'CONNECTED' ? this.#session : undefined;
+    // A session learns only at its next poll that the media driver has gone.
+    return this.#session?.state === 'CONNECTED' && !this.#session.aeron.isClosed ? this.#session : undefined;
   }
 
   /** The time at which `poll` has work that no wake-up announces. */
@@ -54,8 +55,8 @@ export class ArchiveLink {
     if (this.#isClosed) {
       return 0;
     }
-    if (this.session !== undefined) {
-      return this.session.poll();
+    if (this.#session?.state === 'CONNECTED') {
+      return this.#session.poll();
     }
     if (this.#session !== undefined) {
       this.lostAtNs = this.#config.platform.clock.nanoTime();

@@ -150,7 +150,10 @@ export class ActiveReplay implements Session {
 
   /** A complete replay ends like any publication. Otherwise subscribers drop what they have not read. */
   close(): void {
-    if (!this.#request.isAnswered) {
+    // A replay that ends only because the archive closes gets no answer. Its client would take an error as final, but
+    // it repeats the request after a lost connection.
+    const hasOwnEnd = this.#reason !== '' || this.#isComplete;
+    if (hasOwnEnd && !this.#request.isAnswered) {
       const { recordingId } = this.facts.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
