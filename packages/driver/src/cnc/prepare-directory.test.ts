@@ -186,6 +186,17 @@ describe('preparing the directory', () => {
     expect(notices).toEqual([`WARNING: Existing errors saved to: /dev/shm/${saved}`]);
   });
 
+  it('prints that error log instead, if the driver is to leave nothing behind', async () => {
+    const { ports } = newWorld();
+    const { cnc, ring } = await startDriver(ports);
+    new DistinctErrorLog(cnc.errorLog, ports.clock).record(new Error('what went wrong'));
+    signalShutdown(cnc, ring);
+    const notices: string[] = [];
+    (await prepare(ports, { dirDeleteOnShutdown: true }, notices)).release();
+    expect(ports.files.list('/dev/shm')).toEqual([]);
+    expect(notices).toEqual([expect.stringContaining('what went wrong')]);
+  });
+
   it.each([0, 1, 128])('ignores a file of %d bytes, which holds nothing', async (length) => {
     const { ports } = newWorld();
     ports.files.createDirectories(DIRECTORY);

@@ -144,7 +144,7 @@ async function inspectOldDriver(
       throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${facts}: ${hint}`);
     }
     if (cnc !== undefined) {
-      saveErrors(ports, config.aeronDirectoryName, cnc, notice);
+      saveErrors(ports, config, cnc, notice);
     }
   } finally {
     cnc?.close();
@@ -166,10 +166,13 @@ async function mapOldCncFile(
   }
 }
 
-/** Writes the error log of the previous driver to a file next to the directory. */
-function saveErrors(ports: DriverActivityPorts, directory: string, cnc: CncFile, notice: Notice): void {
+/** Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing there. */
+function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFile, notice: Notice): void {
+  const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
-  if (report.distinctErrorCount > 0) {
+  if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
+    notice(`WARNING: the last driver in ${directory} has logged these errors:\n${report.text}`);
+  } else if (report.distinctErrorCount > 0) {
     try {
       notice(`WARNING: Existing errors saved to: ${saveErrorText(ports, directory, report.text)}`);
     } catch {
