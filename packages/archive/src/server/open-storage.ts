@@ -6,6 +6,7 @@ import type { ArchiveEvents } from '../events/archive-events.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { CATALOG_FILE_NAME } from '../storage/catalog-layout.ts';
 import { commitFilePath, damageText, listCommitFiles } from '../storage/commit-file.ts';
+import { NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
@@ -160,6 +161,6 @@ function finished(finish: () => string): string {
 
 function repairText({ recordingId, oldStopPosition, stopPosition, loss }: RecordingRepair): string {
   const outcome = loss === undefined ? 'it ends with its last whole frame' : `what followed was removed: ${loss}`;
-  const positions = `stopPosition=${stopPosition} oldStopPosition=${oldStopPosition}`;
-  return `repaired a recording: recordingId=${recordingId} ${positions}: ${outcome}`;
+  const before = oldStopPosition === NULL_POSITION ? 'wasActive=true' : `oldStopPosition=${oldStopPosition}`;
+  return `repaired a recording: recordingId=${recordingId} stopPosition=${stopPosition} ${before}: ${outcome}`;
 }

@@ -39,7 +39,7 @@ export class Readiness {
     const reason = this.#reasons.get(topic);
     if (reason !== undefined) {
       this.#reasons.delete(topic);
-      this.#notice(`resolved: ${reason}`);
+      this.#notice(`this problem is over: ${reason}`);
       this.#publish();
     }
   }

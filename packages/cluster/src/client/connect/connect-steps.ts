@@ -5,7 +5,7 @@
 export const CONNECT_STEPS = {
   ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
-    'no member accepts messages: does the cluster run, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
+    'no member accepts messages: does the cluster run, does it have a leader, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
   SEND_CONNECT_REQUEST: "can't send the connect request: the member is overloaded",
   AWAIT_CONNECT_RESPONSE:
     'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',

@@ -33,7 +33,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     expect(read()).toMatchObject({ isHealthy: true, isReady: false, problem: 'the disk is full' });
     mapperUses = 0;
     readiness.clear('disk');
-    expect(lines).toEqual(['not ready, because the disk is full', 'resolved: the disk is full']);
+    expect(lines).toEqual(['not ready, because the disk is full', 'this problem is over: the disk is full']);
     await aeron.close();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true, role: 'LEADER' });
     cluster.partition(leader);
