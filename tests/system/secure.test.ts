@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Transport security between two real drivers, with keys from aeron-key, in each threading mode and transport. */
+
 import { execFile } from 'node:child_process';
-import { chmodSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { chmodSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
 import type { MediaDriverOptions } from '@aeron/driver';
 import { Consumer, Producer } from '../sim/udp/traffic.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
+import { itWithMounts } from '../support/own-mounts.ts';
 import { freePort } from '../support/ports.ts';
+import { onStage } from '../support/stage.ts';
+import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
 
@@ -72,8 +78,9 @@ beforeEach(async () => {
 afterEach(() => loopback.close());
 
 it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j', async (aOptions, bOptions) => {
-  const a = await loopback.node({ ...aOptions, ...keysOf('a') });
-  const b = await loopback.node({ ...bOptions, ...keysOf('b') });
+  const notices: string[] = [];
+  const a = await loopback.node({ ...aOptions, ...keysOf('a'), notice: (_, text) => notices.push(text) });
+  const b = await loopback.node({ ...bOptions, ...keysOf('b'), notice: () => undefined });
   const trust = (count: number) => () =>
     [a, b].every((node) => securityCounter(node, 'Security: trusted keys') === count);
   const [there, back] = [await stream(a, b), await stream(b, a)];
@@ -87,8 +94,13 @@ it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j',
   await expect(aeronKey('new', 'next.key')).rejects.toThrow('another key has this name: name=next');
   await aeronKey('revoke', 'a');
   await back('the revocation', trust(2));
-  await there('last messages');
+  await there('last messages', () => notices.length >= 3);
   expect([a.errors, b.errors]).toEqual([[], []]);
+  expect(notices.map((text) => text.replace(/ \(?[0-9a-f]{12}\)?/, ''))).toEqual([
+    'key accepted: key=b role=member address=127.0.0.1',
+    'key added: member next',
+    'key revoked: member a',
+  ]);
 });
 
 it('a private key is safe from other users, from being overwritten, and from being printed', async () => {
@@ -115,3 +127,58 @@ it('a private key is safe from other users, from being overwritten, and from bei
   chmodSync(path('a.key'), 0o644);
   await expect(loopback.node(keysOf('a'))).rejects.toThrow(/other users have access to the private key/);
 });
+
+it('aeron-key gives two keys one name on request, and loses no change of concurrent calls', async () => {
+  const list = async () =>
+    (await aeronKey('list'))
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' '));
+  await Promise.all([aeronKey('new', 'next.key', '--name', 'a'), aeronKey('revoke', 'b')]);
+  const [[, old = '', oldName] = [], [, next, nextName] = [], ...more] = await list();
+  expect([oldName, nextName, more]).toEqual(['a', 'a', []]);
+  await aeronKey('revoke', old);
+  expect(await list()).toEqual([['member', next, 'a']]);
+});
+
+itWithMounts('a revocation reaches a peers file that is mounted alone, or the driver says that it does not', () =>
+  onStage(async (stage) => {
+    const mounted = join(stage.folder, 'peers.txt');
+    writeFileSync(mounted, '');
+    const command = ['unshare', '-rm', 'sh', '-c', `mount --bind ${path('peers.txt')} ${mounted} && exec "$@"`, 'sh'];
+    const keys = { 'aeron.security.key.file': path('a.key'), 'aeron.security.peers.file': mounted };
+    const driver = await stage.startDriver(stage.newDirectory(), keys, { command });
+    const printed = (pattern: RegExp) =>
+      until(
+        () => pattern.test(driver.stderr),
+        () => driver.stderr,
+      );
+    await aeronKey('revoke', 'b');
+    await printed(/key revoked: member \w+ b\n/);
+    writeFileSync(path('edited.txt'), '');
+    renameSync(path('edited.txt'), path('peers.txt'));
+    await printed(/peers.txt: the mounted file was replaced outside/);
+  }),
+);
+
+(process.platform === 'linux' ? it : it.skip)(
+  'keys work behind a port that is published on the loopback, as that of a container is',
+  async () => {
+    await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1');
+    const [outside, inside] = [await freePort(), await freePort()];
+    const keys = { ...keysOf('inner'), notice: () => undefined };
+    const { aeron } = await loopback.node({ ...keys, securityPublishedPorts: `${outside}:${inside}` });
+    const [front, back] = [createSocket('udp4'), createSocket('udp4')];
+    try {
+      await once(front.bind(outside, '127.0.0.1'), 'listening');
+      front.once('message', (_, { port }) => back.on('message', (bytes) => front.send(bytes, port, '127.0.0.1')));
+      front.on('message', (bytes) => back.send(bytes, inside, '127.0.0.2'));
+      await aeron.addSubscription(`aeron:udp?endpoint=127.0.0.2:${inside}`, 1);
+      const publication = await aeron.addPublication(`aeron:udp?endpoint=127.0.0.1:${outside}`, 1);
+      await turnsUntil('a connection', () => publication.isConnected);
+    } finally {
+      front.close();
+      back.close();
+    }
+  },
+);

@@ -110,6 +110,7 @@ export class AssembledDriver {
         socketBufferLimits,
         events: findDriverEvents(platform),
         onError: this.#errorHandler.onError,
+        notice: (text: string) => hooks.notice('stderr', text),
         conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
         isDirectoryRemoved: () => isRemoved(platform.files, files.openCnc),
         validateTermination: suppliers.validateTermination ?? hooks.validateTermination,

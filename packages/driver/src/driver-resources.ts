@@ -43,6 +43,8 @@ export interface AgentResources {
   readonly wakeFile?: WakeFile | undefined;
   /** Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws. */
   readonly onError: ErrorHandler;
+  /** Prints a text for the operator that is no error. */
+  readonly notice: (text: string) => void;
   /** Event logging of this thread. */
   readonly events: DriverEvents;
 }

@@ -3,6 +3,7 @@
 import {
   ConfigurationError,
   type ErrorHandler,
+  isAeronError,
   isModulePresent,
   nodePlatform,
   type Platform,
@@ -26,7 +27,7 @@ import { driverThreadModule } from './threads/driver-thread-module.ts';
 
 /** The options that are code, not data. */
 export interface DriverDependencies {
-  /** Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. */
+  /** Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. By default, only those about keys are printed. */
   readonly errorHandler?: ErrorHandler;
   /** Called when a client has requested termination and is allowed to. By default the driver closes. */
   readonly onTerminationRequested?: () => void;
@@ -144,13 +145,15 @@ export function hooksOf(
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {
-  const { errorHandler, onTerminationRequested = close } = dependencies;
+  const { notice = printNotice, onTerminationRequested = close } = dependencies;
+  // Nobody reads the error log before something fails. A revocation that has no effect never shows in that way.
+  const { errorHandler = (error) => isAeronError(error, 'SECURITY') && notice('stderr', error.message) } = dependencies;
   return {
     onError: (error) => {
       diagnostics.publish('aeron:driver:error', error);
-      errorHandler?.(error);
+      errorHandler(error);
     },
-    notice: dependencies.notice ?? printNotice,
+    notice,
     onTerminationRequested: () => {
       diagnostics.publish('aeron:driver:termination');
       onTerminationRequested();

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A session belongs to whoever has opened it, also without an authenticator. */
+
 import { once } from 'node:events';
+import { Archive } from '@aeron/archive';
+import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client';
+import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
@@ -30,7 +34,7 @@ function prepare(cluster: SimulatedCluster): void {
 
 async function otherClient({ world }: SimulatedCluster, properties: Record<string, string>): Promise<Aeron> {
   const platform = world.platform('other');
-  const options = { platform, properties, errorHandler: () => undefined };
+  const options = { platform, properties, errorHandler: () => undefined, notice: () => undefined };
   const { aeronDirectoryName, invoker } = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER' });
   const work = (): void => {
     invoker.invoke();
@@ -71,7 +75,7 @@ async function ingressOf(cluster: CounterCluster, aeron: Aeron) {
 }
 
 /** @returns the leader, whose successor will know the sessions only from a snapshot. */
-async function restartFollowersFromSnapshot(cluster: CounterCluster, keepAlive: () => unknown) {
+async function restartFollowersFromSnapshot(cluster: SimulatedCluster, keepAlive: () => unknown) {
   await cluster.snapshot();
   const leader = await cluster.awaitLeader();
   for (const node of cluster.nodes.filter((each) => each !== leader)) {
@@ -146,6 +150,64 @@ it('the authenticator and the authorisation service see the name of the key', ()
     expect(names).toEqual(['clients', 'clients']);
   });
 });
+
+it('an extension knows the principal of a session from a snapshot', () => {
+  const controls = new Map<number, ConsensusModuleControl>();
+  const module = (memberId: number) => ({
+    extension: {
+      onStart: (control: ConsensusModuleControl) => void controls.set(memberId, control),
+      onIngressMessage: () => true,
+      onLogMessage: () => undefined,
+      onTakeSnapshot: () => [],
+    },
+  });
+  return simulate({ service: [], module, properties: KEY_PROPERTIES, prepare }, async (cluster) => {
+    await cluster.connect();
+    await restartFollowersFromSnapshot(cluster, () => undefined);
+    expect([...controls.values()].map((control) => text(control.principalOf(1)))).toEqual([
+      'clients',
+      'clients',
+      'clients',
+    ]);
+  });
+});
+
+it('after a restart of the whole cluster nobody inherits a session, and its owner gets a new one', () =>
+  simulate({ service, nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster) => {
+    const other = await otherClient(cluster, KEY_PROPERTIES);
+    const client = await cluster.connect();
+    await cluster.snapshot();
+    await cluster.leader?.stop();
+    await cluster.recover();
+    await (await ingressOf(cluster, other)).abuse(1);
+    await cluster.until(() => (client.session?.clusterSessionId ?? 0) > 1);
+    expect(await count(client)).toBe(1);
+    const session = cluster.leader?.service.cluster?.session(client.session?.clusterSessionId ?? 0);
+    expect(text(session?.encodedPrincipal)).toBe('clients');
+  }));
+
+it('the authorisation service of an archive sees the name of the key', () =>
+  simulate({ service, nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster) => {
+    const names = new Set<string>();
+    const controlChannel = 'aeron:udp?endpoint=node0:7000|term-length=64k|security=clients';
+    await Archive.launch({
+      platform: cluster.world.platform('node0'),
+      callingThread: 'guest',
+      threadingMode: 'SHARED',
+      aeronDirectoryName: '/dev/shm/aeron',
+      archiveDirectoryName: '/second-archive',
+      localControlStreamId: 77,
+      controlChannel,
+      authorisationService: { isAuthorised: (...words) => names.add(text(words[3])).size > 0 },
+    });
+    const client = await AeronArchive.connect({
+      aeron: await otherClient(cluster, KEY_PROPERTIES),
+      controlRequestChannel: controlChannel,
+      controlResponseChannel: 'aeron:udp?endpoint=other:0|term-length=64k|security=clients',
+    });
+    await expect(client.getRecordingPosition(0)).rejects.toThrow('unknown recording');
+    expect([...names]).toEqual(['other']);
+  }));
 
 it('a client cannot write into the stream of another key', () =>
   simulate({ service, nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster) => {

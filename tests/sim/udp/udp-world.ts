@@ -7,7 +7,7 @@ import { Aeron, type ExclusivePublication, type Publication, type Subscription }
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import { type DriverOptions, MediaDriver } from '@aeron/driver';
+import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 
 const MS = 1_000_000;
 const STEP_NS = 100_000;
@@ -88,7 +88,7 @@ export class UdpWorld {
   }
 
   /** Starts a driver with small logs on a host, and a client. */
-  async node(host: string, options: DriverOptions = {}): Promise<UdpNode> {
+  async node(host: string, options: MediaDriverOptions = {}): Promise<UdpNode> {
     const platform = this.world.platform(host);
     const errors: string[] = [];
     const driver = await MediaDriver.launch({
@@ -102,6 +102,7 @@ export class UdpWorld {
       errorHandler: (error) => {
         errors.push(error.message);
       },
+      notice: () => undefined,
       ...options,
     });
     const publicationErrors: string[] = [];

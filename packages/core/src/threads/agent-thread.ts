@@ -9,16 +9,20 @@ import type { FromThread, ToThread } from './thread-messages.ts';
 /**
  * Runs agents until the owner of the thread closes them. Call it once from the thread's module.
  *
- * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and an error handler that passes errors to
+ * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and functions that pass errors and notices to
  * the owner. If it fails, the owner gets the error and the thread ends.
  */
 export async function serveAgentThread<Data>(
   context: ThreadContext,
-  start: (data: Data, onError: ErrorHandler) => RunningAgent | Promise<RunningAgent>,
+  start: (data: Data, onError: ErrorHandler, notice: (text: string) => void) => RunningAgent | Promise<RunningAgent>,
 ): Promise<void> {
   const post = (message: FromThread): void => context.post(message);
   try {
-    const agent = await start(context.data as Data, (error) => post({ kind: 'error', error: errorToData(error) }));
+    const agent = await start(
+      context.data as Data,
+      (error) => post({ kind: 'error', error: errorToData(error) }),
+      (text) => post({ kind: 'notice', text }),
+    );
     context.onMessage((message) => {
       if ((message as ToThread).kind === 'close') {
         void agent.close();

@@ -27,12 +27,16 @@ export class AgentThreads {
   readonly failed: Promise<Error>;
   readonly #threads: readonly AgentThread[];
 
-  private constructor(platform: Ports, plans: readonly AgentThreadPlan[], onError: ErrorHandler) {
+  private constructor(
+    platform: Ports,
+    plans: readonly AgentThreadPlan[],
+    handlers: Omit<AgentThreadHandlers, 'onCrash'>,
+  ) {
     let onFailed: (failure: Error) => void = () => undefined;
     this.failed = new Promise((resolve) => {
       onFailed = resolve;
     });
-    this.#threads = plans.map((plan) => new AgentThread(platform, plan, { onError, onCrash: onFailed }));
+    this.#threads = plans.map((plan) => new AgentThread(platform, plan, { ...handlers, onCrash: onFailed }));
   }
 
   /**
@@ -40,10 +44,16 @@ export class AgentThreads {
    *
    * @param plans in the order in which the threads are to be closed.
    * @param onError takes the errors of the agents.
+   * @param notice takes their texts for the operator.
    * @throws Error of the first agent that failed to start; the threads are closed then.
    */
-  static async start(platform: Ports, plans: readonly AgentThreadPlan[], onError: ErrorHandler): Promise<AgentThreads> {
-    const threads = new AgentThreads(platform, plans, onError);
+  static async start(
+    platform: Ports,
+    plans: readonly AgentThreadPlan[],
+    onError: ErrorHandler,
+    notice?: (text: string) => void,
+  ): Promise<AgentThreads> {
+    const threads = new AgentThreads(platform, plans, { onError, notice });
     const starts = await Promise.allSettled(threads.#threads.map((thread) => thread.started));
     const failed = starts.find((start) => start.status === 'rejected');
     if (failed !== undefined) {
@@ -76,6 +86,7 @@ export class AgentThreads {
 
 interface AgentThreadHandlers {
   readonly onError: ErrorHandler;
+  readonly notice: ((text: string) => void) | undefined;
   readonly onCrash: ErrorHandler;
 }
 
@@ -135,6 +146,9 @@ class AgentThread {
         break;
       case 'error':
         this.#onAgentError(errorFromData(message.error));
+        break;
+      case 'notice':
+        this.#handlers.notice?.(message.text);
         break;
       case 'failed':
         this.#failure ??= errorFromData(message.error);

@@ -5,6 +5,8 @@ import type { ErrorData } from '../errors/error-data.ts';
 /** From the thread that runs agents. It ends after `failed` and `closed`. */
 export type FromThread =
   | { readonly kind: 'ready'; readonly info?: unknown }
+  /** A text for the operator. */
+  | { readonly kind: 'notice'; readonly text: string }
   /** The agents could not be started. */
   | { readonly kind: 'failed'; readonly error: ErrorData }
   /** An error for the error handler; the agents go on. */

@@ -3,11 +3,21 @@
 /** The program aeron-key: makes the keys of transport security, and edits the peers file. */
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
-import { boolean, ConfigurationError, list, nodePlatform, settingsTable, text } from '@aeron/core/internal';
+import {
+  boolean,
+  ConfigurationError,
+  list,
+  nodePlatform,
+  type OpenFile,
+  settingsTable,
+  text,
+  toError,
+} from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { readPrivateKey } from '../security/key-files.ts';
 import {
   decodeKey,
+  describePeer,
   encodeKey,
   fingerprintOf,
   formatPeer,
@@ -17,6 +27,9 @@ import {
   parsePeers,
 } from '../security/key-text.ts';
 import { KEY_LENGTH } from '../security/noise.ts';
+
+const LOCK_TIMEOUT_MS = 10_000;
+const LOCK_PAUSE_MS = 10;
 
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
@@ -66,7 +79,6 @@ void runProgram({
 function createKeys(paths: readonly string[], options: Options): string[] {
   const { cryptography } = nodePlatform();
   const { peersFile } = options;
-  const before = peersFile !== undefined && fs.existsSync(peersFile) ? fs.readFileSync(peersFile, 'utf8') : '';
   const keys = paths.map((path) => {
     if (fs.existsSync(path)) {
       throw new ConfigurationError(`the file exists, and a key is never overwritten: file=${path}`);
@@ -74,22 +86,38 @@ function createKeys(paths: readonly string[], options: Options): string[] {
     const key = cryptography.randomBytes(KEY_LENGTH);
     return { path, key, entry: entryOf(path, key, options) };
   });
-  const names = [...parsePeers(before).peers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
-  const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
-  if (repeated !== undefined && options.keyName === undefined) {
-    const advice =
-      'Revoking that name would remove both. Choose another name for the file, or give --name for a key that replaces the other';
-    throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
-  }
-  for (const { path, key } of keys) {
-    fs.writeFileSync(path, formatPrivateKey(key), { flag: 'wx', mode: 0o600 });
-  }
   const lines = keys.map(({ entry }) => formatPeer(entry));
+  const addTo = (before: string): string => {
+    const names = [...parsePeers(before).peers, ...keys.map(({ entry }) => entry)].map(({ name }) => name);
+    const repeated = keys.find(({ entry }) => names.indexOf(entry.name) !== names.lastIndexOf(entry.name));
+    if (repeated !== undefined && options.keyName === undefined) {
+      const advice =
+        'Revoking that name would remove both. Choose another name for the file, or give --name for a key that replaces the other';
+      throw new ConfigurationError(`another key has this name: name=${repeated.entry.name}. ${advice}`);
+    }
+    for (const { path, key } of keys) {
+      fs.writeFileSync(path, formatPrivateKey(key), { flag: 'wx', mode: 0o600 });
+    }
+    return `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`;
+  };
   if (peersFile === undefined) {
+    addTo('');
     return lines;
   }
-  replaceFile(peersFile, `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${lines.join('\n')}\n`);
+  createPeersFile(peersFile);
+  editFile(peersFile, addTo);
   return keys.map(({ entry }) => `added ${describe(entry)}`);
+}
+
+/** The file is no secret, and drivers of other users must read it. */
+function createPeersFile(path: string): void {
+  try {
+    fs.writeFileSync(path, '', { flag: 'wx', mode: 0o644 });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') {
+      throw error;
+    }
+  }
 }
 
 function showKeys(paths: readonly string[], options: Options): string[] {
@@ -108,16 +136,21 @@ function listPeers(_names: readonly string[], options: Options): string[] {
 
 function revokePeers(names: readonly string[], options: Options): string[] {
   const path = peersFileOf(options);
-  const lines = fs.readFileSync(path, 'utf8').split('\n');
-  const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
-  const revoked = names.flatMap((name) => {
-    const found = entries.filter((each) => each !== undefined).filter((each) => [each.name, idOf(each)].includes(name));
-    if (found.length === 0) {
-      throw new ConfigurationError(`no peer has this name or fingerprint: name=${name} file=${path}`);
-    }
-    return found;
+  let revoked: PeerEntry[] = [];
+  editFile(path, (text) => {
+    const lines = text.split('\n');
+    const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
+    revoked = names.flatMap((name) => {
+      const found = entries
+        .filter((each) => each !== undefined)
+        .filter((each) => [each.name, idOf(each)].includes(name));
+      if (found.length === 0) {
+        throw new ConfigurationError(`no peer has this name or fingerprint: name=${name} file=${path}`);
+      }
+      return found;
+    });
+    return lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n');
   });
-  replaceFile(path, lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n'));
   return revoked.map((entry) => `revoked ${describe(entry)}`);
 }
 
@@ -138,7 +171,7 @@ function idOf({ key }: PeerEntry): string {
 }
 
 function describe(entry: PeerEntry): string {
-  return [entry.role, idOf(entry), entry.name, ...entry.addresses].join(' ');
+  return describePeer(nodePlatform().cryptography, entry);
 }
 
 function peersFileOf({ peersFile }: Options): string {
@@ -150,14 +183,40 @@ function peersFileOf({ peersFile }: Options): string {
   return peersFile;
 }
 
-/** Running drivers read the file. They must never see half of it. */
-function replaceFile(path: string, content: string): void {
-  const exists = fs.existsSync(path);
-  const target = exists ? fs.realpathSync(path) : path;
-  const temporary = `${target}.${process.pid}.tmp`;
-  fs.writeFileSync(temporary, content, { flag: 'wx', mode: 0o644 });
-  if (exists) {
-    fs.chmodSync(temporary, fs.statSync(target).mode);
+/**
+ * Changes the file in place. A new file would have another owner, and would not reach a container that mounts the old one. The lock
+ * keeps a concurrent call from writing a revoked key back.
+ */
+function editFile(path: string, edit: (text: string) => string): void {
+  const file = openToEdit(path);
+  try {
+    const deadlineMs = Date.now() + LOCK_TIMEOUT_MS;
+    while (file.tryLock() === 'busy') {
+      if (Date.now() > deadlineMs) {
+        throw new ConfigurationError(
+          `another process has locked the peers file. Try again when it has ended: file=${path}`,
+        );
+      }
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_PAUSE_MS);
+    }
+    const before = Buffer.alloc(file.length());
+    file.read(0, before, 0, before.length);
+    const after = Buffer.from(edit(before.toString()));
+    // Running drivers read the file. Empty lines cover the old end, so that it is valid after each call.
+    const padded = Buffer.concat([after, Buffer.alloc(Math.max(0, before.length - after.length), '\n')]);
+    file.write(0, padded, 0, padded.length);
+    file.truncate(after.length);
+    file.sync();
+  } finally {
+    file.close();
   }
-  fs.renameSync(temporary, target);
+}
+
+function openToEdit(path: string): OpenFile {
+  try {
+    return nodePlatform().files.open(path, 'read-write');
+  } catch (cause) {
+    const advice = 'Nothing has changed. If the file is mounted or managed by a tool, change its source';
+    throw new ConfigurationError(`can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`);
+  }
 }

@@ -5,7 +5,7 @@ import { platformOptions } from '../config/platform-options.ts';
 import { loadSuppliers } from '../driver-suppliers.ts';
 import { type AgentThreadData, startThreadAgents } from '../threads/agent-thread.ts';
 
-void serveAgentThread<AgentThreadData>(nodeThreadContext(), async (data, onError) => {
+void serveAgentThread<AgentThreadData>(nodeThreadContext(), async (data, onError, notice) => {
   const suppliers = await loadSuppliers(data.config);
-  return startThreadAgents(data, nodePlatform(platformOptions(data.config)), suppliers, onError);
+  return startThreadAgents(data, nodePlatform(platformOptions(data.config)), suppliers, { onError, notice });
 });

@@ -20,6 +20,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
+import { ExposureGuard } from '../security/exposure.ts';
 import { StateSlots } from '../shared-state/state-table.ts';
 import { ClientProxy } from './client-proxy.ts';
 import { LogMemories } from './streams/log-memory.ts';
@@ -46,6 +47,7 @@ export class BaseDependencies {
   readonly stateSlots: StateSlots;
   readonly logMemories: LogMemories;
   readonly budgets: PeerBudgets;
+  readonly exposure: ExposureGuard;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has moved that tick forward. */
@@ -71,6 +73,7 @@ export class BaseDependencies {
       queues,
       () => this.logMemories.promisedLength + this.budgets.sparseLength,
     );
+    this.exposure = new ExposureGuard(config, resources.notice);
     this.stateSlots = new StateSlots(stateMemory);
   }
 

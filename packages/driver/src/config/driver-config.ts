@@ -28,7 +28,7 @@ import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
 import { peerSettings } from './peer-settings.ts';
 import { publicationSettings } from './publication-settings.ts';
-import { keyFilesProblem, securitySettings } from './security-settings.ts';
+import { keyFilesProblem, publishedPortsProblem, securitySettings } from './security-settings.ts';
 import { fittedDefaults, valueText } from './small-space.ts';
 import { socketSettings } from './socket-settings.ts';
 import { strategySettings } from './strategy-settings.ts';
@@ -99,6 +99,7 @@ const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
   ['CnC file length', (c) => fitsInt32(cncFileLength(c))],
   ...NETWORK_RULES,
   ['transport security', keyFilesProblem],
+  ['published ports', publishedPortsProblem],
   ['loss report length', (c) => fitsInt32(pageAligned(c.lossReportBufferLength, c.filePageSize))],
 ];
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for transport security. They name files, so that printed settings contain no key. */
-import { choice, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import { boolean, choice, list, PORT_MAX, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import { PRIVATE_KEY_PREFIX } from '../security/key-text.ts';
 
 export const securitySettings = settingsTable(
@@ -12,6 +12,16 @@ export const securitySettings = settingsTable(
     securityPeersFile: text({
       property: 'aeron.security.peers.file',
       doc: 'File with the public keys that this driver trusts. The driver reads both files again every second.',
+    }),
+    securityRequired: boolean({
+      property: 'aeron.security.required',
+      default: false,
+      doc: 'Refuses to listen without keys on any address but loopback, also with `security=off`. Otherwise the driver only warns, and only of public and wildcard addresses.',
+    }),
+    securityPublishedPorts: list({
+      property: 'aeron.security.published.ports',
+      default: '',
+      doc: 'Ports that the network translates, each as `outside:inside`, such as `40123:20121`. Without this, a driver with keys refuses handshakes that were sent to another port.',
     }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',
@@ -30,4 +40,14 @@ export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>)
   return (config.securityKeyFile === undefined) === (config.securityPeersFile === undefined)
     ? undefined
     : 'aeron.security.key.file and aeron.security.peers.file must both be set, or neither';
+}
+
+export function publishedPortsProblem({
+  securityPublishedPorts,
+}: SettingsConfig<typeof securitySettings>): string | undefined {
+  const isPort = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= PORT_MAX;
+  const wrong = securityPublishedPorts.find((pair) => pair.split(':').length !== 2 || !pair.split(':').every(isPort));
+  return wrong === undefined
+    ? undefined
+    : `expected two ports as outside:inside: aeron.security.published.ports=${wrong}`;
 }

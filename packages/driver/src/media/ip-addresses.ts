@@ -18,6 +18,41 @@ export function isWildcardAddress(address: string): boolean {
   return parseIpAddress(address)?.every((byte) => byte === 0) ?? false;
 }
 
+/** Networks as pairs of address and prefix length. */
+type Networks = readonly (readonly [string, number])[];
+
+const LOOPBACK_NETWORKS: Networks = [
+  ['127.0.0.0', 8],
+  ['::1', 128],
+  ['::ffff:127.0.0.0', 104],
+];
+const PRIVATE_NETWORKS: Networks = [
+  ['10.0.0.0', 8],
+  ['100.64.0.0', 10],
+  ['169.254.0.0', 16],
+  ['172.16.0.0', 12],
+  ['192.168.0.0', 16],
+  ['fc00::', 7],
+  ['fe80::', 10],
+];
+
+export function isLoopbackAddress(address: string): boolean {
+  return isInNetworks(address, LOOPBACK_NETWORKS);
+}
+
+/** Whether it is in a network that the internet does not route. Loopback is not among those. */
+export function isPrivateAddress(address: string): boolean {
+  return isInNetworks(address, PRIVATE_NETWORKS);
+}
+
+function isInNetworks(address: string, networks: Networks): boolean {
+  const bytes = parseIpAddress(address);
+  return (
+    bytes !== undefined &&
+    networks.some(([start, length]) => isPrefixEqual(bytes, parseIpAddress(start) as Uint8Array, length))
+  );
+}
+
 /** Whether the address is only valid together with an interface: fe80::/10, ff01::/16 and ff02::/16. */
 export function needsScope(address: string): boolean {
   const bytes = parseIpAddress(address);

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Creates the native-resource agent. Must run in the thread of the agent. */
+
 import { SystemCounterId } from '@aeron/codecs/internal';
-import { AtomicCounter } from '@aeron/core/internal';
+import { AgentTerminationError, AtomicCounter } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import { securedMtuLength } from '../conductor/rules/channel-security.ts';
 import type { AgentResources } from '../driver-resources.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/default-name-resolver.ts';
 import { createAgentSecurity, keyReloader } from '../security/driver-security.ts';
-import type { TransportSecurity } from '../security/transport-security.ts';
+import { ExposureGuard } from '../security/exposure.ts';
+import type { SocketSource, TransportSecurity } from '../security/transport-security.ts';
 import { LogFileStore } from './log-file-store.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
 
@@ -44,7 +46,14 @@ function createChannelDependencies(resources: AgentResources, security: Transpor
     resolver: createNameResolver(
       security === undefined ? config : { ...config, mtuLength: securedMtuLength(config.mtuLength) },
       resolverCounterIds,
-      { clock, names, datagrams: security?.sockets('members', false) ?? datagrams, counters, events, onError },
+      {
+        clock,
+        names,
+        datagrams: security?.sockets('members', false) ?? plainSockets(resources),
+        counters,
+        events,
+        onError,
+      },
       suppliers.nameResolver,
     ),
     hostResolver: new DefaultNameResolver(platform),
@@ -52,5 +61,20 @@ function createChannelDependencies(resources: AgentResources, security: Transpor
     hasKeys: security !== undefined,
     multicastTtl: config.socketMulticastTtl,
     nextUniqueNumber: () => ++uniqueNumber,
+  };
+}
+
+/** For the name resolver of a driver without keys. */
+function plainSockets({ platform, config, notice }: AgentResources): SocketSource {
+  const exposure = new ExposureGuard(config, notice);
+  const subject = `aeron.driver.resolver.interface=${config.resolverInterface}`;
+  return {
+    open: (options) => {
+      const refusal = exposure.refusal(options.bind.address, undefined, subject);
+      if (refusal !== undefined) {
+        throw new AgentTerminationError(`can't open the socket of the name resolver: ${subject}: ${refusal}`);
+      }
+      return platform.datagrams.open(options);
+    },
   };
 }

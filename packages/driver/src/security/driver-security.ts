@@ -51,7 +51,7 @@ export function createSharedSecurity(
 
 /** Must run in the thread of the agent. */
 export function createAgentSecurity(resources: AgentResources): TransportSecurity | undefined {
-  const { security, platform, config, onError } = resources;
+  const { security, platform, config, onError, notice } = resources;
   if (security === undefined) {
     return undefined;
   }
@@ -59,11 +59,12 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
   const counters: SecurityCounters = eachCounter((name) => new AtomicCounter(values, security.counterIds[name]));
   const sharedKeys = new SharedKeys(security.keyMemory);
   const isPortable = config.securityAead === 'portable';
-  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError });
+  const publishedPorts = config.securityPublishedPorts;
+  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, publishedPorts });
 }
 
 /** @returns a function for each duty cycle of the native-resource agent. It passes changes of the key files on to all agents. */
-export function keyReloader({ platform, onError }: AgentResources, security: SharedSecurity): () => void {
+export function keyReloader({ platform, onError, notice }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);
   let watch: KeyFileWatch | undefined;
   let unwritten: Keys | undefined;
@@ -72,7 +73,7 @@ export function keyReloader({ platform, onError }: AgentResources, security: Sha
     const nowNs = platform.clock.nanoTime();
     if (watch === undefined) {
       const keys = sharedKeys.readChanged();
-      watch = keys && new KeyFileWatch(platform.files, security.paths, keys, onError);
+      watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, notice });
     } else if (nowNs >= nextCheckNs) {
       nextCheckNs = nowNs + KEY_FILE_CHECK_MS * NS_PER_MS;
       unwritten = watch.check() ?? unwritten;

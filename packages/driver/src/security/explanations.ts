@@ -21,7 +21,7 @@ const TOPICS = {
   refused: 'a peer may not use the channel',
   misdirected:
     'a handshake was sent to another address. If the network translates addresses, ' +
-    'add that address to the line of this driver in its peers file. The port must stay the same',
+    'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
   unanswered:
     'a peer does not answer handshakes. Its channel is not open, it has no keys, or a peers file lacks a key. Read its error log',
   unsent: "can't send a handshake or a keepalive",

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { testKey } from '../testing/security-harness.ts';
 import { KeyFileWatch, readKeys } from './key-files.ts';
-import { encodeKey, formatPeer, formatPrivateKey } from './key-text.ts';
+import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from './key-text.ts';
 
-const { files, cryptography } = nodePlatform();
+const platform = nodePlatform();
+const { files, cryptography } = platform;
 const [own, other] = [testKey(cryptography, 'own'), testKey(cryptography, 'other', 'client', ['10.0.0.1', '::1'])];
 const directory = fs.mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const paths = { securityKeyFile: join(directory, 'own.key'), securityPeersFile: join(directory, 'peers.txt') };
 
 function write(path: string, text: string, mode: number): void {
+  fs.rmSync(path, { force: true });
   fs.writeFileSync(path, text);
   fs.chmodSync(path, mode);
 }
@@ -34,7 +36,7 @@ it('reads both files', () => {
 });
 
 it.each([
-  ['securityKeyFile', 0o640, /mode=640: other users have access/],
+  ['securityKeyFile', 0o660, /mode=660: other users have access/],
   ['securityKeyFile', 0o604, /mode=604: other users have access/],
   ['securityPeersFile', 0o666, /mode=666: all users can add keys/],
 ] as const)('refuses %s with the mode %i', (name, mode, message) => {
@@ -62,9 +64,43 @@ it.each(['securityKeyFile', 'securityPeersFile'])('does not repeat a key that is
   expect(start).toThrow(/must name files/);
 });
 
+function startWatch() {
+  const [problems, notices]: [string[], string[]] = [[], []];
+  const hooks = {
+    onError: ({ message }: Error) => problems.push(message),
+    notice: (text: string) => notices.push(text.replace(/ [0-9a-f]{12}/, '')),
+  };
+  return { watch: new KeyFileWatch(platform, paths, readKeys(files, paths), hooks), problems, notices };
+}
+
+it('follows the updates of a Kubernetes Secret, and logs each change by name', () => {
+  const third = testKey(cryptography, 'third');
+  const update = (version: string, peers: readonly PeerEntry[]): void => {
+    fs.mkdirSync(join(directory, version));
+    write(join(directory, version, 'own.key'), formatPrivateKey(own.privateKey), 0o440);
+    write(join(directory, version, 'peers.txt'), peers.map(formatPeer).join('\n'), 0o440);
+    fs.symlinkSync(version, join(directory, '..data_tmp'));
+    fs.renameSync(join(directory, '..data_tmp'), join(directory, '..data'));
+  };
+  update('..1', [own, other]);
+  for (const path of Object.values(paths)) {
+    fs.rmSync(path);
+    fs.symlinkSync(join('..data', basename(path)), path);
+  }
+  const { watch, problems, notices } = startWatch();
+  watch.check();
+  update('..2', [{ ...own, addresses: ['10.0.0.9'] }, third]);
+  fs.rmSync(join(directory, '..1'), { recursive: true });
+  expect(watch.check()?.peers.map(({ name }) => name)).toEqual(['own', 'third']);
+  expect([...problems, ...notices]).toEqual([
+    'key changed: member own 10.0.0.9',
+    'key added: member third',
+    'key revoked: client other 10.0.0.1 ::1',
+  ]);
+});
+
 it('revokes a key although the key file and another line are broken', () => {
-  const problems: string[] = [];
-  const watch = new KeyFileWatch(files, paths, readKeys(files, paths), ({ message }) => problems.push(message));
+  const { watch, problems } = startWatch();
   watch.check();
   expect(watch.check()).toBeUndefined();
   fs.rmSync(paths.securityKeyFile);

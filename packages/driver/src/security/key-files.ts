@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads key file and peers file: at the start, and then in the native-resource agent, which may block. */
-import { AeronError, ConfigurationError, type Files, toError } from '@aeron/core/internal';
-import { type PeerEntry, parsePeers, parsePrivateKey } from './key-text.ts';
+import {
+  AeronError,
+  ConfigurationError,
+  type Files,
+  type OpenFile,
+  type Platform,
+  toError,
+} from '@aeron/core/internal';
+import { describePeer, formatPeer, type PeerEntry, parsePeers, parsePrivateKey } from './key-text.ts';
 
 /** Room for about 15,000 keys. */
 export const KEY_FILE_LENGTH_MAX = 1024 * 1024;
@@ -30,33 +37,44 @@ export function readKeys(files: Files, paths: KeyPaths): Keys {
 
 /** @returns the key in base64. @throws ConfigurationError as `readKeys`. */
 export function readPrivateKey(files: Files, path: string): string {
-  const advice = 'other users have access to the private key. Run chmod 600 on it';
-  const key = parsePrivateKey(readText(files, 'aeron.security.key.file', path, 0o077, advice));
+  // The group may read, because a mounted secret belongs to root, and reaches the process through its group.
+  const advice =
+    'other users have access to the private key. Run chmod 600 on it. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
+  const key = parsePrivateKey(readText(files, 'aeron.security.key.file', path, 0o037, advice));
   if (key === undefined) {
     throw new ConfigurationError(`aeron.security.key.file=${path}: this is no private key from \`aeron-key new\``);
   }
   return key;
 }
 
+type WatchPorts = Pick<Platform, 'files' | 'cryptography'>;
+
+interface WatchHooks {
+  readonly onError: (error: Error) => void;
+  /** Takes the changes of the trusted keys. */
+  readonly notice: (text: string) => void;
+}
+
 /** Finds changes of the files. A mistake in one file or line must not keep a revocation in another from taking effect. */
 export class KeyFileWatch {
-  readonly #files: Files;
+  readonly #ports: WatchPorts;
   readonly #paths: KeyPaths;
-  readonly #onProblem: (error: Error) => void;
+  readonly #hooks: WatchHooks;
   #keys: Keys;
   #peersText: string | undefined;
   #lastProblems: readonly string[] = [];
 
-  constructor(files: Files, paths: KeyPaths, keys: Keys, onProblem: (error: Error) => void) {
-    this.#files = files;
+  constructor(ports: WatchPorts, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
+    this.#ports = ports;
     this.#paths = paths;
     this.#keys = keys;
-    this.#onProblem = onProblem;
+    this.#hooks = hooks;
   }
 
   /** Reports a problem once, when it appears. @returns the keys if they may have changed. */
   check(): Keys | undefined {
     const { securityKeyFile, securityPeersFile } = this.#paths;
+    const { files } = this.#ports;
     const before = this.#keys;
     const problems: string[] = [];
     const attempt = (read: () => string): string | undefined => {
@@ -67,24 +85,67 @@ export class KeyFileWatch {
         return undefined;
       }
     };
-    const privateKey = attempt(() => readPrivateKey(this.#files, securityKeyFile)) ?? before.privateKey;
-    const text = attempt(() => readPeersText(this.#files, securityPeersFile));
+    const privateKey = attempt(() => readPrivateKey(files, securityKeyFile)) ?? before.privateKey;
+    const readPeers = (): string | undefined => attempt(() => readPeersText(files, securityPeersFile));
+    const text = readPeers();
+    problems.push(...detachedProblems(files, 'aeron.security.key.file', securityKeyFile));
+    problems.push(...detachedProblems(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    if (text !== undefined && text !== this.#peersText) {
+    // The file is changed in place. A text that differs at once was read in the middle of that, and waits for the next check.
+    if (text !== undefined && text !== this.#peersText && text === readPeers()) {
       const parsed = parsePeers(text);
       this.#peersText = text;
       peers = parsed.peers;
+      this.#logChanges(before.peers, peers);
       if (parsed.problems.length > 0) {
         problems.push(`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
       }
     }
     for (const problem of problems.filter((each) => !this.#lastProblems.includes(each))) {
-      this.#onProblem(new AeronError('SECURITY', problem, { category: 'ERROR' }));
+      this.#hooks.onError(new AeronError('SECURITY', problem, { category: 'ERROR' }));
     }
     this.#lastProblems = problems;
     this.#keys = { privateKey, peers };
     return privateKey === before.privateKey && peers === before.peers ? undefined : this.#keys;
   }
+
+  #logChanges(before: readonly PeerEntry[], now: readonly PeerEntry[]): void {
+    const log = (what: string, entry: PeerEntry): void =>
+      this.#hooks.notice(`key ${what}: ${describePeer(this.#ports.cryptography, entry)}`);
+    const left = new Map(before.map((entry) => [entry.key, entry]));
+    for (const entry of now) {
+      const old = left.get(entry.key);
+      left.delete(entry.key);
+      if (old === undefined || formatPeer(old) !== formatPeer(entry)) {
+        log(old === undefined ? 'added' : 'changed', entry);
+      }
+    }
+    for (const entry of left.values()) {
+      log('revoked', entry);
+    }
+  }
+}
+
+/**
+ * A container can mount a single file. If that is replaced outside, the container keeps the old one, which then has no name left. It
+ * is opened twice, because any file has no name for a moment if it is replaced while it is open.
+ */
+function detachedProblems(files: Files, setting: string, path: string): string[] {
+  const hasName = (): boolean => {
+    let file: OpenFile | undefined;
+    try {
+      file = files.open(path, 'read');
+      return file.linkCount() > 0;
+    } catch {
+      return true; // reading it has reported the problem
+    } finally {
+      file?.close();
+    }
+  };
+  const problem =
+    'the mounted file was replaced outside, so this driver sees no changes, and no revocations. ' +
+    'Restart the container, and mount the directory instead of the file (in Kubernetes: without subPath)';
+  return hasName() || hasName() ? [] : [`${setting}=${path}: ${problem}`];
 }
 
 function readPeersText(files: Files, path: string): string {

@@ -54,6 +54,11 @@ export function formatPeer({ role, key, name, addresses }: PeerEntry): string {
   return [role, key, name, ...addresses].join(' ');
 }
 
+/** As `formatPeer`, for people: with the fingerprint in place of the key. */
+export function describePeer(crypto: Cryptography, { role, key, name, addresses }: PeerEntry): string {
+  return [role, fingerprintOf(crypto, decodeKey(key)), name, ...addresses].join(' ');
+}
+
 /** Leaves out the lines with problems. If a key has several lines, all of them are left out. */
 export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
   const byKey = new Map<string, PeerEntry | undefined>();

@@ -10,7 +10,10 @@ import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
 /** Who may be at the other end of a socket: the parameter `security` of its channel. */
 export type Audience = 'members' | 'clients' | 'replies';
 
-/** A trusted public key. The object lives as long as the key is trusted. */
+/** So many revoked keys are remembered, to refuse them by name. */
+const REVOKED_MAX = 1024;
+
+/** A public key that is trusted, or was. */
 export class Peer {
   readonly publicKey: Uint8Array;
   /** For hints. Not unique. */
@@ -23,6 +26,8 @@ export class Peer {
   hosts: readonly string[] = [];
   isRevoked = false;
   sessionCount = 0;
+  /** How often this agent has logged that the key was accepted. */
+  noticeCount = 0;
   readonly #crypto: Cryptography;
   #macKey: Uint8Array | undefined;
 
@@ -57,11 +62,16 @@ export class Keyring {
   /** Undefined before the first `update`. */
   own: OwnKey | undefined;
   readonly #crypto: Cryptography;
+  readonly #isLocalHost: (host: string) => boolean;
+  readonly #revoked = new Map<string, Peer>();
   #peers = new Map<string, Peer>();
+  /** The own key, if the peers file does not have it. */
+  #unlisted: Peer | undefined;
   #members: readonly Peer[] = [];
   #listedHosts = new Set<string>();
 
-  constructor(crypto: Cryptography) {
+  constructor(crypto: Cryptography, isLocalHost: (host: string) => boolean) {
+    this.#isLocalHost = isLocalHost;
     this.#crypto = crypto;
   }
 
@@ -77,7 +87,9 @@ export class Keyring {
     const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
-      const peer = this.#peers.get(key) ?? before.get(key) ?? new Peer(this.#crypto, key);
+      const peer = this.#peers.get(key) ?? before.get(key) ?? this.#revoked.get(key) ?? new Peer(this.#crypto, key);
+      this.#revoked.delete(key);
+      peer.isRevoked = false;
       peer.name = name;
       peer.role = key === ownKey ? 'member' : role;
       peer.identity = `${peer.role}:${name}`;
@@ -85,17 +97,26 @@ export class Keyring {
       this.#peers.set(key, peer);
     }
     for (const [key, peer] of before) {
-      peer.isRevoked = !this.#peers.has(key);
+      if (!this.#peers.has(key)) {
+        peer.isRevoked = true;
+        this.#revoked.set(key, peer);
+      }
+    }
+    for (const key of [...this.#revoked.keys()].slice(0, -REVOKED_MAX)) {
+      this.#revoked.delete(key);
     }
     const all = [...this.#peers.values()];
     this.#members = all.filter(({ role }) => role === 'member');
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as Peer;
+    this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
     this.own = this.own?.peer === peer ? this.own : { pair, peer };
   }
 
+  /** Also finds a key that was revoked while the driver ran. Ask `refusal` before you trust it. */
   find(publicKey: Uint8Array): Peer | undefined {
-    return this.#peers.get(encodeKey(publicKey));
+    const key = encodeKey(publicKey);
+    return this.#peers.get(key) ?? this.#revoked.get(key);
   }
 
   /** The keys that may answer at a host. */
@@ -126,9 +147,12 @@ export class Keyring {
 
   /**
    * A key with addresses is valid only there. At a listed address, only the keys that list it are valid. The own key is
-   * no exception.
+   * no exception. Without a line it is valid only on this machine, so that revoking it shuts out its copies.
    */
   #isValidAt(peer: Peer, host: string): boolean {
+    if (peer === this.#unlisted && !this.#isLocalHost(host)) {
+      return false;
+    }
     return peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host));
   }
 }

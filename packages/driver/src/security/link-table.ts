@@ -92,6 +92,7 @@ export class LinkTable {
       this.endSession(link.sessions[0] as Session);
     }
     dependencies.sharedKeys.putHint(link.host, peer.id);
+    dependencies.onAccepted(peer, address.address);
     dependencies.counters.handshakes.increment();
     const staged = link.staged.splice(0).filter(({ atMs }) => dependencies.nowMs - atMs < SILENCE_MS);
     for (const { bytes } of staged) {

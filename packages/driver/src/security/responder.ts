@@ -10,6 +10,7 @@ import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
 import {
+  ANY_HOST,
   decodeOffer,
   encodeAnswer,
   getInt32,
@@ -19,17 +20,12 @@ import {
   hostText,
   INITIATION_MAC1_OFFSET,
   INITIATION_MAC2_OFFSET,
-  IPV4_HOST,
   joined,
   Kind,
   MAC_LENGTH,
   type Offer,
   RESPONSE_MAC1_OFFSET,
 } from './wire.ts';
-
-/** 0.0.0.0 and `::`. */
-const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
-const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
 /** A response whose session waits for its first data. */
 interface Sent {
@@ -194,16 +190,19 @@ export class Responder {
    */
   #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
     const { socket, dependencies } = this.#table;
-    if (targetPort !== socket.localAddress?.port) {
+    const bound = socket.localAddress;
+    if (
+      bound === undefined ||
+      (targetPort !== bound.port && !dependencies.publishedPorts.includes(`${targetPort}:${bound.port}`))
+    ) {
       return false;
     }
-    const boundHost = hostOf(socket.localAddress.address);
-    const isLocal =
-      LOOPBACK_HOST.test(targetHost) || ANY_HOST.test(targetHost) || dependencies.hasInterface(targetHost);
-    if (!isLocal && targetHost !== boundHost) {
-      return own.peer.hosts.includes(targetHost); // translated
+    const boundHost = hostOf(bound.address);
+    // A listed address may be translated. It can look like a local one: containers publish their ports on the loopback of the host.
+    if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
+      return true;
     }
-    return targetHost === boundHost || ANY_HOST.test(boundHost) || ANY_HOST.test(targetHost);
+    return ANY_HOST.test(targetHost) || (ANY_HOST.test(boundHost) && dependencies.isLocalHost(targetHost));
   }
 }
 

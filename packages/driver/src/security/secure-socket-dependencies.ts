@@ -4,16 +4,18 @@ import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { Explanations, type Topic } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
-import { Keyring } from './keyring.ts';
+import { Keyring, type Peer } from './keyring.ts';
 import { GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
-import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
+import { ANY_HOST, bytesOf, getInt32, hostOf, joined, LOOPBACK_HOST } from './wire.ts';
 
 /** Room for 64 datagrams of the default length, and for the longest one. */
 const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const RUN_LIMIT = 64;
 const INTERFACES_LIFETIME_MS = 1000;
+/** A peer can have very many addresses. */
+const NOTICES_PER_KEY = 64;
 const SET_BACK_US = 1_000_000;
 
 export type SecurityCounters = Readonly<
@@ -26,6 +28,10 @@ export interface SecurityDependencies {
   readonly counters: SecurityCounters;
   readonly isPortable: boolean;
   readonly onError: (error: Error) => void;
+  /** Takes the names of accepted keys. */
+  readonly notice?: (text: string) => void;
+  /** Each as `outside:inside`. */
+  readonly publishedPorts?: readonly string[];
 }
 
 /** Binds the version of the protocol and the header of the initiation to the handshake. */
@@ -40,6 +46,7 @@ export class SecureSocketDependencies {
   readonly counters: SecurityCounters;
   readonly explanations: Explanations;
   readonly guard: FloodGuard;
+  readonly publishedPorts: readonly string[];
   readonly guesses = new TokenBucket(GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Datagrams on their way out and in. They are valid during one call. */
@@ -49,15 +56,26 @@ export class SecureSocketDependencies {
   /** Monotonic time of the duty cycle. Never negative. */
   nowMs = 0;
   readonly #platform: SecurityDependencies['platform'];
+  readonly #notice: SecurityDependencies['notice'];
   readonly #startNs: number;
   #lastTimestamp = 0;
   #hosts: readonly string[] = [];
   #hostsMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ platform, sharedKeys, counters, isPortable, onError }: SecurityDependencies) {
+  constructor({
+    platform,
+    sharedKeys,
+    counters,
+    isPortable,
+    onError,
+    notice,
+    publishedPorts = [],
+  }: SecurityDependencies) {
     const crypto = platform.cryptography;
     this.crypto = crypto;
-    this.keyring = new Keyring(crypto);
+    this.keyring = new Keyring(crypto, (host) => this.isLocalHost(host));
+    this.publishedPorts = publishedPorts;
+    this.#notice = notice;
     this.sharedKeys = sharedKeys;
     this.counters = counters;
     this.explanations = new Explanations(onError);
@@ -81,12 +99,29 @@ export class SecureSocketDependencies {
     return this.#lastTimestamp;
   }
 
-  hasInterface(host: string): boolean {
+  /** Whether a datagram to this host stays on the machine. */
+  isLocalHost(host: string): boolean {
+    if (LOOPBACK_HOST.test(host) || ANY_HOST.test(host)) {
+      return true;
+    }
     if (this.nowMs - this.#hostsMs >= INTERFACES_LIFETIME_MS) {
       this.#hostsMs = this.nowMs;
       this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => hostOf(address));
     }
     return this.#hosts.includes(host);
+  }
+
+  /** Logs a key once for each address, although all agents have sessions with it, and renew them. */
+  onAccepted(peer: Peer, address: string): void {
+    const isOwnDriver = peer === this.keyring.own?.peer && this.isLocalHost(hostOf(address));
+    if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {
+      return;
+    }
+    const text = `key accepted: key=${peer} role=${peer.role} address=${address}`;
+    if (this.sharedKeys.noteText(text)) {
+      peer.noticeCount++;
+      this.#notice?.(peer.noticeCount < NOTICES_PER_KEY ? text : `${text}. Further addresses may not be logged`);
+    }
   }
 
   explain(topic: Topic, details: string): void {

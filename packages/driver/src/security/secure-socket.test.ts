@@ -330,9 +330,10 @@ describe('bad datagrams', () => {
 
 describe('keys', () => {
   it('that one side lacks are explained on both sides', () => {
-    const { scene, keys, a, b } = pair();
+    const scene = new SecureScene();
+    const keys = { a: scene.key('a'), b: scene.key('b') };
+    const [a, b] = [scene.open('a', [keys.a, keys.b]), scene.open('b', [keys.b])];
     const tryFor = (durationMs: number) => scene.elapse(durationMs, () => a.send('x', b.address), 50);
-    b.setKeys(keys.b);
     tryFor(11_000);
     expect(b.errors).toEqual([expect.stringMatching(/not in the peers file: key=[0-9a-f]{12} address=10.0.0.1$/)]);
     expect(a.errors).toEqual([expect.stringMatching(/does not answer handshakes.*address=10.0.0.2 port=4000/)]);
@@ -385,11 +386,44 @@ describe('keys', () => {
     expect(arrives()).toBe(false);
     a.setKeys(keys.a, { ...keys.b, addresses: ['10.0.0.2'] });
     expect(arrives()).toBe(true);
-    b.setKeys(keys.a); // a copy of the key of a
+    b.setKeys(keys.a, keys.a); // a copy of the key of a
     a.setKeys(keys.a, { ...keys.a, addresses: ['10.0.0.1'] });
     expect(arrives()).toBe(false);
     a.setKeys(keys.a, { ...keys.a, addresses: ['10.0.0.1', '10.0.0.2'] });
     expect(arrives()).toBe(true);
+  });
+
+  it('that a driver has itself, but does not list, work only on its machine', () => {
+    const { scene, keys, a, b } = pair();
+    const local = scene.open('a', [keys.a], { port: 4001 });
+    const talk = () => scene.elapse(200, () => [b.send('copy', a.address), local.send('local', a.address)], 10);
+    b.setKeys(keys.a, keys.a);
+    a.setKeys(keys.a, keys.a);
+    talk();
+    expect(new Set(a.received)).toEqual(new Set(['copy', 'local']));
+    a.setKeys(keys.a);
+    scene.elapse(20);
+    a.received.length = 0;
+    talk();
+    expect(new Set(a.received)).toEqual(new Set(['local']));
+  });
+
+  it('are logged by name: once when they are accepted, and when they are refused after a revocation', () => {
+    const { scene, keys, a, b } = connected();
+    const arrives = (): boolean => {
+      scene.elapse(20);
+      scene.elapse(3000, () => a.send('x', b.address), 50);
+      return b.received.splice(0).length > 0;
+    };
+    b.setKeys(keys.b);
+    expect(arrives()).toBe(false);
+    expect(b.errors).toEqual([expect.stringMatching(/its key is revoked: key=a \([0-9a-f]{12}\) address=10.0.0.1 /)]);
+    b.setKeys(keys.b, keys.a);
+    expect(arrives()).toBe(true);
+    expect([...a.notices, ...b.notices].map((text) => text.replace(/ \(\w+\)/, ''))).toEqual([
+      'key accepted: key=b role=member address=10.0.0.2',
+      'key accepted: key=a role=member address=10.0.0.1',
+    ]);
   });
 
   it.each([
@@ -418,9 +452,10 @@ describe('keys', () => {
 
   it.each([
     [4000, ['x']],
-    [4001, []],
-  ])('work behind a translated address that the driver lists, if the port stays: %i', (port, received) => {
-    const { scene, tap, keys, a, b } = pair();
+    [4001, ['x']],
+    [4002, []],
+  ])('work behind a translated address that the driver lists, if the port stays or is listed: %i', (port, received) => {
+    const { scene, tap, keys, a, b } = pair(1, {}, { publishedPorts: ['4001:4000', '4002:4003'] });
     const outside = { ...ELSEWHERE, port, address: scene.world.host('router').addresses[0] ?? '' };
     tap.onDatagram = (datagram) => {
       tap.inject(

@@ -2,7 +2,7 @@
 /**
  * The keys in memory that all agents of a driver share. It belongs to the process and is no file. The native-resource agent writes it.
  *
- *     0 lock   4 version   8 length   16 hints (4 × 4,096)   then the private key and the lines of the peers file
+ *     0 lock   4 version   8 length   16 hints (4 × 4,096)   hashes of logged texts (4 × 4,096)   then the private key and the lines of the peers file
  *
  * Nobody waits for the lock. Whoever finds it taken tries again at the next tick.
  */
@@ -14,8 +14,9 @@ const LOCK = 0;
 const WRITE_COUNT = 1;
 const LENGTH = 2;
 const HINTS = 4;
-const HINT_COUNT = 4096;
-const TEXT_OFFSET = 4 * (HINTS + HINT_COUNT);
+const SLOT_COUNT = 4096;
+const LOGGED = HINTS + SLOT_COUNT;
+const TEXT_OFFSET = 4 * (LOGGED + SLOT_COUNT);
 
 export class SharedKeys {
   readonly memory: SharedArrayBuffer;
@@ -25,7 +26,7 @@ export class SharedKeys {
 
   constructor(memory = new SharedArrayBuffer(TEXT_OFFSET + 2 * KEY_FILE_LENGTH_MAX)) {
     this.memory = memory;
-    this.#words = new Int32Array(memory, 0, HINTS + HINT_COUNT);
+    this.#words = new Int32Array(memory, 0, LOGGED + SLOT_COUNT);
     this.#text = new Uint8Array(memory, TEXT_OFFSET);
   }
 
@@ -58,18 +59,28 @@ export class SharedKeys {
 
   /** Notes which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */
   putHint(host: string, keyId: number): void {
-    Atomics.store(this.#words, hintIndex(host), keyId);
+    Atomics.store(this.#words, HINTS + slotOf(hashOf(host)), keyId);
   }
 
   hintAt(host: string): number {
-    return Atomics.load(this.#words, hintIndex(host));
+    return Atomics.load(this.#words, HINTS + slotOf(hashOf(host)));
+  }
+
+  /** @returns whether no agent has logged the text yet. It can be true again after many other texts. */
+  noteText(text: string): boolean {
+    const hash = hashOf(text);
+    return Atomics.exchange(this.#words, LOGGED + slotOf(hash), hash) !== hash;
   }
 }
 
-function hintIndex(host: string): number {
+function hashOf(text: string): number {
   let hash = 0;
-  for (let i = 0; i < host.length; i++) {
-    hash = Math.imul(hash ^ host.charCodeAt(i), 0x01000193);
+  for (let i = 0; i < text.length; i++) {
+    hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   }
-  return HINTS + ((hash ^ (hash >>> 16)) & (HINT_COUNT - 1));
+  return hash;
+}
+
+function slotOf(hash: number): number {
+  return (hash ^ (hash >>> 16)) & (SLOT_COUNT - 1);
 }

@@ -105,6 +105,7 @@ export class ConductorHarness {
     this.systemCounters = new SystemCounters(this.counters, this.config);
     this.platform.files.createDirectories(DIRECTORY);
     const resources: DriverResources = {
+      notice: () => undefined,
       config: this.config,
       platform: this.platform,
       suppliers: {},

@@ -60,12 +60,14 @@ export interface EndOptions {
   readonly port?: number;
   readonly audience?: Audience;
   readonly isPublisher?: boolean;
+  readonly publishedPorts?: readonly string[];
 }
 
 /** One secure socket with its own agent. */
 export class SecureEnd {
   readonly counts = eachCounter(() => 0);
   readonly errors: string[] = [];
+  readonly notices: string[] = [];
   readonly received: string[] = [];
   readonly sources: string[] = [];
   readonly address: SocketAddress;
@@ -74,7 +76,7 @@ export class SecureEnd {
   readonly #sharedKeys = new SharedKeys();
 
   constructor(platform: Platform, address: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions) {
-    const { port = 4000, audience = 'members', isPublisher = false } = options;
+    const { port = 4000, audience = 'members', isPublisher = false, publishedPorts = [] } = options;
     this.setKeys(...keys);
     const counters = eachCounter((name) => ({ increment: () => this.counts[name]++, set: () => undefined }));
     const onError = (error: Error): void => void this.errors.push(error.message);
@@ -84,6 +86,8 @@ export class SecureEnd {
       counters,
       isPortable: false,
       onError,
+      notice: (text) => this.notices.push(text),
+      publishedPorts,
     });
     this.address = { family: 'IPv4', address, port };
     const bind = { ...this.address, address: '0.0.0.0' };

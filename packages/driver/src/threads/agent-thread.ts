@@ -12,7 +12,6 @@ import {
   AtomicCounter,
   CompositeAgent,
   CountersManager,
-  type ErrorHandler,
   type Platform,
   type RunningAgent,
   runAgent,
@@ -97,7 +96,7 @@ export function startThreadAgents(
   data: AgentThreadData,
   ownPlatform: Platform,
   suppliers: DriverSuppliers,
-  onError: ErrorHandler,
+  { onError, notice }: Pick<AgentResources, 'onError' | 'notice'>,
 ): RunningAgent {
   const { config, thread, roles, stateMemory, resolverCounterIds } = data;
   const platform = threadPlatform(ownPlatform);
@@ -115,6 +114,7 @@ export function startThreadAgents(
     security: data.security,
     stateMemory,
     onError,
+    notice,
     wakeFile: WakeFile.open(platform, config.aeronDirectoryName),
     events: findDriverEvents(platform),
   };

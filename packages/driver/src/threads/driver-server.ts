@@ -22,10 +22,10 @@ export async function assembleDriverServer(setup: DriverSetup): Promise<Server> 
     setup,
     (resources) => new DriverConductor(resources, threadQueues(queues, resources)),
   );
-  const { config, stateMemory, resolverCounterIds, security, onError } = driver.resources;
+  const { config, stateMemory, resolverCounterIds, security, onError, notice } = driver.resources;
   const plans = agentThreadPlans({ config, queues, stateMemory, resolverCounterIds, security });
   try {
-    return openServer(driver, await AgentThreads.start(setup.platform, plans, onError));
+    return openServer(driver, await AgentThreads.start(setup.platform, plans, onError, notice));
   } catch (error) {
     driver.discard();
     throw error;

@@ -82,8 +82,8 @@ export interface ConsensusModuleControl {
    */
   send(clusterSessionId: number, message: Uint8Array): boolean;
   /**
-   * The principal of an open session; undefined without such a session. Empty if the session was loaded from a
-   * snapshot.
+   * The principal of an open session; undefined without such a session. Empty if the module has an authenticator
+   * and has loaded the session from a snapshot.
    */
   principalOf(clusterSessionId: number): Uint8Array | undefined;
   /** Closes a session. `onSessionClosed` follows, through the log. */

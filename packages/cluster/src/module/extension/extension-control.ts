@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
+import { defaultPrincipal } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { sessionOwner } from '../../state/session-owner.ts';
 import type { ClientSide } from '../sessions/client-side.ts';
 import type { SessionDependencies } from '../sessions/session-dependencies.ts';
 import type { ConsensusModuleControl } from './consensus-module-extension.ts';
@@ -28,7 +31,15 @@ export function extensionControl(
       checkSchema(message);
       return clients.sendBytes(clusterSessionId, message);
     },
-    principalOf: (id) => (sessions.isOpen(id) ? (sessions.get(id)?.encodedPrincipal ?? new Uint8Array(0)) : undefined),
+    principalOf: (id) => {
+      const session = sessions.isOpen(id) ? sessions.get(id) : undefined;
+      if (session === undefined || session.encodedPrincipal !== undefined) {
+        return session?.encodedPrincipal;
+      }
+      // A snapshot has the owner, but not what an authenticator has made of it.
+      const owner = dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR ? sessionOwner(session) : undefined;
+      return owner === undefined ? new Uint8Array(0) : defaultPrincipal(owner);
+    },
     closeSession: (id) => void sessions.close(id, 'SERVICE_ACTION'),
   };
 }

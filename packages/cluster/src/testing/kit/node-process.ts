@@ -126,7 +126,8 @@ export class NodeProcess {
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform, properties, errorHandler, notice };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
-    this.#add(this.#invoked('driver', await MediaDriver.launch({ ...common, threadingMode: 'INVOKER' })));
+    const driver = await MediaDriver.launch({ ...common, notice: (_, text) => notice(text), threadingMode: 'INVOKER' });
+    this.#add(this.#invoked('driver', driver));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });
     this.aeron = aeron;
     const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName));

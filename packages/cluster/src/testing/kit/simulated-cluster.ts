@@ -167,9 +167,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       errorHandler: (error: Error) => notice(error.message),
     };
     const news = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
-    this.#clientDriver ??= MediaDriver.launch({ ...common, notice, threadingMode: 'INVOKER' }).then(({ invoker }) =>
-      this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })),
-    );
+    this.#clientDriver ??= MediaDriver.launch({
+      ...common,
+      notice: (_, text) => notice(text),
+      threadingMode: 'INVOKER',
+    }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
     return ClusterClient.connect({ ...common, ingressEndpoints: this.#ingressEndpoints, egressChannel, ...options });

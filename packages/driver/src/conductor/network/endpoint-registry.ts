@@ -8,7 +8,7 @@ import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { closeEach } from '../all-or-nothing.ts';
 import type { BaseDependencies } from '../base-dependencies.ts';
-import { ControlProtocolError } from '../control-protocol-error.ts';
+import { ControlProtocolError, refuseChannel } from '../control-protocol-error.ts';
 import { checkSameSecurity } from '../rules/channel-security.ts';
 import type { EndpointRecord } from './endpoint-record.ts';
 
@@ -98,6 +98,17 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
       const local = formatAddressAndPort(localData.address, localData.port);
       const remote = formatAddressAndPort(remoteData.address, remoteData.port);
       events.log(event, { value: `localData: ${local}, remoteData: ${remote}, ttl: ${multicastTtl}` });
+    }
+  }
+
+  /**
+   * @param address at which the socket listens.
+   * @throws AeronError INVALID_URI if the settings forbid that without keys.
+   */
+  protected checkExposure({ uri, security }: Pick<UdpChannel, 'uri' | 'security'>, address: string): void {
+    const refusal = this.dependencies.exposure.refusal(address, security, `channel=${uri}`);
+    if (refusal !== undefined) {
+      refuseChannel(uri, refusal);
     }
   }
 

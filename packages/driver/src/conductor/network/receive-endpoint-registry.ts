@@ -35,6 +35,9 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
     const { receiver } = this.dependencies;
+    if (channel.controlMode !== 'manual') {
+      this.checkExposure(channel, listeningAddress(channel));
+    }
     const endpoint = allOrNothing(
       (keep) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, keep),
     );
@@ -55,6 +58,10 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   openDestination(endpoint: ReceiveEndpointRecord, channel: UdpChannel, registrationId: number): ReceiveDestination {
     const { counters, receiver } = this.dependencies;
     const { endpointId, status } = endpoint;
+    this.checkExposure(
+      { uri: channel.uri, security: channel.security ?? endpoint.channel.security },
+      listeningAddress(channel),
+    );
     const localAddress = newLocalSocketAddress(
       counters,
       'RECEIVE_LOCAL_SOCKET_ADDRESS',
@@ -118,4 +125,9 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     this.log('RECEIVE_CHANNEL_CLOSE', channel);
     this.dependencies.receiver.send({ kind: 'close-receive-endpoint', endpointId });
   }
+}
+
+/** A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the network. */
+function listeningAddress({ hasExplicitEndpoint, hasExplicitControl, remoteData, localControl }: UdpChannel): string {
+  return (hasExplicitControl && !hasExplicitEndpoint ? localControl : remoteData).address;
 }

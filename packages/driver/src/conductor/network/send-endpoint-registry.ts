@@ -37,6 +37,9 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
     const { sender } = this.dependencies;
+    if (channel.hasExplicitControl) {
+      this.checkExposure(channel, channel.localControl.address);
+    }
     const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep));
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Warns of sockets at which strangers can send and receive, or refuses them. See ADR 192. */
+import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../media/ip-addresses.ts';
+import type { ChannelSecurity } from '../media/udp-channel.ts';
+
+const KEYS_ADVICE = 'Give the driver keys (aeron.security.key.file, aeron.security.peers.file)';
+
+interface ExposureConfig {
+  readonly securityKeyFile: string | undefined;
+  readonly securityRequired: boolean;
+}
+
+export class ExposureGuard {
+  readonly #config: ExposureConfig;
+  readonly #notice: (text: string) => void;
+  #hasWarned = false;
+
+  constructor(config: ExposureConfig, notice: (text: string) => void) {
+    this.#config = config;
+    this.#notice = notice;
+  }
+
+  /**
+   * Call it before a socket listens. It warns once, because a cluster opens such sockets again at each election.
+   *
+   * @param security as the channel names it. Who writes `off` knows the risk, and multicast can't have keys.
+   * @param subject `name=value` of the channel or setting.
+   * @returns why the socket is refused; undefined if it may be opened.
+   */
+  refusal(address: string, security: ChannelSecurity | undefined, subject: string): string | undefined {
+    const { securityKeyFile, securityRequired } = this.#config;
+    if ((securityKeyFile !== undefined && security !== 'off') || isLoopbackAddress(address)) {
+      return undefined;
+    }
+    if (securityRequired) {
+      const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
+      return `aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
+    }
+    if (!this.#hasWarned && security !== 'off' && !isPrivateAddress(address) && !isMulticastAddress(address)) {
+      this.#hasWarned = true;
+      this.#notice(
+        `WARNING: the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
+          `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+      );
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A driver that listens without keys. */
+import type { DriverOptions } from '@aeron/driver';
+import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { ExposureGuard } from '../../../packages/driver/src/security/exposure.ts';
+import { UdpWorld } from './udp-world.ts';
+
+const REFUSAL = 'aeron.security.required=true forbids listening without keys';
+
+async function start(options: DriverOptions) {
+  const world = new UdpWorld(1);
+  const notices: string[] = [];
+  writeKeys(world.world, 'a', testKey(world.world.platform('a').cryptography, 'a'), []);
+  return { world, notices, node: await world.node('a', { ...options, notice: (_, text) => notices.push(text) }) };
+}
+
+it.each([
+  ['loopback', ['127.0.0.1', '127.9.9.9', '::1'], false, false],
+  ['private', ['10.1.2.3', '172.31.0.1', '192.168.1.1', '100.64.0.1', 'fd00::1', 'fe80::1%eth0'], false, true],
+  ['multicast', ['224.0.1.1', 'ff02::1'], false, true],
+  ['public', ['0.0.0.0', '::', '172.32.0.1', '203.0.113.7', '2001:db8::1'], true, true],
+])('judges %s addresses', (_, addresses, warns, canBeRefused) => {
+  for (const address of addresses) {
+    const notices: string[] = [];
+    const refusal = (securityRequired: boolean) =>
+      new ExposureGuard({ securityKeyFile: undefined, securityRequired }, (text) => notices.push(text)).refusal(
+        address,
+        undefined,
+        '',
+      );
+    expect([address, refusal(false), refusal(true) !== undefined, notices.length > 0]).toEqual([
+      address,
+      undefined,
+      canBeRefused,
+      warns,
+    ]);
+  }
+});
+
+it('warns once, and not of a publisher or a channel with security=off', async () => {
+  const { world, node, notices } = await start({});
+  world.addPublication(node, 'aeron:udp?endpoint=203.0.113.7:4000');
+  world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4000|security=off');
+  world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4001');
+  world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4002');
+  expect(notices).toEqual([
+    expect.stringMatching(/^WARNING: .* without keys.*channel=aeron:udp\?endpoint=0.0.0.0:4001/),
+  ]);
+});
+
+it('refuses each kind of socket that listens, if security is required', async () => {
+  const { world, node } = await start({ securityRequired: true });
+  expect(() => world.addSubscription(node, 'aeron:udp?endpoint=10.0.0.1:4000')).toThrow(REFUSAL);
+  expect(() => world.addSubscription(node, 'aeron:udp?control=10.0.0.2:4000')).toThrow(REFUSAL);
+  expect(() => world.addPublication(node, 'aeron:udp?control=10.0.0.1:4000|control-mode=dynamic')).toThrow(REFUSAL);
+  world.addSubscription(node, 'aeron:udp?endpoint=127.0.0.1:4000');
+  const subscription = world.addSubscription(node, 'aeron:udp?control-mode=manual');
+  const adding = subscription.addDestination('aeron:udp?endpoint=10.0.0.1:4000');
+  world.elapse(50);
+  await expect(adding).rejects.toThrow(REFUSAL);
+
+  const gossip = await start({ securityRequired: true, resolverName: 'a', resolverInterface: '0.0.0.0:8050' });
+  gossip.world.elapse(50);
+  expect(gossip.node.errors).toEqual([expect.stringContaining(REFUSAL)]);
+});
+
+it('with keys, refuses only security=off', async () => {
+  const { world, node, notices } = await start({ ...KEY_OPTIONS, securityRequired: true });
+  world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4000');
+  expect(() => world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4001|security=off')).toThrow(REFUSAL);
+  expect(notices).toEqual([]);
+});
