@@ -2,7 +2,9 @@
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 import { type CounterFamily, findFamily } from '../../packages/client/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/client/src/metrics/prometheus.ts';
+import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/health/node-metrics.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
+import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/typed/service/observer.ts';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterKeyKind,
@@ -62,6 +64,11 @@ const CLUSTER = `## Cluster
 
 The counters of consensus modules, services and backups. They are in the \`cnc.dat\` of the node's media driver. A key begins with the int32 cluster id,
 except that of the recovery counter. The int32 service id or the int64 session id follows.`;
+
+const TYPED = `## Typed services
+
+A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/cluster-inspecting.md#metrics) has them, the system counters,
+the counters of [limits](LIMITS.md), and \`aeron_cluster_up\`, \`_ready\`, \`_role\`, \`_leadership_term_id\` and \`_commit_position_bytes\`.`;
 
 /** Fields that all keys have. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {
@@ -127,6 +134,11 @@ export function countersPage(): string {
     markdownTable(
       ['type id', 'label', 'kind', 'owner', 'meaning'],
       Object.values(CLUSTER_COUNTERS).map((row) => [row.typeId, `\`${row.label}\``, kindText(row), row.owner, row.doc]),
+    ),
+    TYPED,
+    markdownTable(
+      ['metric', 'type', 'meaning'],
+      Object.entries(SERVICE_METRICS).map(([name, [type, help]]) => [`\`${SERVICE_PREFIX}${name}\``, type, help]),
     ),
     KEYS,
     ...Object.values(keyLayouts).map(keyText),

@@ -3,6 +3,9 @@
 import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
+import { NO_RULES } from '../../packages/cluster/src/typed/definition/rules.ts';
+import { MAX_CONSUMERS } from '../../packages/cluster/src/typed/state/event-log.ts';
+import { MAX_LIST_COUNT } from '../../packages/cluster/src/typed/wire/envelope.ts';
 import {
   LIMIT_COUNTER_TYPE_ID,
   LIMITS,
@@ -24,6 +27,42 @@ channel without keys. Addresses can be forged, so only keys keep peers apart for
 
 Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. [Limits](../limits.md) lists the fixed sizes of tables and buffers.`;
 
+const TYPED = `## Typed services
+
+These limits are the same on all members, so they are [part of the service's definition](../guides/cluster-typed.md#exactly-once). One caller may use a limit on keys, answers or names,
+less half of what the others use. Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`.`;
+
+const { maxWork, keyMemoryLength, answerMemoryLength, eventDiskLength } = NO_RULES.limits;
+const usage = (name: string): string => `\`aeron_service_used{name="${name}"}\``;
+const TYPED_ROWS = [
+  [
+    'work of one handler',
+    `${maxWork} (\`maxWork\`)`,
+    '',
+    'The call fails. A message begins no more commands after twice as much.',
+  ],
+  ['commands in one message', MAX_LIST_COUNT, '', 'The message is refused.'],
+  [
+    'bytes of idempotency keys',
+    `${keyMemoryLength} (\`keyMemoryLength\`)`,
+    usage('keyMemoryLength'),
+    'Calls with new keys fail.',
+  ],
+  [
+    'bytes of stored answers',
+    `${answerMemoryLength} (\`answerMemoryLength\`)`,
+    usage('answerMemoryLength'),
+    "The caller's longest silent client is forgotten.",
+  ],
+  ['consumer names', MAX_CONSUMERS, usage('consumerNames'), 'New names are refused.'],
+  [
+    'bytes of events that consumers lack',
+    `${eventDiskLength} (\`eventDiskLength\`), for all together`,
+    usage('eventDiskLength'),
+    '`whenEventsFull` applies.',
+  ],
+];
+
 const OWNERS: Readonly<Record<LimitOwner, string>> = {
   driver: 'media driver',
   archive: 'archive',
@@ -44,7 +83,8 @@ export function limitsPage(): string {
     doc,
   ]);
   const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
-  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n`;
+  const typed = markdownTable(['what', 'default and setting', 'counter', 'at the limit'], TYPED_ROWS);
+  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

@@ -23,7 +23,7 @@ const settings = settingsTable({
     default: NODE_PARTS.join(),
     doc: 'Parts of the node that this process runs. The others run in other processes.',
   }),
-  health: text({ doc: 'Where a node answers GET /health and /ready over HTTP. Unset: nowhere.' }),
+  health: text({ doc: 'Where a node answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.' }),
   nodes: integer({ default: 3, min: 1, max: 9, doc: 'Number of nodes of a development cluster.' }),
   basePort: integer({
     default: DEFAULT_BASE_PORT,

@@ -46,7 +46,7 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   readonly peers?: readonly string[] | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
-  /** `host:port` at which the member answers `GET /health` and `/ready` over HTTP. Default: nowhere. */
+  /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
   readonly health?: string | undefined;
   /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
   readonly errorHandler?: ErrorHandler | undefined;

@@ -10,7 +10,13 @@
  * @source aeron-cluster/SnapshotTaker
  */
 import type { Replay } from '@aeron/archive';
-import { canVerify, type RecordingDamage, verifyRecording } from '@aeron/archive/internal';
+import {
+  canVerify,
+  type RecordingDamage,
+  type StoredMessage,
+  type StoredRecording,
+  verifyRecording,
+} from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import {
   type ExclusivePublication,
@@ -22,7 +28,7 @@ import {
 import { addPublication } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
 import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './read-recording.ts';
@@ -147,9 +153,7 @@ export function* openSnapshot(
   if (stopPosition === 0) {
     throw unusable('the snapshot is incomplete');
   }
-  const markers = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields>(CLUSTER_SCHEMA, {
-    SnapshotMarker: (marker) => marker.toObject(),
-  });
+  const markers = markerRouter();
   let label: SnapshotLabel | undefined;
   let isComplete = false;
   const replay = yield* openRange(archive, range);
@@ -180,6 +184,41 @@ export function* openSnapshot(
       replay.close();
     }
   }
+}
+
+export interface StoredSnapshot {
+  readonly label: SnapshotLabel;
+  readonly entries: readonly StoredMessage[];
+  /** Each piece is valid until the next one is read. */
+  readonly body: Iterable<{ readonly data: Uint8Array }>;
+}
+
+/** As `openSnapshot`, for the snapshot of a service in the files of an archive. */
+export function readStoredSnapshot(recording: StoredRecording): StoredSnapshot {
+  const { startPosition, stopPosition } = recording;
+  const end = stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
+  const markers = markerRouter();
+  const entries: StoredMessage[] = [];
+  function* bodyFrom(position: number): Generator<{ readonly data: Uint8Array }> {
+    for (const { buffer, offset, length } of recording.messages(position, end)) {
+      yield { data: buffer.subarray(offset, length) };
+    }
+  }
+  for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {
+    const marker = markers.route(buffer, offset, length, undefined);
+    if (marker === undefined) {
+      const copy = AtomicBuffer.allocate(length);
+      copy.bytes.set(buffer.subarray(offset, length));
+      entries.push({ buffer: copy, offset: 0, length, position });
+    } else if (marker.mark === SnapshotMark.END && marker.typeId === TYPE_IDS.service) {
+      return { label: marker, entries, body: bodyFrom(position) };
+    }
+  }
+  throw new AeronError('SNAPSHOT_UNUSABLE', 'a recording is not the snapshot that recording.log names');
+}
+
+function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, SnapshotMarkerFields> {
+  return new SbeRouter(CLUSTER_SCHEMA, { SnapshotMarker: (marker) => marker.toObject() });
 }
 
 /**

@@ -10,6 +10,8 @@ import { verifyBackup } from './backup/verify-backup.ts';
 import { backupQuery } from './backup-query.ts';
 import { describe, printErrors } from './describe.ts';
 import { describeSnapshot } from './describe-snapshot.ts';
+import { compare } from './history/compare.ts';
+import { inspect } from './history/inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
@@ -117,6 +119,16 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<new-cluster-dir> <new-archive-dir>',
     doc: 'Makes the directories of a member from a backup.',
     run: restore,
+  },
+  inspect: {
+    usage: '<service> [calls | tables] [name...]',
+    doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
+    run: inspect,
+  },
+  compare: {
+    usage: '<new-service> [deployed-service]',
+    doc: 'Replays the history of a typed service with new code, and names the first difference.',
+    run: compare,
   },
   'backup-query': {
     usage: '[delay]',

@@ -14,9 +14,18 @@ export const clusterToolSettings = settingsTable({
   catchupEndpoint: text({
     doc: 'backup: an address of this machine that the members can reach. Port 0 is any free one. Not needed for members on localhost.',
   }),
-  archiveDirectoryName: text({ doc: 'Archive directory of a backup. Unset: the folder archive in its directory.' }),
+  archiveDirectoryName: text({
+    doc: 'Archive directory of a backup, or of a member to inspect. Unset: the folder archive in the cluster directory, or beside it.',
+  }),
+  fromPosition: integer({
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    doc: 'inspect, compare: begin after this log position.',
+  }),
+  toPosition: integer({ min: 0, max: Number.MAX_SAFE_INTEGER, doc: 'inspect, compare: end at this log position.' }),
+  isJson: boolean({ default: false, doc: 'inspect: print one JSON object on each line.' }),
   scratchDirectoryName: text({
-    doc: 'verify-backup: where to put the temporary copy. Unset: the temporary directory.',
+    doc: 'verify-backup, inspect, compare: where to put temporary files. Unset: the temporary directory.',
   }),
   replayChannel: text({
     property: 'aeron.cluster.tool.replay.channel',
@@ -37,4 +46,7 @@ export const TOOL_OPTIONS = {
   catchupEndpoint: '--endpoint <host:port>',
   archiveDirectoryName: '--archive-dir <path>',
   scratchDirectoryName: '--scratch-dir <path>',
+  fromPosition: '--from <position>',
+  toPosition: '--to <position>',
+  isJson: '--json',
 } as const;

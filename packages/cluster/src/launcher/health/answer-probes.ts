@@ -20,7 +20,7 @@ export async function answerProbes(endpoint: string | undefined, sources: NodeSo
     sources,
   );
   const health = new NodeHealthReader(platform, { aeronDirectoryName, clusterId });
-  const server = await serveHealth(endpoint, () => health.read());
+  const server = await serveHealth(endpoint, health);
   const close = async (): Promise<void> => {
     server.close().closeAllConnections();
     health.close();

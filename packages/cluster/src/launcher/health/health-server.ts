@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers the probes of container engines over HTTP. */
+/** Answers the probes of container engines, and the scrapes of Prometheus, over HTTP. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { ConfigurationError } from '@aeron/core';
@@ -10,28 +10,42 @@ const PROBES = new Map<string, (health: NodeHealth) => boolean>([
   ['/health', ({ isHealthy }) => isHealthy],
   ['/ready', ({ isReady }) => isReady],
 ]);
+const METRICS_PATH = '/metrics';
 const ENDPOINT = /^\[?(.+?)\]?:(\d{1,5})$/;
 const STATUS = { ok: 200, notFound: 404, unavailable: 503 } as const;
 const MAX_CONNECTIONS = 64;
 const IDLE_TIMEOUT_MS = 5000;
+
+export interface HealthSource {
+  read(): NodeHealth;
+  metrics(): Promise<string>;
+}
 
 /**
  * Listens until the process ends, and never keeps it alive.
  *
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
-export async function serveHealth(endpoint: string, read: () => NodeHealth): Promise<Server> {
+export async function serveHealth(endpoint: string, reader: HealthSource): Promise<Server> {
   const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
   if (host === undefined) {
     throw new ConfigurationError(`expected host:port: healthEndpoint=${endpoint}`);
   }
   const server = createServer(({ url = '' }, response) => {
-    const probe = PROBES.get(url.split('?', 1)[0] ?? '');
-    if (probe === undefined) {
-      response.writeHead(STATUS.notFound).end(`known paths: ${[...PROBES.keys()].join(', ')}\n`);
+    const [path = ''] = url.split('?', 1);
+    if (path === METRICS_PATH) {
+      reader.metrics().then(
+        (text) => response.writeHead(STATUS.ok, { 'content-type': 'text/plain; version=0.0.4' }).end(text),
+        (error) => response.writeHead(STATUS.unavailable).end(`${toError(error).message}\n`),
+      );
       return;
     }
-    const health = read();
+    const probe = PROBES.get(path);
+    if (probe === undefined) {
+      response.writeHead(STATUS.notFound).end(`known paths: ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`);
+      return;
+    }
+    const health = reader.read();
     response.writeHead(probe(health) ? STATUS.ok : STATUS.unavailable, { 'content-type': 'application/json' });
     response.end(`${JSON.stringify(health)}\n`);
   });

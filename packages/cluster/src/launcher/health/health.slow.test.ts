@@ -52,7 +52,8 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
 
 it('answers each probe with its status, and refuses a bad endpoint', async () => {
   const read = () => ({ isHealthy: true, isReady: false });
-  const server = await serveHealth('127.0.0.1:0', read);
+  const source = { read, metrics: async () => '' };
+  const server = await serveHealth('127.0.0.1:0', source);
   try {
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const answers = await Promise.all(
@@ -60,8 +61,8 @@ it('answers each probe with its status, and refuses a bad endpoint', async () =>
     );
     expect(answers.map(({ status }) => status)).toEqual([200, 503, 404]);
     expect(await answers[1]?.json()).toEqual(read());
-    await expect(serveHealth(endpoint, read)).rejects.toThrow('EADDRINUSE');
-    await expect(serveHealth('8080', read)).rejects.toThrow('expected host:port');
+    await expect(serveHealth(endpoint, source)).rejects.toThrow('EADDRINUSE');
+    await expect(serveHealth('8080', source)).rejects.toThrow('expected host:port');
   } finally {
     server.close().closeAllConnections();
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the liveness and the readiness of a node from the counters of its media driver. */
+/** Reads the liveness, the readiness and the metrics of a node from the counters of its media driver. */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
@@ -8,6 +8,7 @@ import { enumNames } from '../../enum-names.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { findClusterCounter } from '../../status/find-cluster-counter.ts';
 import { readProblems } from '../../status/readiness.ts';
+import { metricsText } from './node-metrics.ts';
 
 /** A suspended member still counts for the quorum, so a rolling restart may go on. */
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
@@ -53,6 +54,13 @@ export class NodeHealthReader {
       this.close();
       return unhealthy(toError(error).message);
     }
+  }
+
+  /** In the text format of Prometheus. */
+  metrics(): Promise<string> {
+    const health = this.read();
+    const cnc = health.isHealthy ? this.#cnc : undefined;
+    return metricsText(health, cnc && new CountersReader(cnc.countersMetadata, cnc.countersValues));
   }
 
   #currentCnc(): CncFile {

@@ -26,6 +26,7 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
+import { tracedName } from '../wire/tracing.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -110,7 +111,9 @@ export class Calls {
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
-    const length = FIELDS_LENGTH + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
+    const sentName = tracedName(name);
+    const fieldsLength = sentName === name ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
+    const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
     const deadlineMs = this.#nowMs() + timeoutMs;
     const remainingMs = (): number => Math.max(0, deadlineMs - this.#nowMs());
     for (let attempt = 1; ; attempt++) {
@@ -121,7 +124,7 @@ export class Calls {
         this.#oldestPendingId++;
       }
       const command = endingWith(
-        [COMMAND, id, caller.id, caller.secret, this.#oldestPendingId, idempotencyKey, name],
+        [COMMAND, id, caller.id, caller.secret, this.#oldestPendingId, idempotencyKey, sentName],
         frozen,
       );
       let sendCount = 0;
@@ -151,7 +154,7 @@ export class Calls {
 
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
     const frozen = checkedInput(name, schema, input);
-    return this.ask((id) => endingWith([QUERY, id, name], frozen), name, options);
+    return this.ask((id) => endingWith([QUERY, id, tracedName(name)], frozen), name, options);
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While a handler runs, the usual globals for time and randomness give the cluster's values, and others throw. Handlers
- * are synchronous, so no other code of the process sees that.
+ * While a handler runs for an entry of the log, the usual globals for time and randomness give the cluster's values, or
+ * throw. Handlers are synchronous, so no other code of the process sees that.
  */
 import { AeronError } from '@aeron/core';
 
@@ -16,15 +16,9 @@ const refuse = (name: string, advice: string) => (): never => {
     `${name} is not possible in a handler, because members would differ: ${advice}`,
   );
 };
-const IN_COMMAND = 'pass the value as input, or use a command';
 
-/** A query may run outside the log, where the cluster has neither time nor random numbers. */
-export const QUERY_VALUES: ClusterValues = {
-  nowMs: refuse('reading the time in a query', IN_COMMAND),
-  random: refuse('Math.random() in a query', IN_COMMAND),
-};
-
-let values = QUERY_VALUES;
+const OWN_VALUES: ClusterValues = { nowMs: Date.now, random: Math.random };
+let values = OWN_VALUES;
 
 const clusterNow = (): number => values.nowMs();
 const clusterRandom = (): number => values.random();
@@ -33,34 +27,51 @@ const ClusterDate = new Proxy(Date, {
   apply: (target) => new target(clusterNow()).toString(),
   get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
 });
-const noPerformanceNow = refuse('performance.now()', 'use Date.now()');
 const noRandomUuid = refuse('crypto.randomUUID()', 'pass the id as input');
 const noRandomValues = refuse('crypto.getRandomValues()', 'pass the bytes as input');
-const { crypto: webCrypto, performance: clock } = globalThis;
+const webCrypto = globalThis.crypto;
+const exempted = new WeakSet<object>();
 
 /** Each global has its own line, because a loop over a table of them costs several times as much. */
 export function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
   const RealDate = Date;
   const { now } = RealDate;
   const { random } = Math;
-  const performanceNow = clock.now;
   const { randomUUID, getRandomValues } = webCrypto;
   values = current;
   RealDate.now = clusterNow;
   globalThis.Date = ClusterDate;
   Math.random = clusterRandom;
-  clock.now = noPerformanceNow;
   webCrypto.randomUUID = noRandomUuid;
   webCrypto.getRandomValues = noRandomValues;
   try {
     return run();
   } finally {
-    values = QUERY_VALUES;
+    values = OWN_VALUES;
     RealDate.now = now;
     globalThis.Date = RealDate;
     Math.random = random;
-    clock.now = performanceNow;
     webCrypto.randomUUID = randomUUID;
     webCrypto.getRandomValues = getRandomValues;
+  }
+}
+
+/**
+ * Lets a method see this member's own time and random numbers. A tracer draws the ids of spans from `Math.random`, and
+ * must not change what the handler draws next: other members may trace differently, or not at all.
+ */
+export function exemptFromDeterminism(owner: Record<string, (...args: unknown[]) => unknown>, name: string): void {
+  const method = owner[name];
+  if (method !== undefined && !exempted.has(owner)) {
+    exempted.add(owner);
+    owner[name] = function (...args) {
+      const outer = values;
+      values = OWN_VALUES;
+      try {
+        return method.apply(this, args);
+      } finally {
+        values = outer;
+      }
+    };
   }
 }

@@ -11,7 +11,7 @@ import type { TableStore } from '../state/tables.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { checkpointText, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
-import { type ClusterValues, QUERY_VALUES, runDeterministically } from './determinism.ts';
+import { type ClusterValues, runDeterministically } from './determinism.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 /** 100 years. A deadline must fit 64 bits of nanoseconds. */
@@ -26,6 +26,8 @@ const copier = new FrozenCopier();
 export interface Execution extends StoredOutcome {
   /** Set if the handler has thrown something other than a declared error. */
   readonly defect?: { readonly thrown: unknown };
+  /** No handler has run, because an earlier call had the same idempotency key. */
+  readonly isRepeated?: boolean;
 }
 
 /** The effects that a handler has requested. */
@@ -71,7 +73,7 @@ export class Executor {
   }
 
   get nowMs(): number {
-    return Math.floor(this.#cluster.time / UNITS_PER_MS[this.#cluster.timeUnit ?? 'MILLIS']);
+    return nowMsOf(this.#cluster);
   }
 
   /** Runs a command or a timer. */
@@ -87,7 +89,7 @@ export class Executor {
     let execution: Execution;
     try {
       const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
-      execution = success(this.#run(caller, this.#values, run));
+      execution = success(this.#run(caller, run));
       if (isCommand) {
         this.#requireRoomForEvents();
       }
@@ -128,18 +130,19 @@ export class Executor {
     return success(undefined);
   }
 
-  query(name: string, input: unknown, caller: string): Execution {
+  /** @param isInLog otherwise only this member runs it, so it may use the clock. */
+  query(name: string, input: unknown, caller: string, isInLog: boolean): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
       return this.#unknown('queries', name);
     }
-    return this.read(caller, () => success(this.#call(handler, this.#queryContext, input, name)));
+    return this.read(caller, () => success(this.#call(handler, this.#queryContext, input, name)), isInLog);
   }
 
   /** Runs code of the user that changes nothing, such as permissions. */
-  read(caller: string, run: () => Execution): Execution {
+  read(caller: string, run: () => Execution, isInLog = true): Execution {
     try {
-      return this.#run(caller, QUERY_VALUES, run);
+      return this.#run(caller, run, isInLog);
     } catch (thrown) {
       return executionOf(thrown);
     }
@@ -159,12 +162,12 @@ export class Executor {
     }
   }
 
-  #run<Result>(caller: string, values: ClusterValues, run: () => Result): Result {
+  #run<Result>(caller: string, run: () => Result, isInLog = true): Result {
     const { work } = this.#state;
     this.#caller = caller;
     work.begin(this.rules.limits.maxWork);
     try {
-      const result = runDeterministically(values, run);
+      const result = isInLog ? runDeterministically(this.#values, run) : run();
       work.spend(0);
       return result;
     } finally {
@@ -192,7 +195,7 @@ export class Executor {
     const { hash } = tables;
     tables.begin();
     tables.hash = hash;
-    const result = this.#run('', this.#values, run);
+    const result = this.#run('', run);
     tables.commit();
     return result;
   }
@@ -306,6 +309,10 @@ export class Executor {
   #unknown(kind: HandlerKind, name: string): Execution {
     return refusal('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
   }
+}
+
+export function nowMsOf({ time, timeUnit = 'MILLIS' }: Pick<Cluster, 'time' | 'timeUnit'>): number {
+  return Math.floor(time / UNITS_PER_MS[timeUnit]);
 }
 
 export function checkpointOf({ events }: ServiceState): string {

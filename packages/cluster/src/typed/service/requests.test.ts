@@ -30,13 +30,18 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     reportFailure() {},
   } as unknown as Cluster;
   const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
-  const requests = new Requests(cluster, state, rules, { onSwitch() {}, onChange() {}, onEntryEnd() {} });
+  const requests = new Requests(cluster, state, rules, {
+    run: (_, execute) => execute(),
+    onSwitch() {},
+    onChange() {},
+    onEntryEnd() {},
+  });
   const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage') => {
     requests[path](sessionOf(principal), message);
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onFirstVersion([rules.version, nextVersion(rules, 0)?.outline as string, 'secret']);
+  requests.onMessage(undefined, [rules.version, nextVersion(rules, 0)?.outline as string, 'secret']);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
@@ -238,7 +243,7 @@ describe('a handler', () => {
   const resultOf = (run: () => unknown) => start(base.command('run', v.void(), () => run())).call('run');
 
   it('gets the time and the random numbers of the cluster, and leaves the globals as they were', () => {
-    const globals = () => [Date, Date.now, Math.random, performance.now, crypto.randomUUID, crypto.getRandomValues];
+    const globals = () => [Date, Date.now, Math.random, crypto.randomUUID, crypto.getRandomValues];
     const before = globals();
     const read = () => [
       Date.now(),
@@ -253,7 +258,6 @@ describe('a handler', () => {
   });
 
   it.each([
-    [() => performance.now(), 'performance.now() is not possible'],
     [() => crypto.randomUUID(), 'pass the id as input'],
     [() => Promise.reject(new Error('late')), 'must not be async'],
     [() => new Set(), 'type=Set'],
@@ -261,14 +265,15 @@ describe('a handler', () => {
     expect(resultOf(run)).toEqual(['HANDLER_FAILED', expect.stringContaining(problem)]);
   });
 
-  it('of a query can neither read the time nor change a table', () => {
+  it('of a query can change no table, and reads the clock only outside of the log', () => {
     const { send } = start(
       base
         .query('time', v.void(), () => Date.now())
         // @ts-expect-error the tables of a query have no set
         .query('write', v.void(), ({ state }) => state.rows.set('a', 1)),
     );
-    expect(send([2, 1, 'time'])?.[2]).toContain('reading the time in a query');
+    expect(send([2, 1, 'time'])?.[2]).toBe(TIME_MS);
+    expect(send([2, 1, 'time'], '', 'onQuery')?.[2]).toBeGreaterThan(TIME_MS);
     expect(send([2, 1, 'write'])?.[2]).toContain('only while a command');
   });
 });

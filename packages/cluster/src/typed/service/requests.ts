@@ -2,7 +2,7 @@
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
-import { NO_RULES, type Rules } from '../definition/rules.ts';
+import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
 import { refusal, type StoredOutcome, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
@@ -12,6 +12,7 @@ import {
   ANNOUNCE,
   type Announce,
   type AnnounceRequest,
+  type CallName,
   COMMAND,
   type Command,
   CURSOR,
@@ -21,6 +22,7 @@ import {
   HELLO,
   type Hello,
   isCount,
+  isFirstVersion,
   isList,
   isRequest,
   MAX_LIST_COUNT,
@@ -51,7 +53,19 @@ const SKIPPED = refusal(
 const EXHAUSTED = refusal('LIMIT_REACHED', 'the commands before it in the same message have done too much work');
 const copier = new FrozenCopier();
 
+/** A command, a query or a timer, as it was received. */
+export interface Call {
+  readonly kind: HandlerKind;
+  readonly name: string;
+  readonly caller: string;
+  readonly input: unknown;
+  readonly idempotencyKey: string | null;
+  readonly traceparent: string | undefined;
+}
+
 export interface RequestListener {
+  /** Must call `execute` once, and return its result. It sees no copy of a command that was answered before. */
+  run(call: Call, execute: () => Execution): Execution;
   /** A version has begun, or its migration has failed. */
   onSwitch(isUpgrade: boolean): void;
   /** A command, a timer or a migration has run. */
@@ -88,14 +102,11 @@ export class Requests {
     return this.#dependencies.executor.rules;
   }
 
-  /** The time of the current entry. */
-  get nowMs(): number {
-    return this.#dependencies.executor.nowMs;
-  }
-
-  /** A message of the log. */
-  onMessage(session: ClientSession, message: unknown): void {
-    if (isList(message) && message.length <= MAX_LIST_COUNT) {
+  /** A message of the log. One without a session is from a service. */
+  onMessage(session: ClientSession | undefined, message: unknown): void {
+    if (session === undefined) {
+      void (isFirstVersion(message) && this.#onFirstVersion(message));
+    } else if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
     } else {
       this.#onRequest(session, message);
@@ -112,8 +123,25 @@ export class Requests {
     this.#endEntry();
   }
 
+  /** A message that has bypassed the log, and must change nothing. */
+  onQuery(session: ClientSession, message: unknown): void {
+    this.#answerQuery(session, message, false);
+    this.#replies.flush();
+  }
+
+  onTimer(timerId: number): void {
+    const [name, input] = this.#state.timers.delete(timerId)?.value ?? [];
+    if (name !== undefined) {
+      const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
+      const execution = this.#listener.run(callOf('timers', name, '', input), execute);
+      this.#replies.requireSuccess(execution, `the timer ${name} is dropped`);
+      this.#listener.onChange();
+    }
+    this.#endEntry();
+  }
+
   /** Each leader of a new cluster offers one. The first in the log counts. */
-  onFirstVersion([version, outline, secret]: FirstVersion): void {
+  #onFirstVersion([version, outline, secret]: FirstVersion): void {
     const { scalars, tables } = this.#state;
     if (scalars.version === 0) {
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
@@ -122,25 +150,6 @@ export class Requests {
       this.#begin(new Executor(this.#cluster, this.#state, rules), outline);
       this.#listener.onSwitch(false);
     }
-    this.#endEntry();
-  }
-
-  /** A message that has bypassed the log, and must change nothing. */
-  onQuery(session: ClientSession, message: unknown): void {
-    this.#answerQuery(session, message);
-    this.#replies.flush();
-  }
-
-  onTimer(timerId: number): void {
-    const [name, input] = this.#state.timers.delete(timerId)?.value ?? [];
-    if (name !== undefined) {
-      this.#replies.requireSuccess(
-        this.#dependencies.executor.apply('timers', name, input),
-        `the timer ${name} is dropped`,
-      );
-      this.#listener.onChange();
-    }
-    this.#endEntry();
   }
 
   #endEntry(): void {
@@ -179,16 +188,17 @@ export class Requests {
         this.#onActivate(session, message);
         break;
       default:
-        this.#answerQuery(session, message);
+        this.#answerQuery(session, message, true);
     }
   }
 
-  #answerQuery(session: ClientSession, message: unknown): void {
+  #answerQuery(session: ClientSession, message: unknown, isInLog: boolean): void {
     const replies = this.#replies;
     if (isRequest(message) && message[0] === QUERY) {
-      const [, id, name, input] = message;
-      const execution = this.#dependencies.executor.query(name, input, identityOf(session));
-      replies.answer(session, id, replies.track(execution, name).outcome);
+      const call = callOf('queries', message[2], identityOf(session), message[3]);
+      const { executor } = this.#dependencies;
+      const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller, isInLog));
+      replies.answer(session, message[1], replies.track(execution, call.name).outcome);
     } else if (isRequest(message) && message[0] === STATUS) {
       replies.answer(session, message[1], [null, this.#status()]);
     } else {
@@ -238,7 +248,7 @@ export class Requests {
    * @returns undefined for a late copy of a command that nobody waits for.
    */
   #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): StoredOutcome | undefined {
-    const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: name, 7: input } = command;
+    const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: sentName, 7: input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
     const { limits } = executor.rules;
@@ -253,11 +263,11 @@ export class Requests {
     let stored = caller.answers.get(id);
     if (stored === undefined) {
       keys.expire(executor.nowMs, limits);
-      const execution =
-        refused ??
-        (key === null
-          ? executor.apply('commands', name, input, identity)
-          : this.#applyOnce(identity, key, name, input));
+      const call = callOf('commands', sentName, identity, input, key);
+      const { name } = call;
+      const apply = (): Execution =>
+        key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
+      const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
       // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
       stored = { outcome: execution.outcome, length: execution.length };
       callers.store(caller, id, stored);
@@ -280,7 +290,9 @@ export class Requests {
     const callHash = mixText(copier.hash, name);
     const first = keys.get(identity, key);
     if (first !== undefined) {
-      return first.callHash === callHash ? first : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
+      return first.callHash === callHash
+        ? { ...first, isRepeated: true }
+        : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
     if (!keys.makeRoom(identity, nowMs, rules.limits)) {
       const facts = `keyMemoryLength=${rules.limits.keyMemoryLength} keyTtlMs=${rules.limits.keyTtlMs}`;
@@ -388,6 +400,18 @@ export class Requests {
       checkpoint: checkpointOf(this.#state),
     };
   }
+}
+
+function callOf(kind: HandlerKind, sent: CallName, caller: string, input: unknown, key: string | null = null): Call {
+  const isPlain = typeof sent === 'string';
+  return {
+    kind,
+    name: isPlain ? sent : sent[0],
+    caller,
+    input,
+    idempotencyKey: key,
+    traceparent: isPlain ? undefined : sent[1],
+  };
 }
 
 function idOf(message: unknown): number | null {

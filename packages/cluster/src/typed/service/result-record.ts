@@ -10,6 +10,7 @@ import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { mix } from '../wire/frozen-copier.ts';
 
+export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
 /** Two slots are written in turn, so that a kill leaves one whole. */
 const SLOT_LENGTH = 32;
@@ -23,13 +24,13 @@ export class ResultRecord {
   readonly #path: string;
   #file: { readonly view: DataView; unmap(): void } | undefined;
   /** The newest note of an earlier run, until the replay has reached it. */
-  #expected: { readonly logPosition: number; readonly time: number; readonly hash: number } | undefined;
+  #expected: ReturnType<typeof newestNote>;
   #offset = 0;
 
   constructor(cluster: Cluster) {
     const { config, onError } = cluster.context;
     this.#cluster = cluster;
-    this.#path = `${config.clusterDirectoryName}/typed-results.dat`;
+    this.#path = `${config.clusterDirectoryName}/${RESULTS_FILE_NAME}`;
     try {
       this.#open();
     } catch (cause) {
@@ -84,15 +85,20 @@ export class ResultRecord {
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
     const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
     this.#file = { view, unmap: () => mapped.unmap() };
-    [this.#expected] = [0, SLOT_LENGTH]
-      .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
-      .map((offset) => ({
-        logPosition: view.getFloat64(offset + POSITION, true),
-        time: view.getFloat64(offset + TIME, true),
-        hash: view.getInt32(offset + HASH, true),
-      }))
-      .sort((a, b) => b.logPosition - a.logPosition);
+    this.#expected = newestNote(view);
   }
+}
+
+/** @param view of the file. */
+export function newestNote(view: DataView): { logPosition: number; time: number; hash: number } | undefined {
+  return (view.byteLength === FILE_LENGTH ? [0, SLOT_LENGTH] : [])
+    .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
+    .map((offset) => ({
+      logPosition: view.getFloat64(offset + POSITION, true),
+      time: view.getFloat64(offset + TIME, true),
+      hash: view.getInt32(offset + HASH, true),
+    }))
+    .sort((a, b) => b.logPosition - a.logPosition)[0];
 }
 
 function checksumOf(view: DataView, offset: number): number {

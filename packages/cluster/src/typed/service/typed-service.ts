@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
-import { AeronError, type AtomicBuffer } from '@aeron/core';
+import type { AtomicBuffer } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { Rules } from '../definition/rules.ts';
-import { type Resource, ServiceState } from '../state/service-state.ts';
+import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { type FirstVersion, isFirstVersion, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
+import { type FirstVersion, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
+import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
 import { type NextVersion, nextVersion, requireRules } from './versions.ts';
@@ -16,16 +17,6 @@ import { type NextVersion, nextVersion, requireRules } from './versions.ts';
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
-const USAGE_INTERVAL_MS = 250;
-/** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
-const WARNING_SHARE = 0.75;
-const RELIEF_SHARE = 0.5;
-const CONSEQUENCES: Readonly<Record<Resource, string>> = {
-  keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
-  answerMemoryLength: 'the longest silent clients are forgotten',
-  eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
-  consumerNames: 'new consumer names are refused',
-};
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
@@ -48,14 +39,8 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
       }
       running = new RunningService(service, cluster, state, rules, options);
     },
-    onSessionMessage(session, _timestamp, buffer, offset, length) {
-      const message = decodeMessage(buffer, offset, length);
-      if (session !== undefined) {
-        running.requests.onMessage(session, message);
-      } else if (isFirstVersion(message)) {
-        running.requests.onFirstVersion(message);
-      }
-    },
+    onSessionMessage: (session, _timestamp, buffer, offset, length) =>
+      running.requests.onMessage(session, decodeMessage(buffer, offset, length)),
     onSkippedMessage(session, buffer, offset, length) {
       if (session !== undefined) {
         running.requests.onSkippedMessage(session, decodeMessage(buffer, offset, length));
@@ -76,7 +61,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
   return service;
 }
 
-function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
+export function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
   return length > MAX_MESSAGE_LENGTH ? undefined : decode(buffer.bytes.subarray(offset, offset + length));
 }
 
@@ -90,9 +75,8 @@ class RunningService {
   readonly #rules: Rules;
   readonly #announcer: Announcer;
   readonly #record: ResultRecord;
-  readonly #warned = new Set<string>();
+  readonly #observer: Observer;
   #next: NextVersion | undefined;
-  #usageAtMs = 0;
   #requestAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -107,6 +91,7 @@ class RunningService {
     this.#cluster = cluster;
     this.#rules = rules;
     this.requests = new Requests(cluster, state, this.#rules, {
+      run: (call, execute) => this.#observer.run(call, execute),
       onSwitch: (isUpgrade) => {
         this.isSnapshotDue ||= isUpgrade;
         this.planWork();
@@ -116,6 +101,7 @@ class RunningService {
     });
     this.#announcer = new Announcer(cluster, state, options);
     this.#record = new ResultRecord(cluster);
+    this.#observer = new Observer(cluster, state, () => this.requests.rules);
     if (state.scalars.version > 0) {
       this.planWork();
     }
@@ -142,31 +128,14 @@ class RunningService {
   close(): void {
     this.#announcer.close();
     this.#record.close();
+    this.#observer.close();
   }
 
   #onEntryEnd(): void {
     const { resultHash } = this.state.scalars;
-    const { nowMs, rules } = this.requests;
     this.#cluster.addToDigest(resultHash);
     this.#record.onEntry(resultHash);
-    if (nowMs >= this.#usageAtMs) {
-      this.#usageAtMs = nowMs + USAGE_INTERVAL_MS;
-      this.#checkUsage(rules);
-    }
-  }
-
-  #checkUsage({ limits }: Rules): void {
-    for (const [resource, { identity, used, limit }] of Object.entries(this.state.usage(limits))) {
-      if (used < RELIEF_SHARE * limit) {
-        this.#warned.delete(resource);
-      } else if (used >= WARNING_SHARE * limit && !this.#warned.has(resource)) {
-        const consumer = resource === 'eventDiskLength' ? ` consumer=${this.state.events.slowest?.name}` : '';
-        const facts = `name=${resource} used=${used} limit=${limit} caller=${identity}${consumer}`;
-        const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[resource as Resource]}`;
-        this.#warned.add(resource);
-        this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
-      }
-    }
+    this.#observer.onChange();
   }
 
   #work(nowNs: number): number {

@@ -17,6 +17,7 @@ const COMPLETE = Uint8Array.of(1);
 export type SectionName = readonly [kind: string, detail?: string | number];
 /** The rows must not change any more. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
+export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
 export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 
 /**
@@ -64,7 +65,7 @@ function* piecesOf(records: Iterable<unknown>): Generator<Uint8Array> {
 
 /** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
 export async function readSections(
-  pieces: AsyncIterable<{ readonly data: Uint8Array }>,
+  pieces: Pieces,
   loaderOf: (name: SectionName) => RowLoader<never, never>,
 ): Promise<void> {
   const start = Buffer.concat([encode(FORMAT)]);

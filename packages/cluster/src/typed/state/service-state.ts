@@ -10,7 +10,7 @@ import type { EventFiles } from './event-blocks.ts';
 import { EventLog, MAX_CONSUMERS } from './event-log.ts';
 import { IdempotencyKeys } from './idempotency-keys.ts';
 import { OrderedMap } from './ordered-map.ts';
-import { type RowLoader, readSections, type SectionName, writeSections } from './sections.ts';
+import { type Pieces, type RowLoader, readSections, type SectionName, writeSections } from './sections.ts';
 import { TableStore } from './tables.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
@@ -85,7 +85,7 @@ export class ServiceState {
    *
    * @param rulesOf is called when the scalars have been read, unless no version has begun.
    */
-  load(pieces: AsyncIterable<{ readonly data: Uint8Array }>, rulesOf: () => Rules): Promise<void> {
+  load(pieces: Pieces, rulesOf: () => Rules): Promise<void> {
     let rules: Rules | undefined;
     return readSections(pieces, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {

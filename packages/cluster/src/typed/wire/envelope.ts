@@ -3,6 +3,7 @@
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
  * `docs/guides/cluster-envelope.md` describes them for other languages.
  */
+import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
 /** The longest input, result or event. It fits the 512 KiB messages of a development cluster. */
@@ -28,6 +29,8 @@ export const ANNOUNCE = 6;
 export const ACTIVATE = 7;
 export const DROP_CONSUMER = 8;
 
+/** The name of a command or a query, alone or with the `traceparent` of W3C Trace Context. */
+export type CallName = string | readonly [name: string, traceparent: string];
 export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number];
 export type Command = readonly [
   type: typeof COMMAND,
@@ -36,10 +39,10 @@ export type Command = readonly [
   secret: number,
   oldestPendingId: number,
   idempotencyKey: string | null,
-  name: string,
+  name: CallName,
   input?: unknown,
 ];
-export type Query = readonly [type: typeof QUERY, id: number, name: string, input?: unknown];
+export type Query = readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown];
 /**
  * A position among the events, and the hash of all events before it. A restored cluster uses positions again, but for
  * other events, so their fingerprints differ. Without a fingerprint, the position is taken on trust.
@@ -143,14 +146,16 @@ export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
+const isCallName: Check = (field) =>
+  Array.isArray(field) ? isName(field[0]) && isTraceparent(field[1]) : isName(field);
 const isFilter: Check = (field) =>
   field === null || (Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isName));
 
 /** The fields after the type, by type. Further fields are ignored. */
 const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount, isCount],
-  [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isName],
-  [isCount, isName],
+  [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isCallName],
+  [isCount, isCallName],
   [isCount, isCountOrNull, isCount, isFilter, isCountOrAbsent],
   [isCount, isName, isCountOrNull, isCountOrAbsent],
   [isCount],

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads messages straight from the files of an archive. It changes nothing, so the archive may be running. */
+import {
+  DATA_HEADER_BEGIN_FLAG,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_END_FLAG,
+  DATA_HEADER_FLAGS_OFFSET,
+} from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, type Files } from '@aeron/core/internal';
+import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
+import { readCommitFile } from './commit-file.ts';
+import { FrameCursor } from './frame-cursor.ts';
+import type { RecordingDescriptor } from './recording-descriptor.ts';
+
+/** Its bytes are valid until the next message is read. */
+export interface StoredMessage {
+  readonly buffer: AtomicBuffer;
+  readonly offset: number;
+  readonly length: number;
+  /** The position at its end. */
+  readonly position: number;
+}
+
+export interface StoredRecording {
+  readonly startPosition: number;
+  /** -1 while it is being recorded, and after a crash. */
+  readonly stopPosition: number;
+  /**
+   * The whole messages between two positions. With `to` at infinity, they end where the data does.
+   *
+   * @throws AeronError FILE_ACCESS if a frame is missing or damaged.
+   */
+  messages(from: number, to: number): Generator<StoredMessage>;
+}
+
+/** @returns the recordings by their ids; undefined if the directory is not that of an archive. */
+export function storedRecordings(files: Files, directory: string): Map<number, StoredRecording> | undefined {
+  const path = `${directory}/${CATALOG_FILE_NAME}`;
+  if (files.kind(path) !== 'file') {
+    return undefined;
+  }
+  const catalog = new AtomicBuffer(files.read(path));
+  return new Map(
+    scanCatalog(catalog).entries.map(({ offset, recordingId }) => {
+      const recording = readEntry(catalog, offset);
+      const messages = (from: number, to: number) => messagesOf(files, directory, recording, from, to);
+      return [recordingId, { ...recording, messages }];
+    }),
+  );
+}
+
+function* messagesOf(
+  files: Files,
+  directory: string,
+  recording: RecordingDescriptor,
+  from: number,
+  to: number,
+): Generator<StoredMessage> {
+  const { recordingId } = recording;
+  const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
+  const frame = new FrameCursor(files, directory, recording, from);
+  let fragments: Uint8Array[] = [];
+  try {
+    while (frame.endPosition < to) {
+      const isRead = frame.next() && frame.isWritten !== false;
+      const { buffer, offset, frameLength, endPosition: position } = frame;
+      if (!isRead || !verifier.isIntact(buffer, offset, frameLength, frame.position)) {
+        if (!isRead && to === Number.POSITIVE_INFINITY) {
+          return;
+        }
+        const problem = isRead ? 'its checksum is wrong' : (frame.problem ?? 'it is missing, or was deleted meanwhile');
+        const facts = `directory=${directory} recordingId=${recordingId} position=${frame.position}`;
+        throw new AeronError('FILE_ACCESS', `a frame can't be read, because ${problem}: ${facts}`);
+      }
+      if (frame.isPadding || position > to) {
+        continue;
+      }
+      const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET);
+      const [isFirst, isLast] = [(flags & DATA_HEADER_BEGIN_FLAG) !== 0, (flags & DATA_HEADER_END_FLAG) !== 0];
+      const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
+      if (isFirst && isLast) {
+        yield { buffer, offset: offset + DATA_HEADER_BLOCK_LENGTH, length, position };
+        continue;
+      }
+      fragments = isFirst ? [] : fragments;
+      fragments.push(new Uint8Array(buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length)));
+      if (isLast) {
+        const whole = Buffer.concat(fragments);
+        const assembled = AtomicBuffer.allocate(whole.length);
+        assembled.bytes.set(whole);
+        yield { buffer: assembled, offset: 0, length: whole.length, position };
+      }
+    }
+  } finally {
+    frame.close();
+  }
+}

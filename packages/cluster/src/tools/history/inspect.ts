@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `inspect`: the tables of a typed service at any retained position, or its past calls. */
+import { AeronError, isAeronError } from '@aeron/core/internal';
+import { type ClusterToolCall, fail, SUCCESS } from '../tool-call.ts';
+import { Evidence } from './evidence.ts';
+import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import { StoredHistory } from './stored-history.ts';
+
+export async function inspect(call: ClusterToolCall, args: readonly string[]): Promise<number> {
+  const [path = '', subject = 'tables', ...names] = args;
+  if (subject !== 'calls' && subject !== 'tables') {
+    return fail(call, `expected calls or tables: argument=${subject}`);
+  }
+  return reportingErrors(call, async () => {
+    const { fromPosition, toPosition = Number.POSITIVE_INFINITY, isJson } = call.settings;
+    const rules = await importRules(call, path);
+    const history = new StoredHistory(call);
+    const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
+    const start = history.startFor(Math.min(from, toPosition));
+    const evidence = new Evidence(history, start);
+    return withServices(call, async (startService) => {
+      const service = await startService(rules, start);
+      for (const entry of history.entries(start.logPosition, toPosition)) {
+        for (const past of await service.apply(entry)) {
+          if (past.logPosition > from && (names.length === 0 || names.includes(past.name))) {
+            call.print(isJson ? jsonOf(callRecord(past)) : callText(past));
+          }
+        }
+        const contradiction = await evidence.check(service);
+        if (contradiction !== undefined) {
+          throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
+        }
+      }
+      void (subject === 'tables' && printTables(call, service, names));
+      return SUCCESS;
+    });
+  });
+}
+
+/** An error of ours says all that the user needs, so it gets no stack. */
+export async function reportingErrors(call: ClusterToolCall, run: () => Promise<number>): Promise<number> {
+  try {
+    return await run();
+  } catch (error) {
+    if (isAeronError(error)) {
+      return fail(call, call.settings.isJson ? jsonOf({ error: error.message }) : error.message);
+    }
+    throw error;
+  }
+}
+
+/** Without names, it prints the number of rows of each table. */
+function printTables({ print, settings }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
+  const { rules, state, cluster } = service;
+  const tables = state.tables.view(rules.tables.keys());
+  const unknown = names.find((name) => !Object.hasOwn(tables, name));
+  if (unknown !== undefined) {
+    const facts = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
+    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${facts}`);
+  }
+  if (names.length === 0) {
+    const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));
+    const facts = { logPosition: cluster.logPosition, version: rules.version };
+    const lines = Object.entries(rowCounts).map(([name, count]) => `\n${name}: rows=${count}`);
+    const text = `logPosition=${facts.logPosition} version=${facts.version}${lines.join('')}`;
+    print(settings.isJson ? jsonOf({ ...facts, rowCounts }) : text);
+  }
+  for (const table of names) {
+    for (const [key, row] of tables[table] ?? []) {
+      print(settings.isJson ? jsonOf({ table, key, row }) : `${table} ${jsonOf(key)} ${jsonOf(row)}`);
+    }
+  }
+}
+
+function callRecord(past: PastCall) {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated, traceparent } = past;
+  const [code, value, data] = past.outcome;
+  return {
+    logPosition,
+    time: new Date(timeMs).toISOString(),
+    ...(kind === 'timers' ? { timer: name } : { command: name, caller }),
+    input,
+    ...(code === null ? { result: value } : { error: { code, message: value, data } }),
+    idempotencyKey: idempotencyKey ?? undefined,
+    isRepeated,
+    traceparent,
+  };
+}
+
+export function callText(past: PastCall): string {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
+  const [code, value, data] = past.outcome;
+  const facts = [
+    caller !== '' && `caller=${jsonOf(caller)}`,
+    idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
+    input !== undefined && `input=${jsonOf(input)}`,
+    code === null ? `result=${jsonOf(value)}` : `error=${code} ${jsonOf(data ?? value)}`,
+    isRepeated === true && '(the result of the first call with this key)',
+  ];
+  const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;
+  return [logPosition, new Date(timeMs).toISOString(), title, ...facts.filter(Boolean)].join(' ');
+}
+
+/** JSON has neither big integers nor bytes. They become decimal and base64 strings. */
+export function jsonOf(value: unknown): string {
+  return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key, converted) {
+    const each = this[key];
+    if (each instanceof Uint8Array) {
+      return Buffer.from(each).toString('base64');
+    }
+    return typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? `${each}` : converted;
+  });
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What one member shows of its service: metrics, warnings and spans. None of it is replicated. See ADR 202. */
+import type { Counter } from '@aeron/client';
+import { AeronError } from '@aeron/core';
+import type { Cluster } from '../../service/cluster.ts';
+import type { Rules } from '../definition/rules.ts';
+import type { Resource, ServiceState } from '../state/service-state.ts';
+import { currentTracer, parentOf } from '../wire/tracing.ts';
+import { exemptFromDeterminism } from './determinism.ts';
+import type { Execution } from './executor.ts';
+import type { Call } from './requests.ts';
+
+/** The label of such a counter is a sample in the text format of Prometheus, without the prefix and the value. */
+export const SERVICE_METRIC_TYPE_ID = 10_030;
+
+/** Counters hold times in nanoseconds. */
+export const SERVICE_METRICS = {
+  calls_total: ['counter', 'Commands, queries and timers that this member has run since its start.'],
+  errors_total: ['counter', 'Those that have failed, by the code of the error.'],
+  call_seconds: ['histogram', 'The time that their handlers took.'],
+  consumer_lag_events: ['gauge', 'Events that a named consumer lacks, for the 20 that are furthest behind.'],
+  rows: ['gauge', 'Rows of a table.'],
+  used: ['gauge', 'How much of a limit is used by the caller that is nearest to it.'],
+  limit: ['gauge', 'How much that caller may use.'],
+  version: ['gauge', 'The version whose rules apply.'],
+} as const;
+
+const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
+const SHOWN_CONSUMERS = 20;
+const INTERVAL_MS = 250;
+const SPAN = { server: 1, error: 2 } as const;
+/** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
+const WARNING_SHARE = 0.75;
+const RELIEF_SHARE = 0.5;
+const CONSEQUENCES: Readonly<Record<Resource, string>> = {
+  keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
+  answerMemoryLength: 'the longest silent clients are forgotten',
+  eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
+  consumerNames: 'new consumer names are refused',
+};
+
+type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
+
+export class Observer {
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #rules: () => Rules;
+  readonly #tallies = new Map<string, Tally>();
+  readonly #warned = new Set<string>();
+  #counters = new Map<string, Promise<Counter | undefined>>();
+  #timer: unknown;
+
+  constructor(cluster: Cluster, state: ServiceState, rules: () => Rules) {
+    this.#cluster = cluster;
+    this.#state = state;
+    this.#rules = rules;
+    this.onChange();
+  }
+
+  run(call: Call, execute: () => Execution): Execution {
+    const { clock } = this.#cluster.aeron.platform;
+    // Clients choose names, and must not be able to add counters.
+    const name = this.#rules()[call.kind].has(call.name) ? call.name : '?';
+    const startNs = clock.nanoTime();
+    const execution = this.#trace(name, call, execute);
+    const durationNs = clock.nanoTime() - startNs;
+    let tally = this.#tallies.get(name);
+    if (tally === undefined) {
+      tally = { sumNs: 0, buckets: BUCKET_ENDS_S.map(() => 0), errors: new Map() };
+      this.#tallies.set(name, tally);
+    }
+    tally.sumNs += durationNs;
+    (tally.buckets[BUCKET_ENDS_S.findIndex((endS) => durationNs <= endS * 1e9)] as number)++;
+    const code = execution.outcome[0];
+    void (code !== null && tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1));
+    this.onChange();
+    return execution;
+  }
+
+  /** The counters follow soon. An idle service has no timer. */
+  onChange(): void {
+    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
+  }
+
+  close(): void {
+    this.#cluster.aeron.platform.scheduler.cancel(this.#timer);
+  }
+
+  /** All members run each command, and again at a restart. Only the leader's run is recorded. */
+  #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
+    const tracer = currentTracer();
+    if (tracer === undefined) {
+      return execute();
+    }
+    exemptFromDeterminism(Object.getPrototypeOf(tracer), 'startSpan');
+    const { role, logPosition } = this.#cluster;
+    const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
+    return tracer.startActiveSpan(name, options, parentOf(traceparent, role === 'LEADER'), (span) => {
+      const execution = execute();
+      void (execution.outcome[0] !== null && span.setStatus({ code: SPAN.error, message: execution.outcome[0] }));
+      span.end();
+      return execution;
+    });
+  }
+
+  #publish(): void {
+    const { aeron } = this.#cluster;
+    const earlier = this.#counters;
+    this.#timer = undefined;
+    this.#counters = new Map();
+    for (const [label, value] of new Map(this.#samples())) {
+      // A driver that has no room for a counter logs that itself.
+      const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(() => undefined);
+      earlier.delete(label);
+      this.#counters.set(label, added);
+      void added.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
+    }
+    earlier.forEach((added) => void added.then((counter) => counter?.close()));
+  }
+
+  *#samples(): Generator<readonly [label: string, value: number]> {
+    const { events, scalars, tables } = this.#state;
+    const rules = this.#rules();
+    yield ['version', scalars.version];
+    for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
+      let count = 0;
+      for (const [index, endS] of BUCKET_ENDS_S.entries()) {
+        count += buckets[index] as number;
+        yield [labelOf('call_seconds_bucket', { name, le: Number.isFinite(endS) ? endS : '+Inf' }), count];
+      }
+      yield [labelOf('call_seconds_sum', { name }), sumNs];
+      yield [labelOf('call_seconds_count', { name }), count];
+      yield [labelOf('calls_total', { name }), count];
+      yield* Array.from(errors, ([code, value]) => [labelOf('errors_total', { name, code }), value] as const);
+    }
+    for (const [table, { size }] of Object.entries(tables.view(rules.tables.keys()))) {
+      yield [labelOf('rows', { table }), size];
+    }
+    const consumers = [...events.consumers].sort((a, b) => a.position - b.position);
+    for (const { identity, name, position } of consumers.slice(0, SHOWN_CONSUMERS)) {
+      yield [labelOf('consumer_lag_events', { name, caller: identity }), events.nextPosition - position];
+    }
+    for (const [name, { identity, used, limit }] of Object.entries(this.#state.usage(rules.limits))) {
+      yield [labelOf('used', { name }), used];
+      yield [labelOf('limit', { name }), limit];
+      if (used < RELIEF_SHARE * limit) {
+        this.#warned.delete(name);
+      } else if (used >= WARNING_SHARE * limit && !this.#warned.has(name)) {
+        const consumer = name === 'eventDiskLength' ? ` consumer=${consumers[0]?.name}` : '';
+        const facts = `name=${name} used=${used} limit=${limit} caller=${identity}${consumer}`;
+        const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[name as Resource]}`;
+        this.#warned.add(name);
+        this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+      }
+    }
+  }
+}
+
+/** The label of a counter is short, and has only ASCII. */
+function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
+  const plain = (value: unknown): string => `${value}`.slice(0, 100).replace(/[^ -~]|["\\]/g, '_');
+  return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${plain(value)}"`)}}`;
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * OpenTelemetry, if the application has set it up. All versions 1.x of its API share their providers through one
+ * global, so this package needs no dependency on it.
+ */
+const API = Symbol.for('opentelemetry.js.api.1');
+const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
+const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
+
+type Carrier = Record<string, string | undefined>;
+type Parent = { setValue(key: symbol, value: unknown): Parent };
+export type Span = { setStatus(status: { code: number; message: string }): void; end(): void };
+export type Tracer = {
+  startSpan(...args: unknown[]): Span;
+  startActiveSpan<Result>(name: string, options: object, parent: unknown, run: (span: Span) => Result): Result;
+};
+
+interface Providers {
+  readonly trace?: { getTracer(name: string): Tracer };
+  readonly context?: { active(): Parent };
+  readonly propagation?: {
+    inject(context: unknown, carrier: Carrier, setter: object): void;
+    extract(context: unknown, carrier: Carrier, getter: object): Parent;
+  };
+}
+
+const ACCESS = {
+  keys: Object.keys,
+  get: (carrier: Carrier, key: string) => carrier[key],
+  set: (carrier: Carrier, key: string, value: string) => Object.assign(carrier, { [key]: value }),
+};
+
+const providers = (): Providers | undefined => (globalThis as { [API]?: Providers })[API];
+
+export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
+
+/** The name of a call as it is sent: together with the active span, if there is one. */
+export function tracedName(name: string): string | readonly [string, string] {
+  const api = providers();
+  if (api?.context === undefined) {
+    return name;
+  }
+  const carrier: Carrier = {};
+  api.propagation?.inject(api.context.active(), carrier, ACCESS);
+  return isTraceparent(carrier.traceparent) ? [name, carrier.traceparent as string] : name;
+}
+
+export function currentTracer(): Tracer | undefined {
+  const api = providers();
+  return api?.context && api.trace?.getTracer('@aeron/cluster');
+}
+
+/** The parent for the span of a call. Call it only if there is a tracer. */
+export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
+  const { context, propagation } = providers() as Required<Providers>;
+  const parent = propagation?.extract(context.active(), { traceparent }, ACCESS) ?? context.active();
+  return isRecorded ? parent : parent.setValue(SUPPRESS_TRACING, true);
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Metrics, logs, traces, `inspect` and `compare`, on one member that runs meanwhile. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 200_000;
+const TOOL = join(__dirname, '../../packages/cluster/dist/bin/cluster-tool.js');
+const LONG_NOTE = 'x'.repeat(20_000);
+
+jest.setTimeout(LIMIT_MS);
+
+const root = mkdtempSync(join(tmpdir(), 'aeron-inspect-'));
+const directory = join(root, 'member');
+let member: Child;
+let self: string;
+let health: string;
+
+function moduleOf(name: string, expression: string): string {
+  const path = join(root, `${name}.mjs`);
+  const shop = pathToFileURL(join(__dirname, 'programs', 'shop.mjs'));
+  writeFileSync(path, `import { shopWith } from '${shop}';\nexport const shop = ${expression};\n`);
+  return path;
+}
+
+const deployed = moduleOf('deployed', 'shopWith(10)');
+const changed = moduleOf('changed', 'shopWith(11)');
+
+async function call(...request: unknown[]): Promise<{ outcome: unknown; spans: unknown[] }> {
+  const outcomes = () => member.stdout.match(/(?<=^outcome ).*\n/gm) ?? [];
+  const { length } = outcomes();
+  member.process.stdin?.write(`${JSON.stringify(request)}\n`);
+  await until(
+    () => outcomes().length > length,
+    () => member.stderr,
+    LIMIT_MS / 2,
+  );
+  return JSON.parse(outcomes()[length] as string);
+}
+
+async function tool(...args: string[]): Promise<[code: number | null, output: string]> {
+  const { code, stdout, stderr } = await new Child(TOOL, args).ended;
+  return [code, stdout + stderr];
+}
+
+async function records(place: string, ...args: string[]): Promise<Record<string, unknown>[]> {
+  const [code, output] = await tool(place, 'inspect', deployed, ...args, '--json');
+  expect([code, output]).toEqual([0, output]);
+  return output.match(/.+/g)?.map((line) => JSON.parse(line)) ?? [];
+}
+
+beforeAll(async () => {
+  self = await freeAddress();
+  health = await freeAddress();
+  const options = JSON.stringify({ self, directory, health, properties: { 'aeron.dir': join(root, 'driver') } });
+  const env = { ...process.env, SHOP_LOG: 'info' };
+  member = new Child(join(__dirname, 'programs', 'shop-member.mjs'), [options], { env });
+});
+
+afterAll(async () => {
+  await member.kill();
+  rmSync(root, { recursive: true, force: true });
+});
+
+it('handlers log, and a trace goes from the client into them', async () => {
+  expect(await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' })).toEqual({
+    outcome: 8,
+    spans: [
+      ['count', 'buy'],
+      ['buy', 'client'],
+      ['client', null],
+    ],
+  });
+  expect((await call('ticket', 'tea')).spans).toContainEqual(['ticket', 'client']);
+  await until(
+    () => /"msg":"buying"[\s\S]*"msg":"asking"/.test(member.stdout),
+    () => member.stdout,
+  );
+});
+
+it('the metrics have the role, calls, errors, durations and the lag of consumers', async () => {
+  await call('events', { name: 'journal' });
+  expect((await tool(join(directory, 'cluster'), 'snapshot'))[0]).toBe(0);
+  await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' });
+  await call('buy', { item: 'rum', count: 1, note: LONG_NOTE });
+  expect((await call('buy', { item: 'tea', count: 3 })).outcome).toBe('SOLD_OUT');
+  await call('closeSoon', 'rum');
+  let text = '';
+  await until(
+    async () => {
+      text = await (await fetch(`http://${health}/metrics`)).text();
+      return text.includes('aeron_service_rows{table="tickets"} 1') && text.includes('calls_total{name="close"} 1');
+    },
+    () => text,
+  );
+  expect(text.split('\n')).toEqual(
+    expect.arrayContaining([
+      'aeron_cluster_role{role="LEADER"} 1',
+      expect.stringMatching(/^aeron_cluster_commit_position_bytes \d{5}$/),
+      'aeron_service_calls_total{name="buy"} 4',
+      'aeron_service_errors_total{name="buy",code="SOLD_OUT"} 1',
+      'aeron_service_call_seconds_bucket{name="buy",le="+Inf"} 4',
+      expect.stringMatching(/^aeron_service_call_seconds_sum\{name="buy"\} \d{1,2}\.\d+$/),
+      'aeron_service_consumer_lag_events{name="journal",caller=""} 2',
+      'aeron_service_used{name="consumerNames"} 1',
+      expect.stringMatching(/^aeron_bytes_sent_total \d+$/),
+    ]),
+  );
+});
+
+it('inspect shows the calls of a running member, and its tables at any position', async () => {
+  const calls = await records(directory, 'calls');
+  expect(calls).toMatchObject([
+    { command: 'buy', caller: '', input: { count: 8 }, result: 8, idempotencyKey: 'k' },
+    { command: 'buy', result: 8, isRepeated: true },
+    { command: 'buy', input: { note: LONG_NOTE }, result: 1 },
+    { command: 'buy', error: { code: 'SOLD_OUT', data: 2 } },
+    { command: 'closeSoon' },
+    { timer: 'close', input: 'rum' },
+  ]);
+  const position = String(calls[2]?.logPosition);
+  expect(await records(directory, 'calls', 'buy', '--from', position)).toEqual([calls[3]]);
+  expect(await records(directory, 'tables', '--to', position)).toMatchObject([{ rowCounts: { sold: 2, tickets: 2 } }]);
+  // The tool does not trace, and must draw the same random number as the member, which does.
+  const row = { lucky: (await call('ticket', 'tea')).outcome, serial: '1152921504606846976', code: 'AQID' };
+  expect(await records(directory, 'tables', 'tickets', '--to', String(calls[0]?.logPosition))).toEqual([
+    { table: 'tickets', key: 'tea', row },
+  ]);
+  expect(await tool(directory, 'inspect', changed, 'tables')).toEqual([255, expect.stringContaining('not the code')]);
+});
+
+it('compare names the first difference in a backup, and tries new migrations', async () => {
+  const backup = join(root, 'backup');
+  const [host, port] = self.split(':');
+  expect((await tool(backup, 'backup', `${host}:${Number(port) + 3}`))[0]).toBe(0);
+  expect(await tool(backup, 'compare', changed, deployed)).toEqual([
+    255,
+    expect.stringMatching(/deployed: .*"count":3\} error=SOLD_OUT 2\n.*result=11\n.*table=sold key="tea"/),
+  ]);
+  expect(await tool(backup, 'compare', changed)).toEqual([255, expect.stringContaining('do not say which results')]);
+  expect(await tool(directory, 'compare', changed)).toEqual([255, expect.stringContaining('another result')]);
+  const upgrades = moduleOf(
+    'upgrades',
+    `shopWith(10).upgrade({ version: 2 }).upgrade({ version: 3, migrate: ({ previous }) => previous.sold.get('gin').x })`,
+  );
+  expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
+    255,
+    expect.stringMatching(
+      /^no difference: calls=6 .*\nthe migration works: version=2 .*\nthe migration fails.*version=3/,
+    ),
+  ]);
+  expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=6 /)]);
+
+  const damaged = join(root, 'damaged');
+  cpSync(backup, damaged, { recursive: true });
+  for (const name of readdirSync(join(damaged, 'archive')).filter((each) => each.endsWith('.rec'))) {
+    const path = join(damaged, 'archive', name);
+    const bytes = readFileSync(path);
+    const index = bytes.indexOf('xxxx');
+    void (index >= 0 && writeFileSync(path, bytes.fill('y', index, index + 1)));
+  }
+  expect(await tool(damaged, 'inspect', deployed, 'calls')).toEqual([
+    255,
+    expect.stringContaining('checksum is wrong'),
+  ]);
+});
