@@ -5,7 +5,7 @@
  * - `request` returns a promise that settles with the answer, the timeout or the abort signal.
  * - `send` returns the correlation id at once, and the application asks for the result later.
  *
- * Only a few commands are pending at a time, so the conductor's duty cycle checks their deadlines and there are no timers.
+ * The conductor's duty cycle checks the deadlines, so there are no timers.
  */
 
 import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
@@ -73,6 +73,8 @@ export class DriverCommands {
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
+  /** No request expires before this time. */
+  #nextDeadlineNs = Number.POSITIVE_INFINITY;
   #lastAnsweredId = Number.POSITIVE_INFINITY;
   #lastAnswerNs = 0;
 
@@ -93,11 +95,7 @@ export class DriverCommands {
 
   /** When `rejectExpired` has work. */
   get nextDeadlineNs(): number {
-    let nextNs = Number.POSITIVE_INFINITY;
-    for (const command of this.#pending.values()) {
-      nextNs = Math.min(nextNs, this.#deadlineOf(command));
-    }
-    return nextNs;
+    return this.#waiterCount === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }
 
   find(correlationId: number): PendingCommand | undefined {
@@ -192,11 +190,18 @@ export class DriverCommands {
 
   /** Rejects every request whose deadline has passed. @returns how many. */
   rejectExpired(nowNs: number): number {
+    if (nowNs <= this.nextDeadlineNs) {
+      return 0;
+    }
     let count = 0;
-    for (const command of this.#waiterCount === 0 ? [] : [...this.#pending.values()]) {
-      if (nowNs > this.#deadlineOf(command)) {
+    this.#nextDeadlineNs = Number.POSITIVE_INFINITY;
+    for (const command of [...this.#pending.values()]) {
+      const deadlineNs = this.#deadlineOf(command);
+      if (nowNs > deadlineNs) {
         this.#abandon(command.correlationId, noResponse(command));
         count++;
+      } else {
+        this.#nextDeadlineNs = Math.min(this.#nextDeadlineNs, deadlineNs);
       }
     }
     return count;
@@ -226,6 +231,7 @@ export class DriverCommands {
       const dispose = onAbort(signal, () => this.#abandon(command.correlationId, signal?.reason));
       const waiter = { ...limits, resolve, reject, dispose };
       this.#pending.set(command.correlationId, { ...command, waiter, isWithdrawal: false });
+      this.#nextDeadlineNs = Math.min(this.nextDeadlineNs, limits.deadlineNs);
       this.#waiterCount++;
     });
   }

@@ -57,7 +57,7 @@ export class EventLoopPace implements Poll {
   #isTurnOver = false;
 
   constructor(interest: Interest, options: PaceOptions = {}) {
-    const { clock, scheduler, doorbells } = interest.poller.ports;
+    const { clock, scheduler } = interest.poller.ports;
     const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
     this.interest = interest;
     this.#clock = clock;
@@ -68,7 +68,7 @@ export class EventLoopPace implements Poll {
       this.#strategy === idleStrategy && idleStrategy.alias !== 'wake'
         ? new Alarm(scheduler, 0, () => this.run())
         : undefined;
-    this.#spin = new Spin(clock, doorbells);
+    this.#spin = new Spin(clock, { yieldCore: () => this.interest.poller.yieldCore() });
     this.#keepAlive = options.keepAlive ?? true;
     this.#turnStartNs = this.#lastReadNs = clock.nanoTime();
   }

@@ -44,6 +44,7 @@ export class Poller {
   #fallbackTimer: unknown;
   #isStarted = false;
   #isCollecting = false;
+  #hasYielded = false;
   #holdCount = 0;
   #counterId = NULL_COUNTER_ID;
   #counterWatch: Watch | undefined;
@@ -120,6 +121,14 @@ export class Poller {
     }
   }
 
+  /** Offers the core to other threads, once in a turn. Otherwise 100 spinning loops would give it away 100 times. */
+  yieldCore(): void {
+    if (!this.#hasYielded) {
+      this.#hasYielded = true;
+      this.ports.doorbells?.yieldCore();
+    }
+  }
+
   /** Makes the next turn keep the process alive. */
   holdTurn(): void {
     this.#turn.set(true);
@@ -178,6 +187,7 @@ export class Poller {
   }
 
   #runTurn(isTick: boolean): void {
+    this.#hasYielded = false;
     this.#isCollecting = true;
     this.#sleeper.takeSignals();
     if (isTick) {
