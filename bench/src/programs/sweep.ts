@@ -10,9 +10,8 @@ import { SWEPT_WAYS, type WayId } from '../sweep.ts';
 import { integer, text } from './arguments.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { type Call, onceStarted, Site } from './everyday/site.ts';
-import { type Point, WAYS } from './sweep/ways.ts';
+import { type Point, SET_UP_MS, WAYS } from './sweep/ways.ts';
 
-const START_LIMIT_MS = 30_000;
 /** A window lasts until it has this many messages. */
 const MIN_MESSAGE_COUNT = 8;
 const POLL_MS = 5;
@@ -67,7 +66,9 @@ async function sweep(site: Site): Promise<void> {
 
 function startArchive(site: Site): string {
   const directory = `${site.memory}/driver`;
-  site.start(aeronArchive({ 'aeron.dir': directory, 'aeron.archive.dir': `${site.disk}/archive` }));
+  // The defaults allow 20 of each, as those of the reference do.
+  const limits = { 'aeron.archive.max.concurrent.recordings': '4000', 'aeron.archive.max.concurrent.replays': '4000' };
+  site.start(aeronArchive({ ...limits, 'aeron.dir': directory, 'aeron.archive.dir': `${site.disk}/archive` }));
   return directory;
 }
 
@@ -90,13 +91,13 @@ async function measure(
   }
 }
 
-async function timeRate({ arrived, length }: Order, signal: AbortSignal): Promise<number> {
+async function timeRate({ arrived, length, streamIds }: Order, signal: AbortSignal): Promise<number> {
   const arrivedCount = (): number => (arrived[0] as number) / length;
   const awaitCount = async (count: number, minMs: number): Promise<number> => {
     const startMs = performance.now();
     await sleep(minMs, undefined, { signal });
     while (arrivedCount() < count) {
-      if (performance.now() - startMs > START_LIMIT_MS) {
+      if (performance.now() - startMs > SET_UP_MS) {
         throw new Error(`too few messages arrive: count=${arrivedCount()} expected=${count}`);
       }
       await sleep(POLL_MS, undefined, { signal });
@@ -106,7 +107,8 @@ async function timeRate({ arrived, length }: Order, signal: AbortSignal): Promis
   await awaitCount(1, 0);
   await sleep(integer('warmUpMs'));
   const before = arrivedCount();
-  const durationMs = await awaitCount(before + MIN_MESSAGE_COUNT, integer('windowMs'));
+  const count = (streamIds.length > 1 && way.roundCount) || MIN_MESSAGE_COUNT;
+  const durationMs = await awaitCount(before + count, integer('windowMs'));
   return (1000 * (arrivedCount() - before)) / durationMs;
 }
 

@@ -19,6 +19,8 @@ import type { Call } from '../everyday/site.ts';
 
 /** The bytes that may be on their way at a time. Without a limit, 1,000 streams could fill 1,000 logs. */
 const WINDOW_LENGTH = 4 << 20;
+/** The time for opening the streams of a point. It is not measured. */
+export const SET_UP_MS = 120_000;
 const MAX_CALLS = 1000;
 const BATCH_COUNT = 100;
 const RECORDED_LENGTH = 64 << 20;
@@ -44,6 +46,8 @@ interface Way {
   readonly near: (point: Point) => Promise<unknown>;
   /** Runs in another thread, with a client of its own. */
   readonly far?: (point: Point) => Promise<unknown>;
+  /** With several streams, a window lasts for at least this many messages. */
+  readonly roundCount?: number;
 }
 
 const iterate = reading(async (subscription, point) => {
@@ -106,25 +110,27 @@ export const WAYS: Readonly<Record<WayId, Way>> = {
   udp: { near: iterate, far: offerAsync },
   'udp-request': requests,
   record: {
-    near: archiving((archive, point) =>
-      Promise.all(
-        point.streamIds.map(async (streamId) => {
-          const { publication, recording } = await archive.addRecordedPublication(point.channel, streamId);
-          const { message, signal, streamIds } = point;
-          await keepCalling(point, streamIds.length, async () =>
+    near: archiving(async (archive, point) => {
+      const { channel, message, signal, streamIds } = point;
+      const streams = await Promise.all(streamIds.map((id) => archive.addRecordedPublication(channel, id)));
+      await Promise.all(
+        streams.map(({ publication, recording }) =>
+          keepCalling(point, streamIds.length, async () =>
             archive.awaitRecorded(recording.recordingId, await publication.offerAsync(message), { signal }),
-          );
-        }),
-      ),
-    ),
+          ),
+        ),
+      );
+    }),
   },
   replay: {
     near: rereading((archive, { recordingId }, { signal }) => archive.replay(recordingId, { signal })),
+    roundCount: MAX_RECORDED_COUNT,
   },
   consume: {
     near: rereading((archive, { streamId, round }, { directory, signal }) =>
       archive.consume({ name: `${streamId}-${round}`, streamId, checkpoints: directory, signal }),
     ),
+    roundCount: MAX_RECORDED_COUNT,
   },
   cluster: {
     near: (point) =>
@@ -143,8 +149,12 @@ function count({ arrived }: Point, length: number): void {
 }
 
 function reading(read: (subscription: Subscription, point: Point) => Promise<unknown>): Way['near'] {
-  return (point) =>
-    Promise.all(point.streamIds.map(async (id) => read(await point.aeron.addSubscription(point.channel, id), point)));
+  return async (point) => {
+    const { aeron, channel, signal, streamIds } = point;
+    const subscriptions = await Promise.all(streamIds.map((id) => aeron.addSubscription(channel, id)));
+    await Promise.all(subscriptions.map((subscription) => subscription.waitForImage({ signal })));
+    return Promise.all(subscriptions.map((subscription) => read(subscription, point)));
+  };
 }
 
 async function forEachPublication<T>(point: Point, use: (publication: Publication) => T): Promise<Awaited<T>[]> {
@@ -207,6 +217,8 @@ function requestChannels({ channel }: Point, id: number) {
 async function request(point: Point): Promise<void> {
   const { aeron, message, streamIds } = point;
   const requesters = await Promise.all(streamIds.map((id) => aeron.addRequester(requestChannels(point, id))));
+  // The first request opens the stream for the responses.
+  await Promise.all(requesters.map((each) => each.request(message, { timeoutMs: SET_UP_MS })));
   await Promise.all(requesters.map((each) => keepCalling(point, streamIds.length, () => each.request(message))));
 }
 
@@ -220,7 +232,7 @@ function respond(point: Point): Promise<unknown> {
 
 function archiving(use: (archive: ArchiveClient, point: Point) => Promise<unknown>): Way['near'] {
   return async (point) => {
-    const archive = await ArchiveClient.connect({ aeron: point.aeron });
+    const archive = await ArchiveClient.connect({ aeron: point.aeron, messageTimeoutNs: SET_UP_MS * 1e6 });
     await use(archive, point).finally(() => archive.close());
   };
 }
