@@ -23,7 +23,7 @@ const TOPICS = {
     'a handshake was sent to another address. If the network translates addresses, ' +
     'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
   unanswered:
-    'a peer does not answer handshakes. Its channel is not open, it has no keys, or a peers file lacks a key. Read its error log',
+    'a peer does not answer handshakes. It is not running, its channel is not open, it has no keys, or a peers file lacks a key. If it runs, read its error log',
   unsent: "can't send a handshake or a keepalive",
 } as const;
 
