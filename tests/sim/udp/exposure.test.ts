@@ -22,24 +22,18 @@ it.each([
 ])('judges %s addresses', (_, addresses, warns, canBeRefused) => {
   for (const address of addresses) {
     const notices: string[] = [];
-    const refusal = (securityRequired: boolean) =>
-      new ExposureGuard({ securityKeyFile: undefined, securityRequired }, (text) => notices.push(text)).refusal(
-        address,
-        undefined,
-        '',
-      );
-    expect([address, refusal(false), refusal(true) !== undefined, notices.length > 0]).toEqual([
-      address,
-      undefined,
-      canBeRefused,
-      warns,
-    ]);
+    const guard = (securityRequired: boolean) =>
+      new ExposureGuard({ securityKeyFile: undefined, securityRequired }, (text) => notices.push(text));
+    guard(false).onListening(address, undefined, '');
+    const refusals = [false, true].map((isRequired) => guard(isRequired).refusal(address, undefined) !== undefined);
+    expect([address, ...refusals, notices.length > 0]).toEqual([address, false, canBeRefused, warns]);
   }
 });
 
-it('warns once, and not of a publisher or a channel with security=off', async () => {
+it('warns once, and not of a publisher, a socket that fails, or a channel with security=off', async () => {
   const { world, node, notices } = await start({});
   world.addPublication(node, 'aeron:udp?endpoint=203.0.113.7:4000');
+  expect(() => world.addSubscription(node, 'aeron:udp?endpoint=203.0.113.7:4000')).toThrow();
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4000|security=off');
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4001');
   world.addSubscription(node, 'aeron:udp?endpoint=0.0.0.0:4002');

@@ -70,10 +70,11 @@ function plainSockets({ platform, config, notice }: AgentResources): SocketSourc
   const subject = `aeron.driver.resolver.interface=${config.resolverInterface}`;
   return {
     open: (options) => {
-      const refusal = exposure.refusal(options.bind.address, undefined, subject);
+      const refusal = exposure.refusal(options.bind.address, undefined);
       if (refusal !== undefined) {
         throw new AgentTerminationError(`can't open the socket of the name resolver: ${subject}: ${refusal}`);
       }
+      exposure.onListening(options.bind.address, undefined, subject);
       return platform.datagrams.open(options);
     },
   };

@@ -21,28 +21,33 @@ export class ExposureGuard {
   }
 
   /**
-   * Call it before a socket listens. It warns once, because a cluster opens such sockets again at each election.
-   *
-   * @param security as the channel names it. Who writes `off` knows the risk, and multicast can't have keys.
-   * @param subject `name=value` of the channel or setting.
-   * @returns why the socket is refused; undefined if it may be opened.
+   * @param security as the channel names it.
+   * @returns why no socket may listen at the address; undefined if one may.
    */
-  refusal(address: string, security: ChannelSecurity | undefined, subject: string): string | undefined {
+  refusal(address: string, security: ChannelSecurity | undefined): string | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
-    if ((securityKeyFile !== undefined && security !== 'off') || isLoopbackAddress(address)) {
+    if (!securityRequired || (securityKeyFile !== undefined && security !== 'off') || isLoopbackAddress(address)) {
       return undefined;
     }
-    if (securityRequired) {
-      const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
-      return `aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
+    const advice = security === 'off' ? 'Remove security=off' : KEYS_ADVICE;
+    return `aeron.security.required=true forbids listening without keys: address=${address}. ${advice}, or use a loopback address`;
+  }
+
+  /**
+   * Warns only once, because a cluster opens such sockets again at each election. Who writes `security=off` knows the risk, and multicast
+   * can't have keys.
+   *
+   * @param subject `name=value` of the channel or setting.
+   */
+  onListening(address: string, security: ChannelSecurity | undefined, subject: string): void {
+    const isIntended = this.#config.securityKeyFile !== undefined || security === 'off' || isMulticastAddress(address);
+    if (this.#hasWarned || isIntended || isLoopbackAddress(address) || isPrivateAddress(address)) {
+      return;
     }
-    if (!this.#hasWarned && security !== 'off' && !isPrivateAddress(address) && !isMulticastAddress(address)) {
-      this.#hasWarned = true;
-      this.#notice(
-        `WARNING: the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
-          `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
-      );
-    }
-    return undefined;
+    this.#hasWarned = true;
+    this.#notice(
+      `WARNING: the driver listens on a public address without keys, so anybody who reaches it can read and forge messages: address=${address} ${subject}. ` +
+        `${KEYS_ADVICE}, or use a private address. aeron.security.required=true makes this an error`,
+    );
   }
 }

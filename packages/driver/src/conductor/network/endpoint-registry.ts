@@ -27,6 +27,9 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /** Asks the other agent to close the sockets. */
   protected abstract closeSockets(endpoint: Endpoint): void;
 
+  /** Where others can begin to talk to the socket of a channel; undefined if it does not listen. */
+  protected abstract listeningAddress(channel: UdpChannel): string | undefined;
+
   byId(endpointId: number): Endpoint | undefined {
     return this.#endpoints.find((endpoint) => endpoint.endpointId === endpointId);
   }
@@ -101,14 +104,19 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /**
-   * @param address at which the socket listens.
-   * @throws AeronError INVALID_URI if the settings forbid that without keys.
-   */
-  protected checkExposure({ uri, security }: Pick<UdpChannel, 'uri' | 'security'>, address: string): void {
-    const refusal = this.dependencies.exposure.refusal(address, security, `channel=${uri}`);
+  /** @throws AeronError INVALID_URI if the socket would listen without keys, and the settings forbid that. */
+  protected checkExposure(channel: UdpChannel, security = channel.security): void {
+    const address = this.listeningAddress(channel);
+    const refusal = address && this.dependencies.exposure.refusal(address, security);
     if (refusal !== undefined) {
-      refuseChannel(uri, refusal);
+      refuseChannel(channel.uri, refusal);
+    }
+  }
+
+  protected warnOfExposure(channel: UdpChannel, security = channel.security): void {
+    const address = this.listeningAddress(channel);
+    if (address !== undefined) {
+      this.dependencies.exposure.onListening(address, security, `channel=${channel.uri}`);
     }
   }
 

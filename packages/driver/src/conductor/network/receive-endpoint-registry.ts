@@ -35,9 +35,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
     const { receiver } = this.dependencies;
-    if (channel.controlMode !== 'manual') {
-      this.checkExposure(channel, listeningAddress(channel));
-    }
+    this.checkExposure(channel);
     const endpoint = allOrNothing(
       (keep) => new ReceiveEndpointRecord(channel, registrationId, this.dependencies, keep),
     );
@@ -58,10 +56,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   openDestination(endpoint: ReceiveEndpointRecord, channel: UdpChannel, registrationId: number): ReceiveDestination {
     const { counters, receiver } = this.dependencies;
     const { endpointId, status } = endpoint;
-    this.checkExposure(
-      { uri: channel.uri, security: channel.security ?? endpoint.channel.security },
-      listeningAddress(channel),
-    );
+    this.checkExposure(channel, channel.security ?? endpoint.channel.security);
     const localAddress = newLocalSocketAddress(
       counters,
       'RECEIVE_LOCAL_SOCKET_ADDRESS',
@@ -92,12 +87,14 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
       if (destination !== undefined) {
         showBoundAddress(counters, destination.localAddress, boundAddress);
         destination.onOpened();
+        this.warnOfExposure(destination.channel, destination.channel.security ?? endpoint?.channel.security);
       }
     } else if (endpoint?.status.state === 'OPENING') {
       if (endpoint.localAddress !== undefined) {
         showBoundAddress(counters, endpoint.localAddress, boundAddress);
       }
       endpoint.status.onOpened(endpoint.localAddress && boundAddress);
+      this.warnOfExposure(endpoint.channel);
     }
   }
 
@@ -121,13 +118,17 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     }
   }
 
+  /** A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the network. */
+  protected override listeningAddress(channel: UdpChannel): string | undefined {
+    if (channel.hasExplicitEndpoint) {
+      return channel.remoteData.address;
+    }
+    const unnamed = channel.controlMode === 'manual' ? undefined : channel.remoteData.address;
+    return channel.hasExplicitControl ? channel.localControl.address : unnamed;
+  }
+
   protected override closeSockets({ endpointId, channel }: ReceiveEndpointRecord): void {
     this.log('RECEIVE_CHANNEL_CLOSE', channel);
     this.dependencies.receiver.send({ kind: 'close-receive-endpoint', endpointId });
   }
-}
-
-/** A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the network. */
-function listeningAddress({ hasExplicitEndpoint, hasExplicitControl, remoteData, localControl }: UdpChannel): string {
-  return (hasExplicitControl && !hasExplicitEndpoint ? localControl : remoteData).address;
 }

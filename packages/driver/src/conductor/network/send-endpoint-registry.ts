@@ -37,9 +37,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
     const { sender } = this.dependencies;
-    if (channel.hasExplicitControl) {
-      this.checkExposure(channel, channel.localControl.address);
-    }
+    this.checkExposure(channel);
     const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep));
     const { endpointId, bufferLengths } = endpoint;
     const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
@@ -56,6 +54,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
       showBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
       endpoint.boundPort = localAddress.port;
       endpoint.status.onOpened(boundAddress);
+      this.warnOfExposure(endpoint.channel);
     }
   }
 
@@ -65,6 +64,10 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     return (
       securityOf(channel, config) !== securityOf(existing, config) || channel.ownerKeyName !== existing.ownerKeyName
     );
+  }
+
+  protected override listeningAddress({ hasExplicitControl, localControl }: UdpChannel): string | undefined {
+    return hasExplicitControl ? localControl.address : undefined;
   }
 
   protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {
