@@ -64,7 +64,7 @@ it('keys are added, rotated and revoked by their files, and no message is lost',
   setKeys('b', 'b');
   send(1100);
   expect(send(1100)).toBe(0);
-  expect(b.errors).toEqual([expect.stringContaining('not in the peers file')]);
+  expect(b.errors).toEqual([expect.stringContaining('its key is revoked: key=a2 ')]);
   expect(b.valuesOf(SECURITY_COUNTER_TYPE_ID)[0]).toBe(1);
 });
 
