@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
+import { ExchangeWorkload } from './exchange-workload.ts';
 import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
@@ -21,6 +22,7 @@ const NEEDED_PROGRAMS = ['unshare', 'ip', 'nft', 'mkfs.ext4', 'go'];
 const WORKLOADS: Readonly<Record<string, new (machines: readonly Machine[], directory: string) => Workload>> = {
   lists: ListsWorkload,
   ledger: LedgerWorkload,
+  exchange: ExchangeWorkload,
 };
 
 const { values } = parseArgs({

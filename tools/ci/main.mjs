@@ -59,6 +59,7 @@ const NIGHTLY_STEPS = [
   ['site', 'npm run site'],
   ['fuzz', 'npm run sim -- --fuzz-minutes 2 --first random'],
   ['bench', 'npm run bench -- --quick'],
+  ['sweep', 'npm run bench -- --sweep'],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
   ['simulation', 'npm run sim -- --except cluster-nodes --first random --minutes 6 --workers 2'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
@@ -69,6 +70,7 @@ const NIGHTLY_STEPS = [
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
+  ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 

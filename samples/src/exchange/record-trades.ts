@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A downstream consumer: a table in SQLite with one row for each trade. */
+import type { ClientOf } from '@aeron/cluster/typed';
+import Database from 'libsql';
+import type { v2 } from './exchange.ts';
+
+/**
+ * Each row has its checkpoint, so the table gets each trade once, whenever this process is killed. The name makes the
+ * cluster keep the trades while it is away.
+ */
+export async function recordTrades(exchange: ClientOf<typeof v2>, path: string): Promise<void> {
+  const database = new Database(path);
+  database.exec(`PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS trades
+    (position INTEGER PRIMARY KEY, checkpoint, timeMs, symbol, price, quantity, bidId, askId)`);
+  const insert = database.prepare(
+    'INSERT INTO trades VALUES (:position, :checkpoint, :timeMs, :symbol, :price, :quantity, :bidId, :askId)',
+  );
+  const [last] = database.prepare('SELECT checkpoint FROM trades ORDER BY position DESC LIMIT 1').pluck().all();
+  console.log(`recording trades: path=${path}`);
+  const trades = exchange.events({ name: 'sqlite', only: ['trade'], from: (last as string | undefined) ?? 'oldest' });
+  for await (const { position, checkpoint, timeMs, data } of trades) {
+    insert.run({ position, checkpoint, timeMs, ...data });
+  }
+}
