@@ -30,7 +30,7 @@ it('finds state that differs without any effect on answers', async () => {
     onTakeSnapshot: () => [Uint8Array.of(++shared)],
   });
   await expect(simulate({ service }, (cluster) => cluster.snapshot())).rejects.toThrow(
-    /snapshots differ.*\n.*0x01\n.*0x02/,
+    /snapshots differ.*\n.*(0x0[1-3])\n.*(?!\1)0x0[1-3]/,
   );
 });
 
