@@ -34,6 +34,11 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
 
   afterAll(() => rmSync(target, { recursive: true, force: true }));
 
+  it('has no class field that replaces an export of its CommonJS', () => {
+    const code = packed.files.filter((file) => file.endsWith('.cjs')).map((file) => readFileSync(join(unpacked, file)));
+    expect(code.join().match(/\bthis\.\s*#?\w+=\s*exports\.\s*\w+=(?!=)/g)).toBeNull();
+  });
+
   it('contains exactly the needed files', () => {
     const { files } = packed;
     expect(files).toEqual(
