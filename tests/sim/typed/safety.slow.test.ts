@@ -61,6 +61,11 @@ it('a query is sent to the next leader only if the last one has ended soon after
     expect(await client.total()).toBe(0);
     crashed.start();
     await cluster.settle();
+    cluster.nodes.forEach((node) => void node.kill());
+    const waiting = client.total(undefined, { timeoutMs: 60_000 });
+    await cluster.advance(15_000);
+    await cluster.recover();
+    expect(await waiting).toBe(0);
     const blocked = cluster.leader as SimulatedNode;
     Object.assign(blocked.service, { onQuery() {} });
     const answer = client.total().catch((error) => error);

@@ -133,6 +133,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       keyOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.#link.offer(message, isQuery),
+      leaderSeenNs: () => this.#link.leaderSeenNs,
       obstacle: () => this.#obstacle(),
     });
     const client = this;

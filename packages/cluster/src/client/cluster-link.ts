@@ -30,6 +30,8 @@ export interface ClusterLinkListener extends EgressListener {
 }
 
 export class ClusterLink {
+  /** The last time at which the stream to the leader was connected. */
+  leaderSeenNs = 0;
   readonly #aeron: () => Aeron;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
@@ -127,6 +129,9 @@ export class ClusterLink {
 
   #sendKeepAlive(session: AeronCluster): void {
     const nowNs = this.#config.platform.clock.nanoTime();
+    if (session.ingressPublication?.isConnected === true) {
+      this.leaderSeenNs = nowNs;
+    }
     if (this.#hasSent) {
       this.#hasSent = false;
       this.#lastSentNs = nowNs;

@@ -10,8 +10,8 @@ import { type PendingRequest, type RequestKey, RequestList } from './request-lis
 
 /** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
-/** A leader that is merely lost is replaced sooner, and one whose service blocks ends later. */
-const SUSPECT_AFTER_NS = 5e9;
+/** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
+const SUSPECT_AFTER_NS = 7e9;
 
 /** A protocol in which one message can carry several requests or answers. */
 export interface Envelope {
@@ -28,6 +28,8 @@ interface RequestPort {
   readonly keyOf: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
   readonly onError: ErrorHandler;
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number;
+  /** The last time at which the stream to the leader was connected. */
+  leaderSeenNs(): number;
   /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
   obstacle(): string;
 }
@@ -157,9 +159,8 @@ export class PendingRequests {
    * leader fails instead. Any other request is in the log by then, so holding it back would protect nobody.
    */
   repeat(): void {
-    const nowNs = this.#port.clock.nanoTime();
     for (const request of this.#calls.all()) {
-      const waitedNs = nowNs - request.sentAtNs;
+      const waitedNs = this.#port.leaderSeenNs() - request.sentAtNs;
       if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
