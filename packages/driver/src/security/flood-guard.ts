@@ -12,9 +12,11 @@ import {
   COOKIE_LIFETIME_MS,
   COOKIE_RATE,
   COOKIE_REPLY_RATE,
+  FAILED_HANDSHAKE_COST,
   HANDSHAKE_BURST,
   OPEN_RATE,
   RESERVED_RATE,
+  SOURCE_CHECK_RATE,
 } from './limits.ts';
 import { KEY_LENGTH } from './noise.ts';
 import {
@@ -31,6 +33,8 @@ import {
 
 /** An idle agent sleeps this long, and then reads all that has arrived. */
 const BURST_MS = 20;
+const TURN_MS = 100;
+const CHECKS_PER_TURN = (SOURCE_CHECK_RATE * TURN_MS) / 1000;
 const KNOWN_ADDRESSES_MAX = 65_536;
 
 export class TokenBucket {
@@ -53,6 +57,11 @@ export class TokenBucket {
     }
     this.#tokens--;
     return true;
+  }
+
+  /** Takes further tokens for work that is done. The debt is never more than that. */
+  charge(count: number): void {
+    this.#tokens = Math.max(this.#tokens - count, -count);
   }
 }
 
@@ -79,6 +88,9 @@ export class FloodGuard {
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
   /** Handshakes in this second. An entry needs a token, which bounds their number. */
   readonly #countsByHost = new Map<string, number>();
+  /** Checks in this turn, by address and port. An entry needs a token, too. */
+  readonly #checksBySource = new Map<string, number>();
+  #turn = 0;
   #second = 0;
   #secret: Uint8Array | undefined;
   #secretMs = 0;
@@ -100,6 +112,26 @@ export class FloodGuard {
       return this.#lanes.stranger;
     }
     return isPortOfPeer ? this.#lanes.connected : this.#lanes.knownAddress;
+  }
+
+  /** Whether an initiation may be checked. One source can't use up a lane. */
+  mayCheck(lane: Lane, address: string, port: number, nowMs: number): boolean {
+    if (this.#turn !== Math.floor(nowMs / TURN_MS)) {
+      this.#turn = Math.floor(nowMs / TURN_MS);
+      this.#checksBySource.clear();
+    }
+    const source = `${address} ${port}`;
+    const count = this.#checksBySource.get(source) ?? 0;
+    if (count >= CHECKS_PER_TURN || !lane.checks.take(nowMs)) {
+      return false;
+    }
+    this.#checksBySource.set(source, count + 1);
+    return true;
+  }
+
+  /** Call it if an initiation was read, and was not from a peer. */
+  onFailedHandshake(): void {
+    this.#open.charge(FAILED_HANDSHAKE_COST - 1);
   }
 
   /** @param initiation has a valid mac1. */

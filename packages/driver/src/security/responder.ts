@@ -57,11 +57,13 @@ export class Responder {
     const message = datagram.subarray(HEADER_LENGTH, INITIATION_MAC1_OFFSET);
     const initiation = readInitiation(dependencies.crypto, own.pair, prologue, message);
     if (initiation === undefined) {
+      dependencies.guard.onFailedHandshake();
       dependencies.counters.forged.increment();
       return;
     }
     const peer = dependencies.keyring.find(initiation.remoteKey);
     if (peer === undefined) {
+      dependencies.guard.onFailedHandshake();
       dependencies.refuse(
         'unknownKey',
         `key=${fingerprintOf(dependencies.crypto, initiation.remoteKey)} address=${address}`,
@@ -107,7 +109,7 @@ export class Responder {
       return false;
     }
     const lane = guard.laneOf(address, this.#table.peerPorts.has(port));
-    if (!lane.checks.take(nowMs)) {
+    if (!guard.mayCheck(lane, address, port, nowMs)) {
       counters.throttled.increment();
       return false;
     }

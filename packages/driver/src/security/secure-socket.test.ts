@@ -294,6 +294,23 @@ describe('bad datagrams', () => {
     expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThan(250);
   });
 
+  it('from one port take little work, and leave the checks to other ports of that address', () => {
+    const { scene, tap, keys, a, b } = connected();
+    const late = scene.open('a', [keys.a, keys.b], { port: 4001 });
+    const content = b.withMac(joined(header(Kind.INITIATION, 1), new Uint8Array(INITIATION_LENGTH - 8).fill(9)));
+    const flood = (): void => {
+      for (let i = 0; i < 40; i++) {
+        tap.inject({ content, source: { ...a.address, port: 999 }, target: b.address });
+      }
+    };
+    scene.elapse(200, flood);
+    expect(b.counts.forged).toBeLessThan(10);
+    expect(tap.seen.filter(({ target }) => target.port === 999).length).toBeLessThanOrEqual(150);
+    late.send('new', b.address);
+    scene.elapse(20, flood);
+    expect(b.received).toContain('new');
+  });
+
   it('with cookies for many addresses do not keep a session from being renewed', () => {
     const { scene, tap, keys, a, b } = connected();
     const { crypto, guard, nowMs } = b.security.socketDependencies;
