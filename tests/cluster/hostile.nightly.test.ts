@@ -16,6 +16,9 @@ import { freeAddress, freePort } from '../support/ports.ts';
 const ROOT = join(__dirname, '..', '..');
 const WARM_UP_MS = 5000;
 const MEASURE_MS = 5000;
+/** Long enough for the first streams of the attacker to time out and be replaced. */
+const ATTACK_MS = 30_000;
+const MAX_CONNECT_MS = 5000;
 const CALLS_AT_ONCE = 16;
 const HANDSHAKES_PER_SECOND = 20_000;
 const MOVES_PER_SECOND = 10;
@@ -27,7 +30,6 @@ const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 
 const data = mkdtempSync(join(tmpdir(), 'aeron-hostile-'));
 const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
 const children: Child[] = [];
-let attackedShare = 0;
 
 afterAll(async () => {
   await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
@@ -56,7 +58,7 @@ function bundleAttacker(): string {
   return outfile;
 }
 
-it('an honest client keeps half its rate beside a flood of handshakes, and exactly-once beside the hostile client', async () => {
+it('an honest client keeps half its rate and exactly-once beside the hostile client and a flood of handshakes', async () => {
   const attackerPath = bundleAttacker();
   const self = (await freeAddress()).replace('localhost', '127.0.0.1');
   const driverDirectory = join(folder, 'driver');
@@ -99,21 +101,22 @@ it('an honest client keeps half its rate beside a flood of handshakes, and exact
   const flooded = await measure(MEASURE_MS);
   await flood.kill();
   const attacker = await attack(MOVES_PER_SECOND);
-  const attacked = await measure(2 * MEASURE_MS);
+  const attacked = await measure(ATTACK_MS);
+  const startMs = performance.now();
+  await (await connectShop()).close();
+  const connectMs = Math.round(performance.now() - startMs);
   const memory = heldByLogs(driverDirectory).reduce((sum, length) => sum + length, 0);
   attacker.signal('SIGTERM');
-  const { sessionCount } = JSON.parse((await attacker.ended).stdout);
-  await (await connectShop()).close();
+  const { sessionCount, moveCount, handshakeCount } = JSON.parse((await attacker.ended).stdout);
 
-  console.log(JSON.stringify({ alone, flooded, attacked, memory, sessionCount }));
-  attackedShare = attacked.perSecond / alone.perSecond;
+  console.log(JSON.stringify({ alone, flooded, attacked, connectMs, memory, sessionCount, moveCount, handshakeCount }));
+  // Its low priority must not have held the attacker back.
+  expect(moveCount).toBeGreaterThan((0.9 * MOVES_PER_SECOND * ATTACK_MS) / 1000);
+  expect(handshakeCount).toBeGreaterThan((0.9 * HANDSHAKES_PER_SECOND * ATTACK_MS) / 1000);
   expect(sessionCount).toBeGreaterThan(0);
   expect([member.isRunning, results.size]).toEqual([true, callCount]);
   expect(memory).toBeLessThan(MAX_MEMORY);
   expect(flooded.perSecond).toBeGreaterThanOrEqual(alone.perSecond / 2);
-});
-
-// This goal is not reached: floods of streams and of connect requests take most of the processor time. See ADR 194.
-it.failing('the honest client keeps half its rate beside the hostile client, too', () => {
-  expect(attackedShare).toBeGreaterThanOrEqual(0.5);
+  expect(attacked.perSecond).toBeGreaterThanOrEqual(alone.perSecond / 2);
+  expect(connectMs).toBeLessThan(MAX_CONNECT_MS);
 });

@@ -3,6 +3,7 @@
  * The hostile client and a flood of handshakes, on real sockets: attacker.ts OPTIONS_AS_JSON. The flood comes from the address of the
  * honest client and knows the member's public key, so it passes the first checks.
  */
+import { constants, getPriority, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodePlatform, type SocketAddress } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
@@ -13,6 +14,10 @@ import { typedPayloads } from '../../sim/hostile/typed-payloads.ts';
 const MIB = 2 ** 20;
 const STEP_MS = 2;
 const { ingressPort, port, handshakesPerSecond, movesPerSecond, moves } = JSON.parse(process.argv[2] as string);
+
+// A real attacker has its own machine. This one must not take the cores of the member and the honest client.
+const { PRIORITY_LOW } = constants.priority;
+setPriority(Math.min(getPriority() + PRIORITY_LOW, PRIORITY_LOW));
 
 const platform = nodePlatform();
 const random = new SeededRandom(1);

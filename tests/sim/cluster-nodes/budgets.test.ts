@@ -4,6 +4,7 @@ import { Aeron, type PublicationErrorFrame } from '@aeron/client';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { LIMITS, type LimitName, limitLabel } from '@aeron/codecs/internal';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { planMembers } from '../../../packages/cluster/src/launcher/port-plan.ts';
 import { fuzzClient } from '../fuzz/client-fuzz.ts';
 import type { Move } from '../hostile/hostile-client.ts';
 import { HostileScene } from '../hostile/hostile-scene.ts';
@@ -13,6 +14,10 @@ import { createTally as service } from './tally-service.ts';
 
 const MIB = 2 ** 20;
 const CHANNEL = 'aeron:udp?endpoint=node0:7000';
+const DIRECTORY = '/dev/shm/aeron';
+const [MEMBER] = planMembers(['node0']);
+const INGRESS = `aeron:udp?endpoint=${MEMBER?.ingressEndpoint}`;
+const CONSENSUS = `aeron:udp?endpoint=${MEMBER?.consensusEndpoint}`;
 
 type Properties = Record<string, string | undefined>;
 
@@ -25,7 +30,7 @@ function onMember(properties: Properties, script: (scene: Scene) => Promise<unkn
     const connect = (host: string) =>
       Aeron.connect({
         platform: cluster.world.platform(host),
-        aeronDirectoryName: '/dev/shm/aeron',
+        aeronDirectoryName: DIRECTORY,
         publicationErrorFrameHandler: ({ errorMessage }: PublicationErrorFrame) => void errorFrames.push(errorMessage),
       });
     await script({ cluster, member: await connect('node0'), remote: await connect('clients'), errorFrames });
@@ -169,6 +174,43 @@ it('one address leaves a tenth of the sessions to others, also after an election
     await expectService(cluster, clients[0] as (typeof clients)[number]);
     await expect(cluster.connect()).rejects.toThrow('aeron.cluster.peer.max.sessions');
     expect((await attack(cluster, false, 'calls', 1500)).client.openedCount).toBe(1);
+  }));
+
+it('ingress has places for the images of each peer, of which a long term takes several', () =>
+  onMember({ 'aeron.cluster.ingress.channel': 'aeron:udp?peer-images=4' }, async (scene) => {
+    const { cluster, member, remote, errorFrames } = scene;
+    const add = (termLength: string) => remote.addExclusivePublication(`${INGRESS}|term-length=${termLength}`, 101);
+    const long = await add('32m'); // beside the image of the session
+    const short = await add('64k');
+    await cluster.until(() => long.isConnected && short.isConnected);
+    const waiting = await add('64k');
+    await cluster.until(() => errorFrames.some((text) => /images of one subscription .* limit=4 /.test(text)));
+    expect([waiting.isConnected, refusals(member, 'INGRESS_IMAGES')]).toEqual([false, 1]);
+    expect((await attack(cluster, false, 'calls', 1000)).client.openedCount).toBeGreaterThan(0);
+    short.close();
+    await cluster.until(() => waiting.isConnected, 5000);
+  }));
+
+it('a client beyond the limit on connect requests gets its session in the next period', () =>
+  onMember({}, async ({ cluster, member }) => {
+    await attack(cluster, false, 'calls', 500); // the limit needs the session of another peer
+    const startMs = cluster.nowMs;
+    // Each counts for eight, so the limit of 200 allows 25.
+    for (let i = 0; i < 26; i++) {
+      await (await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|term-length=128m' })).close();
+    }
+    expect(refusals(member, 'CONNECT_REQUESTS')).toBeGreaterThan(0);
+    expect(cluster.nowMs - startMs).toBeLessThan(6000);
+  }));
+
+it('the consensus channel assembles the long messages of a stranger one after the other', () =>
+  onMember({}, async ({ cluster, member, remote }) => {
+    const add = () => remote.addExclusivePublication(`${CONSENSUS}|term-length=16m`, 108);
+    const publications = [await add(), await add()];
+    await cluster.until(() => publications.every(({ isConnected }) => isConnected));
+    const positions = publications.map((publication) => publication.offer(new Uint8Array(0.75 * MIB)));
+    await cluster.until(() => counters(member, /^sub-pos: \S+ \S+ 108 /).join() === positions.join());
+    expect(refusals(member, 'CONSENSUS_ASSEMBLY')).toBeGreaterThan(0);
   }));
 
 it('long messages beyond the limit for assembly all arrive, one after the other', () =>

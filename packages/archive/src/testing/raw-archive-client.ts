@@ -46,7 +46,15 @@ export interface ReceivedMessage<Name extends MessageName = MessageName> {
   readonly fields: FieldsOf<Name>;
 }
 
+/** How a client on another host reaches the archive. */
+export interface RawRoute {
+  readonly aeron: Aeron;
+  readonly requestChannel: string;
+  readonly responseChannel: string;
+}
+
 export interface RawClientOptions {
+  readonly route?: RawRoute;
   readonly version?: number;
   readonly encodedCredentials?: Uint8Array;
   readonly responseChannel?: string;
@@ -82,7 +90,7 @@ export class RawArchiveClient {
 
   /** Creates a client with a control session that the archive has accepted. */
   static async connect(stage: ArchiveStage, options: RawClientOptions = {}): Promise<RawArchiveClient> {
-    const client = await RawArchiveClient.open(stage, options.controlStreamId);
+    const client = await RawArchiveClient.open(stage, options.controlStreamId, options.route);
     const response = await client.sendConnect(options);
     expectOk(response);
     client.controlSessionId = Number(response.relevantId);
@@ -91,11 +99,18 @@ export class RawArchiveClient {
   }
 
   /** Creates a client without a session. */
-  static async open(stage: ArchiveStage, controlStreamId: number = CONTROL_STREAM_ID): Promise<RawArchiveClient> {
-    const aeron = stage.connect();
-    const requests = await stage.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, controlStreamId));
+  static async open(
+    stage: ArchiveStage,
+    controlStreamId: number = CONTROL_STREAM_ID,
+    { aeron, requestChannel, responseChannel }: RawRoute = {
+      aeron: stage.connect(),
+      requestChannel: CONTROL_CHANNEL,
+      responseChannel: RESPONSE_CHANNEL,
+    },
+  ): Promise<RawArchiveClient> {
+    const requests = await stage.settle(aeron.addExclusivePublication(requestChannel, controlStreamId));
     const responseStreamId = aeron.nextCorrelationId(); // of its own, as clients of the archive have it
-    const responses = await stage.settle(aeron.addSubscription(RESPONSE_CHANNEL, responseStreamId));
+    const responses = await stage.settle(aeron.addSubscription(responseChannel, responseStreamId));
     await stage.until(() => requests.isConnected);
     return new RawArchiveClient(stage, aeron, { requests, responses });
   }
@@ -119,7 +134,7 @@ export class RawArchiveClient {
       correlationId,
       responseStreamId: this.#responses.streamId,
       version: options.version ?? PROTOCOL_VERSION,
-      responseChannel: options.responseChannel ?? RESPONSE_CHANNEL,
+      responseChannel: options.responseChannel ?? this.#responses.channel,
       encodedCredentials: options.encodedCredentials ?? NO_CREDENTIALS,
       clientInfo: 'name=raw',
     });

@@ -6,6 +6,7 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
 const TRUSTED = /^(member|local):/;
 const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_SHARE = 0.9;
+const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 
 /** The values of a row's settings. A fixed number comes from the row itself. */
 export interface LedgerBounds {
@@ -21,6 +22,11 @@ export interface LedgerBounds {
  */
 export function shareOf(placeCount: number, each: number | undefined): LedgerBounds {
   return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_SHARE), exemptsLoopback: true } : { each };
+}
+
+/** For how many ordinary streams one with this term length counts. Mapping a log causes garbage collections by its length (ADR 189). */
+export function streamWeight(termLength: number): number {
+  return Math.max(Math.ceil(termLength / ORDINARY_TERM_LENGTH), 1);
 }
 
 export function isTrusted(identity: string): boolean {

@@ -44,6 +44,12 @@ export const LIMITS = {
     all: { setting: 'aeron.driver.all.peers.max.streams', fallback: '8192' },
     doc: 'The stream is refused in the same way. Images count, and so do the replies and replays that a peer has asked for, until their logs are deleted.',
   },
+  INGRESS_IMAGES: {
+    owner: 'driver',
+    what: 'images of one subscription',
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, twice the sessions, but at least 200' },
+    doc: 'The stream is refused in the same way. An image counts once for each 16 MiB of its term. Only subscriptions with `peer-images` have this limit, and a cluster sets that for its ingress.',
+  },
   MEMORY: {
     owner: 'driver',
     what: 'bytes of shared memory',
@@ -146,18 +152,24 @@ export const LIMITS = {
     all: { setting: 'aeron.cluster.max.sessions' },
     doc: 'The client is refused with `concurrent session limit`. Clients that are being authenticated count, too.',
   },
-  REFUSED_CLIENTS: {
+  CONNECT_REQUESTS: {
     owner: 'module',
-    what: 'refused clients',
-    each: 256,
-    periodMs: 10_000,
-    doc: 'Further connect requests of that peer are dropped, because each answer needs a publication.',
+    what: 'connect requests',
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'twice the sessions, but at least 200,' },
+    periodMs: 4000,
+    doc: 'Each answer needs a publication. So further requests of that peer are dropped if another peer has a session, or if they would be refused. Our client repeats its request. A request counts once for each 16 MiB of the term of its replies.',
   },
   INGRESS_ASSEMBLY: {
     owner: 'module',
     what: 'bytes of incomplete messages',
     each: { setting: 'aeron.cluster.peer.max.assembly.length' },
     doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image.',
+  },
+  CONSENSUS_ASSEMBLY: {
+    owner: 'module',
+    what: 'bytes of incomplete consensus messages',
+    each: 1024 * 1024,
+    doc: 'The same for the consensus channel, which anybody can reach if the members have no keys.',
   },
   MODULE_WARNINGS: {
     owner: 'module',

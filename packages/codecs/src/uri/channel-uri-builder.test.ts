@@ -49,6 +49,7 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   publicationWindowLength: [65536, '64k'],
   transportSecurity: [false, 'false'],
   owner: ['client:shop', 'client:shop'],
+  peerImages: [200, '200'],
   security: ['clients', 'clients'],
 };
 

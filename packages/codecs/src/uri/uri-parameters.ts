@@ -255,6 +255,12 @@ export const URI_PARAMETERS = {
     sides: 'P',
     doc: 'Identity of the peer that has asked for the publication, such as client:shop. The publication counts towards its limits, and with keys only that peer receives it. Archive and cluster set it.',
   },
+  peerImages: {
+    name: 'peer-images',
+    kind: int32({ min: 1 }),
+    sides: 'S',
+    doc: 'Most images that one peer may have in the subscription at a time. An image counts once for each 16 MiB of its term. Further streams are refused. A cluster sets it for its ingress.',
+  },
 } as const satisfies Record<string, ParameterRow>;
 
 /** Name of a parameter in options and in the builder. */

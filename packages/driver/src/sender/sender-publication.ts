@@ -137,6 +137,8 @@ export class SenderPublication {
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
   /** Whether the last pass found no data, so that the conductor may skip the stream. */
   #isQuiet = true;
+  /** Whether no data can be sent before a control frame arrives. Then a pass saves the look into the log, which misses the caches. */
+  #isMute = false;
   #hasInitialConnection = false;
   #isSetupElicited = false;
   #isConnectionTold = false;
@@ -202,7 +204,7 @@ export class SenderPublication {
 
   /** Does one pass. @returns bytes of data and heartbeats sent. */
   send(now: CycleTime): number {
-    if (now.ns < this.#restUntilNs && this.#dataSender.isWaiting) {
+    if (now.ns < this.#restUntilNs && (this.#isMute || this.#dataSender.isWaiting)) {
       this.#isQuiet ||= true; // avoid the write if it is already true: there may be thousands of idle streams
       return 0;
     }
@@ -228,9 +230,12 @@ export class SenderPublication {
     if (this.#areReceiptsWanted) {
       this.#collectReceipts(now);
     }
+    const isConnected = this.#hasInitialConnection;
+    const heartbeatNs = isConnected ? this.#lastDataNs + HEARTBEAT_INTERVAL_NS : Number.POSITIVE_INFINITY;
     this.#restUntilNs = this.#isResting
-      ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, this.#lastDataNs + HEARTBEAT_INTERVAL_NS)
+      ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, heartbeatNs)
       : Number.NEGATIVE_INFINITY;
+    this.#isMute = !isConnected || (this.#isQuiet && this.#state.isEndOfStream);
     return bytesSent;
   }
 
@@ -372,7 +377,7 @@ export class SenderPublication {
   /** Whether the stream is idle: only new data, a control frame or a timer of 100 ms or more needs work. */
   get #isResting(): boolean {
     return (
-      this.#hasInitialConnection &&
+      (this.#hasInitialConnection || this.#isForPeer) &&
       !this.#isSetupElicited &&
       this.#round === undefined &&
       !this.#retransmits.isActive &&

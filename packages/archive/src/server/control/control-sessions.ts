@@ -7,7 +7,7 @@
  */
 
 import { ControlledAction, type Image, type Subscription } from '@aeron/client';
-import { PeerAssembler } from '@aeron/client/internal';
+import { PeerReader } from '@aeron/client/internal';
 import {
   ARCHIVE_SCHEMA,
   type AuthConnectRequestFlyweight,
@@ -85,9 +85,10 @@ export class ControlSessions {
   #announcedSpace: StorageSpace | undefined;
   #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
-  readonly #subscriptions: readonly Subscription[];
-  readonly #assembler: PeerAssembler;
+  readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
   readonly #ledger: Ledger;
+  /** Sessions that only carry a refusal. They take no place, or a client that tries again would lock itself out. */
+  readonly #refused: Ledger;
 
   /** @param subscriptions that clients send their requests to. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
@@ -96,28 +97,28 @@ export class ControlSessions {
     const { config, counters, onError } = archive.dependencies;
     const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
     this.#ledger = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
-    this.#subscriptions = subscriptions;
-    this.#assembler = new PeerAssembler(
-      (buffer, offset, length, header) => this.#onMessage(buffer, offset, length, header.context as Image),
-      new Ledger('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY),
-      onError,
-    );
+    const refusedBounds = { each: REFUSED_SESSIONS_MAX, all: config.allPeersMaxSessions };
+    this.#refused = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, refusedBounds);
+    const assembly = new Ledger('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
+    this.#inputs = subscriptions.map((subscription) => ({
+      subscription,
+      reader: new PeerReader(
+        (buffer, offset, length, header) => this.#onMessage(buffer, offset, length, header.context as Image),
+        assembly,
+        onError,
+      ),
+    }));
   }
 
   get count(): number {
     return this.#sessions.size;
   }
 
-  /** Forgets a request of which only a part had arrived. */
-  onImageGone(image: Image): void {
-    this.#assembler.free(image);
-  }
-
   /** Serves some requests of each client. */
   poll(): number {
     let fragmentCount = 0;
-    for (const subscription of this.#subscriptions) {
-      fragmentCount += subscription.controlledPoll(this.#assembler.onFragment, FRAGMENTS_PER_POLL);
+    for (const { subscription, reader } of this.#inputs) {
+      fragmentCount += reader.poll(subscription, FRAGMENTS_PER_POLL);
     }
     return fragmentCount;
   }
@@ -238,9 +239,10 @@ export class ControlSessions {
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
-    const ledger = this.#ledger;
-    const [ownCount, allCount] = [ledger.heldBy(identity) + 1, ledger.total + 1];
-    if (ledger.refusal(identity, ownCount - REFUSED_SESSIONS_MAX, allCount - REFUSED_SESSIONS_MAX) !== undefined) {
+    const refusalBy = (each: Ledger) => each.refusal(identity, each.heldBy(identity) + 1, each.total + 1);
+    const refusal = refusalBy(this.#ledger);
+    const ledger = refusal === undefined ? this.#ledger : this.#refused;
+    if (refusal !== undefined && refusalBy(ledger) !== undefined) {
       return ControlledAction.CONTINUE;
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
@@ -255,7 +257,7 @@ export class ControlSessions {
         responseChannel: this.#responseChannel(message.responseChannel, image),
         responseStreamId,
         clientInfo,
-        problem: versionProblem(version) ?? ledger.refusal(identity, ownCount, allCount),
+        problem: versionProblem(version) ?? refusal,
       },
       (closed) => {
         this.#sessions.delete(closed.sessionId);

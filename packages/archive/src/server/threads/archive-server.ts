@@ -6,7 +6,7 @@
  *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ other agents ─▶ conductor
  */
 
-import type { Aeron, Image } from '@aeron/client';
+import type { Aeron } from '@aeron/client';
 import { failClosed, peerWarner } from '@aeron/client/internal';
 import { archiveEvents, findEvents, Ledger, ServedDirectory } from '@aeron/codecs/internal';
 import {
@@ -123,10 +123,8 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     if (hasRetention(config)) {
       operations.dependencies.sessions.add(new Retention(operations, setup.hooks.notice));
     }
-    let controlSessions: ControlSessions | undefined;
-    const onClientGone = (image: Image): void => controlSessions?.onImageGone(image);
-    const subscriptions = await addControlSubscriptions(aeron, config, onClientGone);
-    controlSessions = new ControlSessions(operations, subscriptions);
+    const subscriptions = await addControlSubscriptions(aeron, config);
+    const controlSessions = new ControlSessions(operations, subscriptions);
     checkEndpoints(operations.dependencies, setup.hooks.notice);
     operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
     const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);

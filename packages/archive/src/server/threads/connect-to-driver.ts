@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The archive as a client of its media driver. */
-import { Aeron, type Image, type Subscription } from '@aeron/client';
+import { Aeron, type Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { ErrorHandler } from '@aeron/core';
 import type { ArchiveConfig } from '../config/archive-config.ts';
@@ -38,17 +38,12 @@ export function connectToDriver(
  * @param unavailableImageHandler told when a client has gone.
  * @throws RegistrationError if the driver refuses a channel.
  */
-export function addControlSubscriptions(
-  aeron: Aeron,
-  config: ArchiveConfig,
-  unavailableImageHandler: (image: Image) => void,
-): Promise<readonly Subscription[]> {
-  const handlers = { unavailableImageHandler };
-  const subscriptions = [aeron.addSubscription(config.localControlChannel, config.localControlStreamId, handlers)];
+export function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<readonly Subscription[]> {
+  const subscriptions = [aeron.addSubscription(config.localControlChannel, config.localControlStreamId)];
   if (config.controlChannelEnabled) {
     const uri = ChannelUri.parse(config.controlChannel);
     uri.put('sparse', String(config.controlTermBufferSparse));
-    subscriptions.push(aeron.addSubscription(uri.toString(), config.controlStreamId, handlers));
+    subscriptions.push(aeron.addSubscription(uri.toString(), config.controlStreamId));
   }
   return Promise.all(subscriptions);
 }

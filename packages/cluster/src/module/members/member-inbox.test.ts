@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { Ledger } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
@@ -41,18 +43,22 @@ function encode<Name extends ClusterMessageName>(
 /** Receives the messages of one peer. */
 function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
   const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1' } };
-  const poll = (onFragment: (...fragment: unknown[]) => void): void => {
+  const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const buffer of received) {
       onFragment(buffer, 0, buffer.capacity, header);
     }
   };
   const errors: string[] = [];
   const types: string[] = [];
-  const inbox = new MemberInbox({ poll } as never, {
-    config: OWN,
-    memberFiles: { record: {} },
-    onError: ({ message }) => errors.push(message),
-  });
+  const inbox = new MemberInbox(
+    { images: [{ controlledPoll }] } as never,
+    {
+      config: OWN,
+      memberFiles: { record: {} },
+      onError: ({ message }) => errors.push(message),
+    },
+    new Ledger('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
+  );
   const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
   inbox.owners = { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') };
   inbox.poll();

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
-import { type Aeron, FragmentAssembler, type Header, type Image, type Subscription } from '@aeron/client';
+import {
+  type Aeron,
+  ControlledAction,
+  type ControlledFragmentHandler,
+  type Header,
+  type Image,
+  type Subscription,
+} from '@aeron/client';
+import { PeerReader } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { ChannelUri, type Identity } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -79,12 +87,12 @@ export class MemberInbox {
   /** Those of the start, and then those of the active member. */
   owners: Owners = {};
   readonly #subscription: Subscription;
-  readonly #assembler: FragmentAssembler;
+  readonly #reader: PeerReader;
   readonly #gate: PeerGate;
   /** From the stamp of the current message. */
   #wallMs: number | undefined;
 
-  constructor(subscription: Subscription, dependencies: GateDependencies) {
+  constructor(subscription: Subscription, dependencies: GateDependencies, assembly: Ledger) {
     const handlers = Object.entries(ROUTES).map(([type, route]) => [
       type,
       (received: { toObject(): object }, header: Header) =>
@@ -93,9 +101,9 @@ export class MemberInbox {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>(CLUSTER_SCHEMA, Object.fromEntries(handlers));
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
-    this.#assembler = new FragmentAssembler((buffer, offset, length, header) => {
+    const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       if (!this.#gate.admitsSender(buffer, offset, length, header)) {
-        return;
+        return ControlledAction.CONTINUE;
       }
       this.#wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
       try {
@@ -106,7 +114,9 @@ export class MemberInbox {
         }
         dependencies.onError(error); // the duty cycle goes on, or invalid messages could hold up the heartbeats
       }
-    });
+      return ControlledAction.CONTINUE;
+    };
+    this.#reader = new PeerReader(onMessage, assembly, dependencies.onError);
   }
 
   static open(
@@ -122,7 +132,7 @@ export class MemberInbox {
 
   /** @returns the number of fragments read. */
   poll(): number {
-    return this.#subscription.poll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
   }
 
   #deliver(message: Message, { owner, sender }: Route, header: Header): void {

@@ -10,7 +10,7 @@
 import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
-import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
+import { ChannelUri, Ledger, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, assert, NS_PER_MS, parseSize, polling, type Task, until } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
@@ -88,7 +88,12 @@ export function* startMember(
   }
   const links = new MemberLinks(dependencies);
   const disk = { ...dependencies, archive };
-  const peers = { inbox: new MemberInbox(consensusSubscription, disk), links, survey: new DiskSurvey(disk, links) };
+  const assembly = new Ledger('CONSENSUS_ASSEMBLY', counters.limits.CONSENSUS_ASSEMBLY);
+  const peers = {
+    inbox: new MemberInbox(consensusSubscription, disk, assembly),
+    links,
+    survey: new DiskSurvey(disk, links),
+  };
   const installer = new Installer(disk, peers);
   yield* recoverDisk(disk, installer);
   const { recording, startPosition } = yield* polling(archive, openLog(disk, syncLevel !== undefined));

@@ -34,3 +34,35 @@ it('an authenticator that fails does not stop the leader', () => {
   clients.onConnectRequest(request, new Uint8Array(0), 0);
   expect(errors).toContain('no user directory');
 });
+
+it.each([
+  ['client:other', '64k', 200],
+  ['client:other', '128m', 25],
+  ['client:shop', '64k', 300],
+])('connect requests have a limit only beside another peer: session=%s termLength=%s', (owner, termLength, count) => {
+  let servedCount = 0;
+  const sessions = [{ responseChannel: `aeron:udp?owner=${owner}` }];
+  const dependencies = {
+    config: { sessionTimeoutNs: 1e9, maxConcurrentSessions: 100 },
+    counters: { limits: { CONNECT_REQUESTS: { increment: () => undefined } } },
+    warn: () => undefined,
+    state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasRoom: () => true }) },
+    platform: { clock: { epochMs: () => 0 } },
+    view: { role: 'LEADER' },
+    authenticator: { onConnectRequest: () => servedCount++ },
+  };
+  const clients = new ConnectingClients(dependencies as unknown as ClientDependencies, () => undefined);
+  const connect = (identity: 'client:shop' | 'client:other', nowMs: number): void => {
+    const responseChannel = `aeron:udp?endpoint=host:1|term-length=${termLength}`;
+    const request = { correlationId: 1, responseStreamId: 102, responseChannel, imageId: 5, identity, clientInfo: '' };
+    clients.onConnectRequest({ ...request, version: CLUSTER_PROTOCOL_VERSION }, new Uint8Array(0), nowMs);
+    clients.clear();
+  };
+  for (let i = 0; i < 300; i++) {
+    connect('client:shop', 0);
+  }
+  expect(servedCount).toBe(count);
+  connect('client:other', 0);
+  connect('client:shop', 4000);
+  expect(servedCount).toBe(count + 2);
+});

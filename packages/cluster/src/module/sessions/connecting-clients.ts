@@ -8,7 +8,16 @@
 import type { SessionProxy } from '@aeron/client';
 import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
 import { EventCode } from '@aeron/codecs/cluster';
-import { formatVersion, type Identity, Ledger, majorVersion, shareOf } from '@aeron/codecs/internal';
+import {
+  ChannelUri,
+  formatVersion,
+  type Identity,
+  Ledger,
+  majorVersion,
+  shareOf,
+  streamWeight,
+  uriParameter,
+} from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
@@ -16,7 +25,7 @@ import { replacedSession } from '../../state/replaced-session.ts';
 import { sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type ClientDependencies, sessionEvent } from './session-dependencies.ts';
+import { type ClientDependencies, peerAllowance, sessionEvent } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
@@ -35,7 +44,7 @@ export class ConnectingClients {
   /** Takes a client whose session is open. */
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: Ledger;
-  readonly #refused: Ledger;
+  readonly #requests: Ledger;
   #clients: ConnectingClient[] = [];
 
   constructor(dependencies: ClientDependencies, onOpened: (client: ConnectingClient) => void) {
@@ -47,7 +56,9 @@ export class ConnectingClients {
       counters.limits.SESSIONS,
       shareOf(config.maxConcurrentSessions, config.peerMaxSessions),
     );
-    this.#refused = new Ledger('REFUSED_CLIENTS', counters.limits.REFUSED_CLIENTS);
+    this.#requests = new Ledger('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
+      each: peerAllowance(config),
+    });
   }
 
   /** Whether no client is connecting. */
@@ -68,19 +79,23 @@ export class ConnectingClients {
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
       return;
     }
-    if (!this.#mayWait(request.identity, nowMs)) {
+    if (!this.#mayWait(request.identity)) {
       return;
+    }
+    const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
+    const refusal = this.#refusal(request, replacedId);
+    const isLimited = refusal?.code === EventCode.ERROR || this.#hasOthers(request.identity);
+    if (isLimited) {
+      if (!this.#requests.spend(request.identity, nowMs)) {
+        return;
+      }
+      this.#requests.take(request.identity, weightOf(request.responseChannel) - 1);
     }
     const clusterSessionId = view.role === 'LEADER' ? state.sessions.takeId() : NO_SESSION;
     const stream = this.#newStream(request, request.responseChannel);
-    const replacedId = replacedSession(request.clientInfo, state.sessions)?.clusterSessionId ?? NO_SESSION;
-    const refusal = this.#refusal(request, replacedId);
     const client = new ConnectingClient(this.#dependencies, { ...request, clusterSessionId }, stream, deadlineMs);
     client.refusal = refusal;
     this.#clients.push(client);
-    if (refusal?.code === EventCode.ERROR) {
-      this.#refused.spend(request.identity, nowMs);
-    }
     if (refusal === undefined) {
       client.authentication.onConnectRequest(encodedCredentials);
     }
@@ -151,13 +166,17 @@ export class ConnectingClients {
   }
 
   /** Whether one more client of this identity may wait for its answer. */
-  #mayWait(identity: Identity, nowMs: number): boolean {
+  #mayWait(identity: Identity): boolean {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
       this.#clients.length < this.#dependencies.config.maxConcurrentSessions + REFUSED_CLIENTS_MAX &&
-      this.#sessions.refusal(identity, ownCount + 1 - REFUSED_CLIENTS_OF_PEER_MAX) === undefined &&
-      this.#refused.periodRefusal(identity, nowMs) === undefined
+      this.#sessions.refusal(identity, ownCount + 1 - REFUSED_CLIENTS_OF_PEER_MAX) === undefined
     );
+  }
+
+  /** Whether another identity has a session. If not, nobody is harmed by the time that this one takes. */
+  #hasOthers(identity: Identity): boolean {
+    return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
 
   #newStream(request: Pick<ConnectRequest, 'identity' | 'responseStreamId'>, channel: string): ResponseStream {
@@ -173,7 +192,7 @@ export class ConnectingClients {
   #explainFailure(client: ConnectingClient, failure: Error, nowMs: number): boolean {
     const { request } = client;
     const channel = request.responseChannel.replace(TERM_LENGTH, 'term-length=64k');
-    if (client.hasLastStream || !this.#refused.spend(request.identity, nowMs) || channel === request.responseChannel) {
+    if (client.hasLastStream || !this.#requests.spend(request.identity, nowMs) || channel === request.responseChannel) {
       return false;
     }
     client.hasLastStream = true;
@@ -278,6 +297,14 @@ export class ConnectingClients {
         .length;
     const reason = this.#sessions.refusal(identity, ownCount + 1);
     return reason === undefined ? undefined : { code: EventCode.ERROR, detail: `${SESSION_LIMIT.detail}: ${reason}` };
+  }
+}
+
+function weightOf(responseChannel: string): number {
+  try {
+    return streamWeight(uriParameter(ChannelUri.parse(responseChannel), 'termLength') ?? 0);
+  } catch {
+    return 1; // its stream reports the invalid channel
   }
 }
 

@@ -13,7 +13,7 @@ import {
   type Image,
   type Subscription,
 } from '@aeron/client';
-import { addSubscription, defaultPrincipal, PeerAssembler, type PendingResource } from '@aeron/client/internal';
+import { addSubscription, defaultPrincipal, PeerReader, type PendingResource } from '@aeron/client/internal';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -35,7 +35,7 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
-import type { ClientDependencies } from './session-dependencies.ts';
+import { type ClientDependencies, peerAllowance } from './session-dependencies.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -48,7 +48,7 @@ interface IngressStream {
   readonly add: () => PendingResource<Subscription>;
   pending: PendingResource<Subscription> | undefined;
   retryAtNs: number;
-  readonly assembler: PeerAssembler;
+  readonly reader: PeerReader;
   subscription: Subscription | undefined;
 }
 
@@ -63,19 +63,21 @@ export class Ingress {
     this.#requests = requests;
   }
 
+  /** Whether the last poll has looked at all images. */
+  get isIdle(): boolean {
+    return !this.#streams.some(hasSkipped);
+  }
+
   open(isLeader: boolean): void {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
     for (const channel of ingressChannels(config, isLeader)) {
-      const assembler = new PeerAssembler(
+      const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
         new Ledger('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each: config.peerMaxAssemblyLength }),
         onError,
       );
-      const unavailableImageHandler = (image: Image): void => {
-        assembler.free(image);
-        this.#requests.onIngressLost(image.correlationId);
-      };
+      const unavailableImageHandler = (image: Image): void => this.#requests.onIngressLost(image.correlationId);
       const handlers = { availableImageHandler: null, unavailableImageHandler };
       const add = () =>
         addSubscription(aeron, withSecurity(aeron, channel, 'clients'), config.ingressStreamId, handlers);
@@ -83,7 +85,7 @@ export class Ingress {
         add,
         pending: add(),
         retryAtNs: Number.NEGATIVE_INFINITY,
-        assembler,
+        reader,
         subscription: undefined,
       });
     }
@@ -98,7 +100,7 @@ export class Ingress {
       if (stream.subscription === undefined) {
         this.#await(stream, nowNs);
       } else {
-        count += stream.subscription.controlledPoll(stream.assembler.onFragment, ingressFragmentLimit);
+        count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
     return count;
@@ -132,6 +134,10 @@ export class Ingress {
   }
 }
 
+function hasSkipped({ reader }: IngressStream): boolean {
+  return reader.hasSkipped;
+}
+
 /** A follower can't redirect clients of a multicast group: the leader hears them too. */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
@@ -144,6 +150,7 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
       }
       uri.put('rejoin', 'false');
       uri.put('reliable', 'true');
+      uri.put('peer-images', uri.get('peer-images', String(peerAllowance(config))));
     }
     channels.push(uri.toString());
   }

@@ -38,3 +38,14 @@ export function sessionEvent(
     leaderHeartbeatTimeoutNs: config.leaderHeartbeatTimeoutNs,
   };
 }
+
+/** A cluster with few sessions still has to turn away or replace many clients. */
+const MIN_PLANNED_SESSIONS = 100;
+
+/**
+ * How many images one peer may have, and how many connect requests it may send at once. That is two for each session, because
+ * a client that has gone stays for some seconds beside its successor.
+ */
+export function peerAllowance({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): number {
+  return 2 * Math.max(peerMaxSessions ?? maxConcurrentSessions, MIN_PLANNED_SESSIONS);
+}

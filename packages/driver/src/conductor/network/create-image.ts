@@ -50,7 +50,7 @@ function* createIfWanted(
   dependencies: ConductorDependencies,
 ): Steps<PublicationImage | undefined> {
   const { endpointId, termLength, setupFlags } = request;
-  const { config, natives } = dependencies;
+  const { budgets, config, natives } = dependencies;
   const endpoint = dependencies.receiveEndpoints.byId(endpointId);
   if (endpoint === undefined) {
     return undefined;
@@ -67,13 +67,11 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const grant = dependencies.budgets.admit(request.identity, {
-    termLength,
-    isSparse,
-    windowLength: params.receiverWindowLength,
-  });
+  const grant = budgets.admit(request.identity, { termLength, isSparse, windowLength: params.receiverWindowLength });
+  let freePlace: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
+    freePlace = budgets.takePlace(request.identity, oldest.params, termLength);
     const log = yield* resultOf(natives.newLog(logId, termLength, isSparse, isSparse));
     const links = matchingSubscriptions(endpoint, request, dependencies);
     if (links.length === 0) {
@@ -81,11 +79,12 @@ function* createIfWanted(
       return undefined;
     }
     const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, grant, links };
-    image = newPublicationImage(spec, dependencies);
+    image = newPublicationImage({ ...spec, freePlace }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
       grant.close();
+      freePlace?.();
     }
   }
 }

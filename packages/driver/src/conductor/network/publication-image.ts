@@ -43,6 +43,8 @@ export interface NewImageSpec extends LossTreatment {
   readonly log: MappedLog;
   /** Closed with the image. */
   readonly grant: LogGrant;
+  /** Called when its subscriptions no longer poll it. */
+  readonly freePlace: () => void;
   /** The matching subscriptions, at least one. */
   readonly links: readonly SubscriptionLink[];
 }
@@ -93,6 +95,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #topics: StreamTopics;
   readonly #memory: LogMemory;
   readonly #grant: LogGrant;
+  readonly #freePlace: () => void;
   readonly #consumedStepLength: number;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
@@ -122,6 +125,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
     const { log, flow: use, isSparse, logMemory: counter, correlationId, grant } = fields;
     this.#grant = grant;
+    this.#freePlace = fields.freePlace;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
       return true;
@@ -265,6 +269,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     for (const link of links) {
       notifyUnavailable(this, link, this.#dependencies);
     }
+    this.#freePlace();
     const isRejoin = links.at(-1)?.isRejoin ?? true;
     if (isRejoin && !this.#isReplaced()) {
       receiver.send({ kind: 'remove-cool-down', endpointId: endpoint.endpointId, streamId, sessionId });

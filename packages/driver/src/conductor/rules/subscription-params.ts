@@ -27,6 +27,8 @@ export interface SubscriptionParams {
   readonly isResponse: boolean;
   readonly group: GroupConsideration;
   readonly receiverWindowLength: number;
+  /** Undefined: a peer may have any number of images. */
+  readonly peerImages: number | undefined;
   readonly untethered: UntetheredTimeouts;
   /** The part of `untethered` that the URI sets. */
   readonly ownUntethered: OwnUntetheredTimeouts;
@@ -67,6 +69,7 @@ export function subscriptionParams(
     isResponse: uri.hasControlModeResponse,
     group: group(uri, settings.receiverGroupConsideration),
     receiverWindowLength: receiverWindowLength(termLength, windowLength),
+    peerImages: uriParameter(uri, 'peerImages'),
     untethered: untetheredTimeouts(uri, settings),
     ownUntethered: ownUntetheredTimeouts(uri),
   };

@@ -7,9 +7,17 @@
  *     ───────────┴────────────┼─────────────┼────▶ position
  *                └───────── booked ─────────┘
  */
-import { computeLogLength, isTrusted, Ledger, type LedgerBounds, type LimitOf } from '@aeron/codecs/internal';
+import {
+  computeLogLength,
+  isTrusted,
+  Ledger,
+  type LedgerBounds,
+  type LimitOf,
+  streamWeight,
+} from '@aeron/codecs/internal';
 import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
 import type { DriverResources } from '../../driver-resources.ts';
+import type { SubscriptionParams } from '../rules/subscription-params.ts';
 
 const TERM_COUNT = 3;
 const DEFAULT_MAX_MEMORY = 2 ** 30;
@@ -46,9 +54,11 @@ export class PeerBudgets {
   readonly #terms: Ledger;
   readonly #warnings: Ledger;
   readonly #lookups: Ledger;
+  readonly #imagesBySubscription = new WeakMap<SubscriptionParams, Ledger>();
   readonly #resources: Resources;
   readonly #clock: CachedClock;
   readonly #promisedLength: () => number;
+  #lastRefusal: AeronError | undefined;
   #freeLength = 0;
   #freeDeadlineNs = Number.NEGATIVE_INFINITY;
 
@@ -81,7 +91,7 @@ export class PeerBudgets {
     const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
     const grant = new LogGrant(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
     const { bookedLength } = grant;
-    refuseIf(
+    this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
         streams.refusal(identity, streams.heldBy(identity) + 1, streams.total + 1) ??
         memory.refusal(identity, memory.heldBy(identity) + bookedLength) ??
@@ -90,6 +100,22 @@ export class PeerBudgets {
     streams.take(identity);
     this.book(identity, bookedLength, wish.isSparse);
     return grant;
+  }
+
+  /**
+   * Takes the place of an image, of those that a subscription has for each peer.
+   *
+   * @returns a function to call when the subscription no longer polls the image.
+   * @throws AeronError LIMIT_REACHED.
+   */
+  takePlace(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
+    const places =
+      this.#imagesBySubscription.get(subscription) ??
+      new Ledger('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), { each: subscription.peerImages });
+    this.#imagesBySubscription.set(subscription, places);
+    const weight = streamWeight(termLength);
+    this.#refuseIf(places.tryTake(identity, weight));
+    return () => places.release(identity, weight);
   }
 
   /** @param canGiveBack a log that can't would stop for good, so only the free space limits it. */
@@ -119,12 +145,22 @@ export class PeerBudgets {
    */
   beginLookup(identity: string): () => void {
     const startMs = this.#nowMs;
-    refuseIf(this.#lookups.periodRefusal(identity, startMs));
+    this.#refuseIf(this.#lookups.periodRefusal(identity, startMs));
     return () => void (this.#nowMs - startMs >= SLOW_LOOKUP_MS && this.#lookups.spend(identity, this.#nowMs));
   }
 
   get #nowMs(): number {
     return this.#clock.nanoTime() / NS_PER_MS;
+  }
+
+  /** A peer repeats what was refused. A new error each time would cost more than all the rest, because of its stack. */
+  #refuseIf(refusal: string | undefined): void {
+    if (refusal !== undefined) {
+      if (this.#lastRefusal?.message !== refusal) {
+        this.#lastRefusal = new AeronError('LIMIT_REACHED', refusal);
+      }
+      throw this.#lastRefusal;
+    }
   }
 
   #spaceRefusal(identity: string, length: number): string | undefined {
@@ -146,12 +182,6 @@ export class PeerBudgets {
       this.#freeLength = platform.files.usableSpace(config.aeronDirectoryName) - this.#promisedLength();
     }
     return this.sparseLength + length <= this.#freeLength * share;
-  }
-}
-
-function refuseIf(refusal: string | undefined): void {
-  if (refusal !== undefined) {
-    throw new AeronError('LIMIT_REACHED', refusal);
   }
 }
 

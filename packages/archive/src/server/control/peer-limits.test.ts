@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Aeron } from '@aeron/client';
+import { ControlResponseCode, SourceLocation } from '@aeron/codecs/archive';
+import { type LimitName, limitLabel } from '@aeron/codecs/internal';
+import { MediaDriver } from '@aeron/driver';
+import { AERON_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
+import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
+import { recordStream } from '../../testing/recorded-streams.ts';
+
+const OK = { code: ControlResponseCode.OK };
+const refusal = (text: string) => ({ code: ControlResponseCode.ERROR, errorMessage: expect.stringContaining(text) });
+
+/** An archive, and two other hosts. Each is an identity. */
+async function openScene(options: Parameters<typeof ArchiveStage.open>[0]) {
+  const stage = await ArchiveStage.open({ controlChannel: 'aeron:udp?endpoint=archive-host:8010', ...options });
+  const local = await RawArchiveClient.connect(stage);
+  const routeFrom = async (host: string) => {
+    const place = { aeronDirectoryName: AERON_DIRECTORY, platform: stage.world.platform(host) };
+    stage.invoke((await MediaDriver.launch({ ...place, threadingMode: 'INVOKER', environment: {} })).invoker);
+    return {
+      aeron: Aeron.connectNow(place),
+      requestChannel: `aeron:udp?endpoint=${stage.host.name}:8010|term-length=64k`,
+      responseChannel: `aeron:udp?endpoint=${host}:8020|term-length=64k`,
+    };
+  };
+  const refusalCount = (name: LimitName): number => {
+    const { countersReader } = local.aeron;
+    let count = 0;
+    countersReader.forEachMetadata((id, _typeId, _key, label) => {
+      count += label.startsWith(limitLabel(name)) ? countersReader.getCounterValue(id) : 0;
+    });
+    return count;
+  };
+  const [greedyRoute, otherRoute] = [await routeFrom('greedy'), await routeFrom('other')];
+  const greedy = await RawArchiveClient.connect(stage, { route: greedyRoute });
+  return { stage, local, greedy, greedyRoute, otherRoute, refusalCount };
+}
+
+describe('a peer at its limit is refused, and another one is served', () => {
+  it('for control sessions, until it closes one', async () => {
+    const { stage, greedy, greedyRoute, otherRoute, refusalCount } = await openScene({ peerMaxSessions: 1 });
+    const second = await RawArchiveClient.open(stage, undefined, greedyRoute);
+    expect(await second.sendConnect()).toMatchObject(refusal('aeron.archive.peer.max.sessions'));
+    expect(refusalCount('CONTROL_SESSIONS')).toBe(1);
+    await RawArchiveClient.connect(stage, { route: otherRoute });
+    greedy.send('CloseSessionRequest', {});
+    await stage.advance(50);
+    await RawArchiveClient.connect(stage, { route: greedyRoute });
+  });
+
+  it('for recordings and replays, until it stops one', async () => {
+    const scene = await openScene({ peerMaxRecordings: 1, peerMaxReplays: 1 });
+    const { stage, greedy, refusalCount } = scene;
+    const other = await RawArchiveClient.connect(stage, { route: scene.otherRoute });
+    const { recordingId } = await recordStream(stage, scene.local, { messageCount: 1 });
+    const record = (client: RawArchiveClient, streamId: number) =>
+      client.request('StartRecordingRequest2', {
+        streamId,
+        sourceLocation: SourceLocation.LOCAL,
+        channel: 'aeron:ipc',
+      });
+    const { relevantId: subscriptionId } = await record(greedy, 1);
+    expect(await record(greedy, 2)).toMatchObject(refusal('aeron.archive.peer.max.recordings'));
+    expect(await record(other, 3)).toMatchObject(OK);
+    await greedy.ask('StopRecordingSubscriptionRequest', { subscriptionId: Number(subscriptionId) });
+    expect(await record(greedy, 2)).toMatchObject(OK);
+
+    const replayChannel = 'aeron:udp?endpoint=greedy:8030';
+    const replay = (client: RawArchiveClient) =>
+      client.request('ReplayRequest', { recordingId, length: -1, replayStreamId: 9, replayToken: -1n, replayChannel });
+    expect(await replay(greedy)).toMatchObject(OK);
+    expect(await replay(greedy)).toMatchObject(refusal('aeron.archive.peer.max.replays'));
+    expect(await replay(other)).toMatchObject(OK);
+    await greedy.ask('StopAllReplaysRequest', { recordingId });
+    await stage.advance(50);
+    expect(await replay(greedy)).toMatchObject(OK);
+    expect([refusalCount('RECORDINGS'), refusalCount('REPLAYS')]).toEqual([1, 1]);
+  });
+
+  it('for replay tokens and warnings, until their period ends', async () => {
+    const { stage, greedy, otherRoute, refusalCount } = await openScene({});
+    const other = await RawArchiveClient.connect(stage, { route: otherRoute });
+    let sentCount = 0;
+    await stage.until(() => {
+      while (sentCount < 1000 && greedy.trySend('ReplayTokenRequest', {})) {
+        sentCount++;
+      }
+      greedy.poll();
+      return greedy.received.length >= 1000;
+    });
+    expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(refusal('too many replay tokens'));
+    expect(await other.request('ReplayTokenRequest', {})).toMatchObject(OK);
+    await stage.advance(1000, 50);
+    expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(OK);
+
+    const errorCount = stage.errors.length;
+    for (const client of [...Array<RawArchiveClient>(30).fill(greedy), other]) {
+      await stage.until(() => client.trySend('KeepAliveRequest', { controlSessionId: -5 }));
+    }
+    await stage.advance(50);
+    expect([stage.errors.length - errorCount, refusalCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]);
+  });
+});
