@@ -43,6 +43,12 @@ const TYPED_ROWS = [
   ],
   ['commands in one message', MAX_LIST_COUNT, '', 'The message is refused.'],
   [
+    'waiting reads of events that one entry serves',
+    '256, or 4 MiB',
+    '',
+    'The others end without events, and their clients ask again.',
+  ],
+  [
     'bytes of idempotency keys',
     `${keyMemoryLength} (\`keyMemoryLength\`)`,
     usage('keyMemoryLength'),

@@ -2,6 +2,7 @@
 /** What a typed service does when one member differs, a call takes too long, or a consumer stays away. */
 import { type ServiceSimulation, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
 import { defineService, type Shape, table } from '@aeron/cluster/typed';
+import { encode } from '@msgpack/msgpack';
 import * as v from 'valibot';
 
 /** Each member has the same handlers, and its own helper. */
@@ -73,6 +74,18 @@ it('a query is sent to the next leader only if the last one has ended soon after
     blocked.kill();
     expect(await answer).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('not sent to the next') });
   }));
+
+it('a query that a client puts into the log runs only on the leader', () => {
+  let count = 0;
+  const service = defineService({ version: 1 }).query('count', v.string(), () => ++count);
+  return simulateService({ service, stepMs: 4 }, async ({ cluster, connect }) => {
+    const client = await connect();
+    await client.cluster.offerAsync(Buffer.from(encode([2, 99, 'count', ''])));
+    await expect(client.count(7 as never)).rejects.toMatchObject({ data: [{ expected: 'string' }] });
+    await cluster.advance(300);
+    expect(count).toBe(1);
+  });
+});
 
 it('random numbers of different entries have no values in common', () => {
   const service = defineService({ version: 1 }).command('draw', v.void(), () =>

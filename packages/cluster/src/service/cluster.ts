@@ -224,6 +224,16 @@ export class Cluster {
   }
 
   /**
+   * Runs `act` at once, and in the same way as `onQuery`: only on the leader, and the members compare neither its answers
+   * nor its failure. So it must not change the state. Use it for a query that has come through the log.
+   */
+  asQuery(act: () => unknown): void {
+    if (this.#state.role === 'LEADER') {
+      this.#tap.outsideEntry(() => this.#callbacks.attempt('onQuery', act));
+    }
+  }
+
+  /**
    * Has the effect of throwing the error, but the callback goes on. The error is logged, and all answers that follow
    * wait until the members have compared the failure. So call it before you tell a client that its request has failed.
    */

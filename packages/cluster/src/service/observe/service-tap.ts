@@ -73,6 +73,17 @@ export class ServiceTap {
     return this.#isInEntry && this.digests?.onFailure() === true;
   }
 
+  /** What `act` does is not replicated, even within an entry. */
+  outsideEntry(act: () => void): void {
+    const wasInEntry = this.#isInEntry;
+    this.#isInEntry = false;
+    try {
+      act();
+    } finally {
+      this.#isInEntry = wasInEntry;
+    }
+  }
+
   onEntryEnd(): void {
     this.#isInEntry = false;
     this.#observer?.onEntryEnd();

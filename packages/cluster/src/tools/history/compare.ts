@@ -4,6 +4,7 @@ import { AeronError } from '@aeron/core/internal';
 import type { Cluster } from '../../service/cluster.ts';
 import { type Rules, versionsOf } from '../../typed/definition/rules.ts';
 import { Executor } from '../../typed/service/executor.ts';
+import { Replies } from '../../typed/service/replies.ts';
 import { type ClusterToolCall, fail, SUCCESS } from '../tool-call.ts';
 import { Evidence } from './evidence.ts';
 import { callText, jsonOf, reportingErrors } from './inspect.ts';
@@ -22,6 +23,7 @@ export function compare(call: ClusterToolCall, [newPath = '', deployedPath]: rea
       const deployed = deployedRules && (await startService(deployedRules, start));
       let [callCount, lastCallPosition] = [0, 0];
       for (const entry of history.entries(start.logPosition, call.settings.toPosition)) {
+        const { resultHash } = service.state.scalars;
         const calls = await service.apply(entry);
         const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
         if (difference !== undefined) {
@@ -34,7 +36,7 @@ export function compare(call: ClusterToolCall, [newPath = '', deployedPath]: rea
           return fail(call, `${text}. ${advice}${row}`);
         }
         callCount += calls.length;
-        lastCallPosition = calls.length > 0 ? entry.position : lastCallPosition;
+        lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
       }
       if (deployed === undefined && lastCallPosition > evidence.confirmedPosition) {
         const range = `fromPosition=${evidence.confirmedPosition} toPosition=${lastCallPosition}`;
@@ -66,10 +68,16 @@ function differenceOf(
     return undefined;
   }
   const [old, now] = [before[index], after[index]];
-  const calls = old && now ? `\n  deployed: ${callText(old)}\n  new:      ${callText(now)}` : ', in a migration';
+  const calls =
+    old && now
+      ? `\n  deployed: ${callText(old)}\n  new:      ${callText(now)}`
+      : ', in a migration, or in a permission for events or consumers';
   const row = firstDifferentRow(deployed, service);
   const isSameOutcome = jsonOf(old?.outcome) === jsonOf(now?.outcome);
-  const rest = row === '' && isSameOutcome ? '\n  Its events or timers differ, or the order of its changes.' : row;
+  const rest =
+    row === '' && old !== undefined && isSameOutcome
+      ? '\n  Its events or timers differ, or the order of its changes.'
+      : row;
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
 }
 
@@ -99,7 +107,12 @@ function rehearseMigrations(
     (each) => version > 0 && each.version > Math.max(version, failedVersion),
   )) {
     const startNs = platform.clock.nanoTime();
-    const steps = new Executor(cluster as unknown as Cluster, state, rules, state.tables.copy()).migrate();
+    const parts = {
+      cluster: cluster as unknown as Cluster,
+      state,
+      replies: new Replies(cluster as unknown as Cluster),
+    };
+    const steps = new Executor(parts, rules, state.tables.copy()).migrate();
     let step = steps.next();
     while (step.done !== true) {
       step = steps.next();

@@ -13,11 +13,12 @@ import { importService } from '../../service/import-service.ts';
 import { ClientSession, type ClientSessionFacts, type SessionEgress } from '../../service/sessions/client-session.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import type { Rules } from '../../typed/definition/rules.ts';
-import { type Execution, nowMsOf } from '../../typed/service/executor.ts';
+import { nowMsOf } from '../../typed/service/executor.ts';
 import { type Call, Requests } from '../../typed/service/requests.ts';
 import { decodeMessage } from '../../typed/service/typed-service.ts';
 import { requireRules } from '../../typed/service/versions.ts';
 import type { Definition } from '../../typed/service-definition.ts';
+import type { Execution } from '../../typed/state/budgets.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { uniqueName } from '../backup/own-archive.ts';
 import type { ClusterToolCall } from '../tool-call.ts';
@@ -41,16 +42,29 @@ export async function importRules({ platform }: ClusterToolCall, path: string): 
   const load = async (specifier: string) => ({ all: await importService(specifier) });
   const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
   // A CommonJS module may be seen as its default export alone.
-  const [newest] = [...Object.values(all), ...Object.values(all.default ?? {})]
-    .flatMap((value) => (value as Partial<Definition> | undefined)?.rules ?? [])
-    .sort((a, b) => b.version - a.version);
+  const exported = [...Object.values(all), ...Object.values(all.default ?? {})].flatMap(
+    (value) => (value as Partial<Definition> | undefined)?.rules ?? [],
+  );
+  const newest = exported.find((rules) => exported.every((other) => follows(rules, other)));
   if (newest === undefined) {
-    throw new AeronError(
-      'INVALID_ARGUMENT',
-      `expected a module that exports the result of defineService: path=${file}`,
-    );
+    const problem = 'expected a module that exports the result of defineService, and no other service';
+    throw new AeronError('INVALID_ARGUMENT', `${problem}: path=${file} serviceCount=${exported.length}`);
   }
   return newest;
+}
+
+/** Whether `other` is an earlier link of the chain that has led to `rules`, or the same. Modules may export those, too. */
+function follows(rules: Rules, other: Rules): boolean {
+  if (rules.version > other.version) {
+    return true;
+  }
+  const parts = ['tables', 'commands', 'queries', 'timers', 'permissions'] as const;
+  return (
+    rules.limits === other.limits &&
+    parts.every((part) =>
+      [...other[part]].every(([name, each]) => [rules, other.previous].some((it) => it?.[part].get(name) === each)),
+    )
+  );
 }
 
 /** Gives `act` a function that starts services, and deletes their files afterwards. */
@@ -79,6 +93,7 @@ export class ReplayedService {
     session: (id: number): ClientSession | undefined => this.#sessions.get(id),
     scheduleTimer: (): void => undefined,
     cancelTimer: (): void => undefined,
+    asQuery: (): void => undefined,
     reportFailure: (): void => undefined,
     continueEntry: (steps: Iterator<unknown>): void => void Array.from({ [Symbol.iterator]: () => steps }),
   } satisfies Partial<Cluster>;
@@ -128,7 +143,7 @@ export class ReplayedService {
       const { label, entries, body } = readSnapshot();
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
-      await state.load(body, () => requireRules(newest, state.scalars.version, state.scalars.outline, logPosition));
+      await state.load(body, ({ version, outline }) => requireRules(newest, version, outline, logPosition));
     }
     const nothing = (): void => undefined;
     const run = (call: Call, execute: () => Execution): Execution => {
@@ -158,7 +173,7 @@ export class ReplayedService {
       await delay(platform.scheduler, 0, signal);
       signal.throwIfAborted();
     }
-    return this.#calls.filter(({ kind }) => kind !== 'queries');
+    return this.#calls;
   }
 
   #onMessage({ buffer, offset, length, position }: StoredMessage): void {

@@ -4,7 +4,7 @@ import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { Envelope } from '../../client/requests/pending-requests.ts';
 import { type Schema, validate } from '../definition/schema.ts';
-import { CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
+import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
@@ -41,11 +41,8 @@ const ENVELOPE: Envelope = {
   unpack(data, onAnswer) {
     const message = decode(data);
     for (const answer of isList(message) ? message : [message]) {
-      if (isAnswer(answer)) {
-        onAnswer(answer[0], answer);
-      } else {
-        onAnswer(0, data); // a service that is not typed is detected by its answer to the first request
-      }
+      // A service that is not typed is detected by its answer to the first request.
+      void (isAnswer(answer) ? onAnswer(answer[0], answer) : onAnswer(0, data));
     }
   },
 };
@@ -170,12 +167,17 @@ export class Calls {
     const answer = await this.#client.aeron.poller.turns
       .pass(answered)
       .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
-    return resultOf(what, answerOf(answer), 'not-applied');
+    if (Buffer.isBuffer(answer)) {
+      const facts = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
+      const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
+      throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
+    }
+    return resultOf(what, answer, 'not-applied');
   }
 }
 
-export function invalid(message: string, cause?: unknown): CallError {
-  return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', ...(cause !== undefined && { cause }) });
+export function invalid(message: string, issues?: unknown): CallError {
+  return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
 /** The input is sent as given, because the server's schema transforms it itself. */
@@ -184,29 +186,20 @@ function checkedInput(name: string, schema: Schema, input: unknown): unknown {
     validate(schema, input, 'input');
     return copier.copy(input, 'input', MAX_VALUE_LENGTH);
   } catch (error) {
-    throw invalid(`${name}: ${messageOf(error)}`, error);
+    throw invalid(`${name}: ${messageOf(error)}`, (error as Error | undefined)?.cause);
   }
-}
-
-function answerOf(data: Answer | Buffer): Answer {
-  if (Buffer.isBuffer(data)) {
-    const facts = `length=${data.length} firstBytes=${data.toString('hex', 0, 16)}`;
-    const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
-    throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
-  }
-  return data;
 }
 
 function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {
   if (code !== null) {
-    throw new CallError(code, `${what}: ${value}`, { outcome, data });
+    // The service stores a refusal without its text, so the answer to a copy has none.
+    throw new CallError(code, `${what}: ${value || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
   }
   return value;
 }
 
 function unanswered(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
-  const codes = { TIMEOUT: 'TIMEOUT', CLOSED: 'CLOSED', CLUSTER_SESSION_LOST: 'SESSION_LOST' } as const;
-  const known: Partial<Record<string, CallErrorCode>> = codes;
+  const known: Record<string, string> = { TIMEOUT: 'TIMEOUT', CLOSED: 'CLOSED', CLUSTER_SESSION_LOST: 'SESSION_LOST' };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
   const outcome = mayApply ? 'unknown' : 'not-applied';
   return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });

@@ -83,9 +83,10 @@ export function nextRules(
   for (const [name, schema] of [...Object.entries(events), ...Object.entries(errors)]) {
     checkSchema(name, schema);
   }
-  for (const code of Object.keys(errors)) {
-    check(!Object.hasOwn(CALL_ERRORS, code), `this error code is reserved: code=${code}`);
-  }
+  const code = Object.keys(errors).find((each) => Object.hasOwn(CALL_ERRORS, each));
+  check(code === undefined, `this error code is reserved: code=${code}`);
+  const name = PERMISSION_NAMES.find((each) => each in events);
+  check(name === undefined, `this name of an event is reserved: name=${name}`);
   return {
     ...previous,
     version,
@@ -113,7 +114,10 @@ function limitsOf(previous: ServiceLimits, given: Partial<ServiceLimits>): Servi
 }
 
 function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
-  check(Array.isArray(declared?.indexes), `expected the result of table(): name=${tableName}`);
+  check(
+    isName(tableName) && Array.isArray(declared?.indexes),
+    `expected a name and the result of table(): name=${tableName}`,
+  );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
     const facts = `table=${tableName} index=${name} fields=${spec.fields}`;

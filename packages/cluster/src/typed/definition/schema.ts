@@ -34,7 +34,7 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Schema | undefined)?.['~standard']?.validate === 'function';
 }
 
-/** @returns the output. @throws AeronError INVALID_ARGUMENT that names `what`, and the paths of the issues. */
+/** @returns the output. @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`. */
 export function validate(schema: Schema, value: unknown, what: string): unknown {
   const result = schema['~standard'].validate(value);
   if ('then' in result) {
@@ -48,5 +48,5 @@ export function validate(schema: Schema, value: unknown, what: string): unknown 
     const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
     return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
   });
-  throw new AeronError('INVALID_ARGUMENT', `invalid ${what}: ${issues.join('; ')}`);
+  throw new AeronError('INVALID_ARGUMENT', `invalid ${what}: ${issues.join('; ')}`, { cause: result.issues });
 }

@@ -4,6 +4,7 @@
  * throw. Handlers are synchronous, so no other code of the process sees that.
  */
 import { AeronError } from '@aeron/core';
+import { currentTracer } from '../wire/tracing.ts';
 
 export interface ClusterValues {
   nowMs(): number;
@@ -38,6 +39,7 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
   const { now } = RealDate;
   const { random } = Math;
   const { randomUUID, getRandomValues } = webCrypto;
+  exemptTracer();
   values = current;
   RealDate.now = clusterNow;
   globalThis.Date = ClusterDate;
@@ -57,14 +59,16 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
 }
 
 /**
- * Lets a method see this member's own time and random numbers. A tracer draws the ids of spans from `Math.random`, and
+ * Lets a tracer see this member's own time and random numbers. It draws the ids of spans from `Math.random`, and
  * must not change what the handler draws next: other members may trace differently, or not at all.
  */
-export function exemptFromDeterminism(owner: Record<string, (...args: unknown[]) => unknown>, name: string): void {
-  const method = owner[name];
-  if (method !== undefined && !exempted.has(owner)) {
+function exemptTracer(): void {
+  const tracer = currentTracer();
+  const owner: Record<string, (...args: unknown[]) => unknown> | undefined = tracer && Object.getPrototypeOf(tracer);
+  const method = owner?.['startSpan'];
+  if (owner !== undefined && method !== undefined && !exempted.has(owner)) {
     exempted.add(owner);
-    owner[name] = function (...args) {
+    owner['startSpan'] = function (...args) {
       const outer = values;
       values = OWN_VALUES;
       try {

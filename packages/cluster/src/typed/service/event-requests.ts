@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves the consumers of events. Each gets only what its filter and the permissions let through. */
-import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
-import { MAX_SKIPPED_EVENTS } from '../state/event-log.ts';
-import type { ServiceState, WaitingRead } from '../state/service-state.ts';
+import { Shares, workOfBytes } from '../state/budgets.ts';
+import { MAX_SKIPPED_EVENTS, type StoredEvent } from '../state/event-log.ts';
+import type { WaitingRead } from '../state/service-state.ts';
 import { failure } from '../wire/call-error.ts';
 import {
   type Cursor,
@@ -13,13 +13,14 @@ import {
   type Outcome,
   type ReadEvents,
 } from '../wire/envelope.ts';
-import type { Executor } from './executor.ts';
-import { identityOf, isMember, type Replies } from './replies.ts';
+import type { Executor, ExecutorDependencies } from './executor.ts';
+import { identityOf, isMember } from './replies.ts';
 
-export interface RequestDependencies {
-  readonly cluster: Cluster;
-  readonly state: ServiceState;
-  readonly replies: Replies;
+/** The work of one entry for the waiting reads of an identity: 4 MiB of events, or 256 reads. */
+const WAITING_WORK = 256 * 1024;
+const READ_WORK = 1024;
+
+export interface RequestDependencies extends ExecutorDependencies {
   /** That of the current version. */
   executor: Executor;
 }
@@ -29,32 +30,28 @@ export class EventRequests {
   /** No waiting read is before this position. */
   #servedPosition = -1;
 
-  constructor(parts: RequestDependencies) {
-    this.#dependencies = parts;
+  constructor(dependencies: RequestDependencies) {
+    this.#dependencies = dependencies;
   }
 
+  /** Where a consumer can make the commands of others fail, it needs a permission. */
   onCursor(session: ClientSession, [, id, name, position, fingerprint]: Cursor): void {
-    const { executor, replies, state } = this.#dependencies;
-    const outcome = this.#run(session, () => {
-      executor.requirePermission('consumers', name);
-      return (
-        state.events.checkHistory(position, fingerprint) ?? state.events.advance(identityOf(session), name, position)
-      );
+    const { executor, state } = this.#dependencies;
+    const { events } = state;
+    this.#changeConsumer(session, id, () => {
+      const { version, limits } = executor.rules;
+      const isHarmless = limits.whenEventsFull === 'drop';
+      executor.requirePermission('consumers', name, version > 0 && (isHarmless || isMember(session)));
+      return events.checkHistory(position, fingerprint) ?? events.advance(identityOf(session), name, position);
     });
-    state.events.trim(executor.rules.limits);
-    replies.answer(session, id, outcome);
   }
 
   onDropConsumer(session: ClientSession, [, id, name, identity = identityOf(session)]: DropConsumer): void {
-    const { executor, replies, state } = this.#dependencies;
-    const outcome = this.#run(session, () => {
-      if (identity !== identityOf(session)) {
-        executor.requirePermission('admin', undefined, isMember(session));
-      }
+    const { executor, state } = this.#dependencies;
+    this.#changeConsumer(session, id, () => {
+      void (identity !== identityOf(session) && executor.requirePermission('admin', undefined, isMember(session)));
       return [null, state.events.dropConsumer(identity, name)];
     });
-    state.events.trim(executor.rules.limits);
-    replies.answer(session, id, outcome);
   }
 
   onRead(session: ClientSession, [, id, position, maxLength, names, fingerprint]: ReadEvents): void {
@@ -80,16 +77,30 @@ export class EventRequests {
     waitingReads.set(session.id, reads);
   }
 
-  /** Call it at the end of each entry. */
+  /** Call it at the end of each entry. Beyond the budget a read ends without events, so it costs its client a message. */
   serveWaiting(): void {
-    const { cluster, state } = this.#dependencies;
-    const { events, waitingReads } = state;
-    if (this.#servedPosition === events.nextPosition) {
+    const { cluster, replies, state } = this.#dependencies;
+    const { events, waitingReads, work } = state;
+    if (this.#servedPosition === events.nextPosition || waitingReads.size === 0) {
       return;
     }
     this.#servedPosition = events.nextPosition;
+    const spent = new Shares();
     for (const [sessionId, reads] of waitingReads) {
-      const left = reads.flatMap((read) => this.#serve(cluster.session(sessionId) as ClientSession, read) ?? []);
+      const session = cluster.session(sessionId) as ClientSession;
+      const left = reads.flatMap((read) => {
+        if (read.position === events.nextPosition) {
+          return read;
+        }
+        if (spent.isFull(identityOf(session), WAITING_WORK)) {
+          replies.answer(session, read.id, [null, [[], read.start, read.start] satisfies EventBatch]);
+          return [];
+        }
+        const { total } = work;
+        const waiting = this.#serve(session, read);
+        spent.add(identityOf(session), READ_WORK + work.total - total);
+        return waiting ?? [];
+      });
       void (left.length === 0 ? waitingReads.delete(sessionId) : waitingReads.set(sessionId, left));
     }
   }
@@ -104,9 +115,6 @@ export class EventRequests {
     const { replies, state } = this.#dependencies;
     const { id, start, position, maxLength, names } = read;
     const { firstPosition, nextPosition } = state.events;
-    if (position === nextPosition) {
-      return read;
-    }
     const outcome = this.#read(session, position, maxLength, names);
     if (outcome[0] !== null) {
       replies.answer(session, id, outcome);
@@ -124,14 +132,19 @@ export class EventRequests {
 
   #read(session: ClientSession, position: number | null, maxLength: number, names: WaitingRead['names']): Outcome {
     const { executor, state } = this.#dependencies;
-    const isWanted = (name: string, data: unknown): boolean =>
-      (names === null || names.includes(name)) && executor.isAllowed(name, data);
-    return this.#run(session, () => state.events.read(position, maxLength, isWanted));
+    let length = 0;
+    const isWanted = (event: StoredEvent): boolean => {
+      length += event[0];
+      return (names === null || names.includes(event[2])) && executor.maySee(event);
+    };
+    const outcome = executor.read(identityOf(session), () => state.events.read(position, maxLength, isWanted));
+    state.work.total += workOfBytes(length);
+    return outcome;
   }
 
-  #run(session: ClientSession, run: () => Outcome): Outcome {
-    const { executor, replies } = this.#dependencies;
-    const execution = executor.read(identityOf(session), () => ({ outcome: run(), length: 0 }));
-    return replies.track(execution, 'events').outcome;
+  #changeConsumer(session: ClientSession, id: number, change: () => Outcome): void {
+    const { executor, replies, state } = this.#dependencies;
+    replies.answer(session, id, executor.read(identityOf(session), change));
+    state.events.trim(executor.rules.limits);
   }
 }

@@ -4,14 +4,15 @@ import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { Handler, HandlerKind, Rules } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/schema.ts';
-import { Rejection, refusal, type StoredOutcome, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
+import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
 import type { StoredEvent } from '../state/event-log.ts';
-import type { ServiceState, StoredTimer } from '../state/service-state.ts';
+import type { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { checkpointText, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { type ClusterValues, runDeterministically } from './determinism.ts';
+import type { Replies } from './replies.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 /** 100 years. A deadline must fit 64 bits of nanoseconds. */
@@ -23,25 +24,25 @@ const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
 const copier = new FrozenCopier();
 
-export interface Execution extends StoredOutcome {
-  /** Set if the handler has thrown something other than a declared error. */
-  readonly defect?: { readonly thrown: unknown };
-  /** No handler has run, because an earlier call had the same idempotency key. */
-  readonly isRepeated?: boolean;
-}
-
 /** The effects that a handler has requested. */
 interface Effects {
-  readonly events: StoredEvent[];
-  readonly timers: { readonly timer: StoredTimer; readonly deadlineMs: number }[];
-  readonly cancelledIds: number[];
+  readonly actions: (() => void)[];
+  hasEvents: boolean;
+  timerCount: number;
   hash: number;
+}
+
+export interface ExecutorDependencies {
+  readonly cluster: Cluster;
+  readonly state: ServiceState;
+  readonly replies: Replies;
 }
 
 export class Executor {
   readonly rules: Rules;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
+  readonly #replies: Replies;
   readonly #tables: TableStore;
   readonly #context: object;
   readonly #queryContext: object;
@@ -52,10 +53,11 @@ export class Executor {
   #effects: Effects | undefined;
 
   /** @param tables those of the state, or the copy on which this version's migration runs. */
-  constructor(cluster: Cluster, state: ServiceState, rules: Rules, tables = state.tables) {
+  constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
     this.rules = rules;
     this.#cluster = cluster;
     this.#state = state;
+    this.#replies = replies;
     this.#tables = tables;
     const values = { nowMs: () => this.nowMs, random: () => cluster.random() };
     this.#values = values;
@@ -90,18 +92,14 @@ export class Executor {
     try {
       const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
       execution = success(this.#run(caller, run));
-      if (isCommand) {
-        this.#requireRoomForEvents();
-      }
+      void (isCommand && this.#requireRoomForEvents());
     } catch (thrown) {
       tables.rollBack();
       return this.#failed(thrown);
     }
     this.#addToResultHash(copier.hash);
     tables.commit();
-    for (const _ of this.#effects === undefined ? [] : this.#publish(this.#effects)) {
-      // The budget of a command bounds its effects.
-    }
+    (this.#effects as Effects | undefined)?.actions.forEach((act) => void act());
     return execution;
   }
 
@@ -126,38 +124,55 @@ export class Executor {
     }
     this.#addToResultHash(0);
     state.tables = tables;
-    yield* this.#effects === undefined ? [] : this.#publish(this.#effects);
+    for (const [index, act] of this.#effects?.actions.entries() ?? []) {
+      act();
+      if ((index + 1) % EFFECTS_PER_STEP === 0) {
+        yield this.#replies.flush();
+      }
+    }
     return success(undefined);
   }
 
-  /** @param isInLog otherwise only this member runs it, so it may use the clock. */
-  query(name: string, input: unknown, caller: string, isInLog: boolean): Execution {
+  /** Only the leader runs it, so it may use the clock. */
+  query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
       return this.#unknown('queries', name);
     }
-    return this.read(caller, () => success(this.#call(handler, this.#queryContext, input, name)), isInLog);
-  }
-
-  /** Runs code of the user that changes nothing, such as permissions. */
-  read(caller: string, run: () => Execution, isInLog = true): Execution {
     try {
-      return this.#run(caller, run, isInLog);
+      return this.#run(caller, () => success(this.#call(handler, this.#queryContext, input, name)), false);
     } catch (thrown) {
       return executionOf(thrown);
     }
   }
 
-  /** Call it within `read` or a handler. @param fallback applies if no permission does. */
-  isAllowed(name: string, value: unknown, fallback = true): boolean {
-    const { permissions } = this.rules;
-    const permission = permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
-    return permission === undefined ? fallback : permission(this.#callerContext as never, value as never) === true;
+  /** Runs permissions on all members. */
+  read(caller: string, run: () => Outcome): Outcome {
+    try {
+      return this.#run(caller, run);
+    } catch (thrown) {
+      return this.#replies.track(this.#failed(thrown), 'of a permission').outcome;
+    }
   }
 
-  /** As `isAllowed`. @throws Rejection FORBIDDEN. */
+  /** Call it within `read`. The permission gets a copy, so it can't tell whether the event was on disk. */
+  maySee([, fingerprint, name, , data]: StoredEvent): boolean {
+    const { scalars } = this.#state;
+    const isAllowed = this.#isAllowed(name, () => copier.copy(data, 'event', MAX_VALUE_LENGTH));
+    scalars.resultHash = mix(scalars.resultHash, isAllowed ? fingerprint : 0);
+    return isAllowed;
+  }
+
+  /** @param fallback applies if no permission does. */
+  #isAllowed(name: string, value: () => unknown, fallback = true): boolean {
+    const { permissions } = this.rules;
+    const permission = permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+    return permission === undefined ? fallback : permission(this.#callerContext as never, value() as never) === true;
+  }
+
+  /** Call it within `read` or a handler. @throws Rejection FORBIDDEN. */
   requirePermission(name: string, value: unknown, fallback?: boolean): void {
-    if (!this.isAllowed(name, value, fallback)) {
+    if (!this.#isAllowed(name, () => value, fallback)) {
       throw new Rejection(refusal('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`));
     }
   }
@@ -214,11 +229,9 @@ export class Executor {
   #requireRoomForEvents(): void {
     const { events } = this.#state;
     const { limits } = this.rules;
-    if (limits.whenEventsFull === 'refuse' && events.isFull(limits) && (this.#effects?.events.length ?? 0) > 0) {
-      const facts = `consumer=${events.slowest?.name} eventDiskLength=${limits.eventDiskLength}`;
-      throw new Rejection(
-        refusal('LIMIT_REACHED', `there is no room for events, because a consumer is behind: ${facts}`),
-      );
+    if (limits.whenEventsFull === 'refuse' && this.#effects?.hasEvents && events.isFull(limits)) {
+      const problem = 'there is no room for events, because a consumer is behind';
+      throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskLength=${limits.eventDiskLength}`));
     }
   }
 
@@ -233,32 +246,10 @@ export class Executor {
     return executionOf(thrown);
   }
 
-  *#publish({ events, timers, cancelledIds }: Effects): Generator<void> {
-    const cluster = this.#cluster;
-    const state = this.#state;
-    let count = 0;
-    for (const event of events) {
-      state.events.append(event, this.rules.limits);
-      yield* pauseAt(++count);
-    }
-    for (const { timer, deadlineMs } of timers) {
-      const timerId = ++state.scalars.lastTimerId;
-      state.timers.set(timerId, timer);
-      cluster.scheduleTimer(timerId, BigInt(deadlineMs) * BigInt(UNITS_PER_MS[cluster.timeUnit ?? 'MILLIS']));
-      yield* pauseAt(++count);
-    }
-    for (const timerId of cancelledIds) {
-      if (state.timers.delete(timerId) !== undefined) {
-        cluster.cancelTimer(timerId);
-      }
-      yield* pauseAt(++count);
-    }
-  }
-
   #effectsOf(operation: string): Effects {
     this.#tables.requireOpen(operation);
     this.#state.work.spend(WRITE_WORK);
-    this.#effects ??= { events: [], timers: [], cancelledIds: [], hash: 0 };
+    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, hash: 0 };
     return this.#effects;
   }
 
@@ -267,20 +258,24 @@ export class Executor {
     const frozen = checked(this.rules.events, 'event', name, data);
     const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
     this.#state.work.spend(workOfBytes(length));
-    effects.events.push(endingWith([length, mixText(copier.hash, name), name, this.nowMs], frozen));
+    const event: StoredEvent = endingWith([length, mixText(copier.hash, name), name, this.nowMs], frozen);
+    effects.actions.push(() => this.#state.events.append(event, this.rules.limits));
+    effects.hasEvents = true;
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
     const outcome: Outcome = endingWith([code, `the service refuses the call with ${code}`], frozen);
-    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, mixText(copier.hash, code));
+    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
 
   #after(delayMs: number): object {
     if (!(typeof delayMs === 'number' && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
       throw new AeronError('INVALID_ARGUMENT', `a delay must be from 0 to 100 years: delayMs=${delayMs}`);
     }
+    const cluster = this.#cluster;
+    const { scalars, timers } = this.#state;
     const schedule = (name: string, schema: Schema, input: unknown): number => {
       const effects = this.#effectsOf('scheduling a timer');
       // The input is stored as given. The version that runs the timer validates it again.
@@ -288,9 +283,14 @@ export class Executor {
       const timer = endingWith([name], copier.copy(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
-      return (
-        this.#state.scalars.lastTimerId + effects.timers.push({ timer, deadlineMs: this.nowMs + Math.ceil(delayMs) })
-      );
+      const timerId = scalars.lastTimerId + ++effects.timerCount;
+      const deadline = BigInt(this.nowMs + Math.ceil(delayMs)) * BigInt(UNITS_PER_MS[cluster.timeUnit ?? 'MILLIS']);
+      effects.actions.push(() => {
+        scalars.lastTimerId = timerId;
+        timers.set(timerId, timer);
+        this.#replies.request(() => cluster.scheduleTimer(timerId, deadline));
+      });
+      return timerId;
     };
     return Object.fromEntries(
       Array.from(this.rules.timers, ([name, { schema }]) => [name, (input: unknown) => schedule(name, schema, input)]),
@@ -302,7 +302,8 @@ export class Executor {
     if (!Number.isSafeInteger(timerId)) {
       throw new AeronError('INVALID_ARGUMENT', `expected the id of a timer: timerId=${timerId}`);
     }
-    effects.cancelledIds.push(timerId);
+    const cancel = (): void => this.#cluster.cancelTimer(timerId);
+    effects.actions.push(() => this.#state.timers.delete(timerId) && this.#replies.request(cancel));
     effects.hash = mix(effects.hash, timerId);
   }
 
@@ -323,12 +324,6 @@ export function checkpointOf({ events }: ServiceState): string {
 function contextOf(fields: object, getters: Record<string, () => unknown>): object {
   const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
   return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
-}
-
-const NO_PAUSE: readonly undefined[] = [];
-
-function pauseAt(count: number): readonly undefined[] {
-  return count % EFFECTS_PER_STEP === 0 ? [undefined] : NO_PAUSE;
 }
 
 function isGenerator(value: unknown): value is Iterator<unknown> {

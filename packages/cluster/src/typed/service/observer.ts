@@ -4,10 +4,9 @@ import type { Counter } from '@aeron/client';
 import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { Rules } from '../definition/rules.ts';
+import type { Execution } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
-import { currentTracer, parentOf } from '../wire/tracing.ts';
-import { exemptFromDeterminism } from './determinism.ts';
-import type { Execution } from './executor.ts';
+import { currentTracer, hasContext, parentOf } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
 
 /** The label of such a counter is a sample in the text format of Prometheus, without the prefix and the value. */
@@ -89,13 +88,15 @@ export class Observer {
   /** All members run each command, and again at a restart. Only the leader's run is recorded. */
   #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
-    if (tracer === undefined) {
+    if (tracer === undefined || !hasContext()) {
       return execute();
     }
-    exemptFromDeterminism(Object.getPrototypeOf(tracer), 'startSpan');
-    const { role, logPosition } = this.#cluster;
+    const { logPosition } = this.#cluster;
+    let isLeader = false;
+    // Reading `cluster.role` would weaken the comparison of answers between the members.
+    this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
-    return tracer.startActiveSpan(name, options, parentOf(traceparent, role === 'LEADER'), (span) => {
+    return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
       const execution = execute();
       void (execution.outcome[0] !== null && span.setStatus({ code: SPAN.error, message: execution.outcome[0] }));
       span.end();
@@ -156,8 +157,8 @@ export class Observer {
   }
 }
 
-/** The label of a counter is short, and has only ASCII. */
+/** The label of a counter is short, and has only ASCII. Other characters are escaped as in a URL, so names stay distinct. */
 function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
-  const plain = (value: unknown): string => `${value}`.slice(0, 100).replace(/[^ -~]|["\\]/g, '_');
+  const plain = (value: unknown): string => `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);
   return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${plain(value)}"`)}}`;
 }

@@ -6,13 +6,14 @@
 import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
+import type { Execution } from '../state/budgets.ts';
 import { encode } from '../wire/encoding.ts';
-import { isName, type Outcome } from '../wire/envelope.ts';
-import type { Execution } from './executor.ts';
+import { type Answer, isList, isName, type Outcome } from '../wire/envelope.ts';
 
 export class Replies {
   readonly #cluster: Cluster;
   readonly #messages: (readonly [ClientSession, unknown])[] = [];
+  readonly #requests: (() => void)[] = [];
   /** The first error of the entry that is not a declared one. */
   #defect: AeronError | undefined;
 
@@ -20,32 +21,30 @@ export class Replies {
     this.#cluster = cluster;
   }
 
-  answer(session: ClientSession | undefined, id: number | null, outcome: Outcome | undefined): void {
-    if (session !== undefined && outcome !== undefined) {
-      this.add(session, [id, ...outcome]);
-    }
+  answer(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
+    void (outcome !== undefined && this.add(session, [id, ...outcome]));
   }
 
   add(session: ClientSession, message: unknown): void {
     this.#messages.push([session, message]);
   }
 
-  report(text: string, cause?: unknown): void {
-    this.#defect ??= new AeronError('CLUSTER', text, { cause });
+  /** A request to the consensus module. */
+  request(send: () => void): void {
+    this.#requests.push(send);
   }
 
   /** Reports a call whose handler has thrown. */
   track(execution: Execution, name: string): Execution {
-    if (execution.defect !== undefined) {
-      this.requireSuccess(execution, `the call ${name} has failed`);
-    }
+    void (execution.defect !== undefined && this.requireSuccess(execution, `the call ${name} has failed`));
     return execution;
   }
 
   /** Checks the outcome of a handler that may have no caller to receive its errors. */
   requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
     if (code !== null) {
-      this.report(`${consequence}, and its changes are undone: ${message}: code=${code}`, defect?.thrown);
+      const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;
+      this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
     }
     return code === null;
   }
@@ -55,8 +54,12 @@ export class Replies {
       this.#cluster.reportFailure(this.#defect);
       this.#defect = undefined;
     }
+    this.#requests.splice(0).forEach((send) => void send());
     for (const [session, message] of this.#messages.splice(0)) {
-      session.send(encode(message));
+      const send = (): void => session.send(encode(message));
+      // The members do not compare the texts of errors. The hash of the results has their codes.
+      const hasError = ((isList(message) ? message : [message]) as Answer[]).some((answer) => answer[1] !== null);
+      void (hasError ? this.#cluster.asQuery(send) : send());
     }
   }
 }

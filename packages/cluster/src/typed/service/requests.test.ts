@@ -3,12 +3,12 @@
 import * as v from 'valibot';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
+import { outlineOf } from '../definition/rules.ts';
 import { table } from '../definition/shape.ts';
 import { type Definition, defineService } from '../service-definition.ts';
 import { ServiceState } from '../state/service-state.ts';
 import { decode } from '../wire/encoding.ts';
 import { Requests } from './requests.ts';
-import { nextVersion } from './versions.ts';
 
 const TIME_MS = 1_700_000_000_000;
 const SECRET = 2 ** 52 + 1;
@@ -16,32 +16,46 @@ const base = defineService({ version: 1, state: { rows: table<number>() } });
 
 function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = []) {
   const answers: unknown[][] = [];
-  const sessionOf = (principal: string) =>
-    ({
-      id: 1,
-      encodedPrincipal: Buffer.from(principal),
-      send: (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]),
-    }) as unknown as ClientSession;
+  /** What the members compare, and what they ask of the consensus module. */
+  const compared: unknown[] = [];
+  const sessions = new Map<number, ClientSession>();
+  let isCompared = true;
+  const sessionOf = (principal: string, id = 1) => {
+    const send = (bytes: Uint8Array) => {
+      answers.push(decode(bytes.slice()) as unknown[]);
+      void (isCompared && compared.push(answers.at(-1)));
+    };
+    sessions.set(id, { id, encodedPrincipal: Buffer.from(principal), send } as unknown as ClientSession);
+    return sessions.get(id) as ClientSession;
+  };
   const cluster = {
     time: TIME_MS * 1000,
     timeUnit: 'MICROS',
     logPosition: 0,
     random: () => 0.25,
-    reportFailure() {},
-  } as unknown as Cluster;
+    session: (id: number) => sessions.get(id),
+    reportFailure: () => isCompared && compared.push('failure'),
+    scheduleTimer: (id: number) => compared.push(`timer ${id}`),
+    asQuery(act: () => void) {
+      const outer = isCompared;
+      isCompared = false;
+      act();
+      isCompared = outer;
+    },
+  };
   const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
-  const requests = new Requests(cluster, state, rules, {
+  const requests = new Requests(cluster as unknown as Cluster, state, rules, {
     run: (_, execute) => execute(),
     onSwitch() {},
     onChange() {},
     onEntryEnd() {},
   });
-  const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage') => {
-    requests[path](sessionOf(principal), message);
+  const send = (message: unknown, principal = '', path: 'onMessage' | 'onQuery' = 'onMessage', sessionId = 1) => {
+    requests[path](sessionOf(principal, sessionId), message);
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onMessage(undefined, [rules.version, nextVersion(rules, 0)?.outline as string, 'secret']);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret']);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
@@ -52,7 +66,8 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     return (name: string, input?: unknown, key: string | null = null) =>
       send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
   };
-  return { send, call, callerId, callerOf, answers };
+  compared.length = 0;
+  return { send, call, callerId, callerOf, answers, compared, state, cluster };
 }
 
 describe('the service', () => {
@@ -239,6 +254,115 @@ describe('a caller', () => {
   });
 });
 
+describe('the members', () => {
+  it('compare nothing of a query that comes through the log, or of a forged announcement', () => {
+    const { send, compared } = start(
+      base.query('pid', v.void(), () => process.pid).query('bug', v.void(), () => JSON.parse('{')),
+    );
+    const codes = [send([2, 1, 'pid']), send([2, 2, 'bug']), send([6, 0, 1, 1, 2, 'code', false, 'guess'], 'mallory')];
+    expect([codes.map((each) => each?.[1]), compared]).toEqual([[null, 'HANDLER_FAILED', undefined], []]);
+  });
+
+  it('neither compare nor store the text of an error, which a minifier or a library changes', () => {
+    const [first, second] = ['short', 'much longer'].map((text) => {
+      const { callerOf, compared, state } = start(
+        base.command('run', v.void(), () => {
+          throw new Error(text);
+        }),
+      );
+      const call = callerOf('ada');
+      expect(call('run', undefined, 'key')).toEqual(['HANDLER_FAILED', text]);
+      expect(call('run', undefined, 'key')?.[0]).toBe('HANDLER_FAILED');
+      return [compared, Buffer.concat([...state.snapshot()]).toString('latin1')];
+    });
+    expect(first).toEqual(second);
+  });
+
+  it('note in their hash what the permissions for events and consumers decide', () => {
+    const hashes = [['seen'], ['consumers'], ['seen', 'consumers'], []].map((allowed) => {
+      const { call, send, state } = start(
+        defineService({ version: 1, events: { seen: v.void() } })
+          .command('emit', v.void(), ({ emit }) => emit('seen'))
+          .allow('seen', () => allowed.includes('seen'))
+          .allow('consumers', () => allowed.includes('consumers')),
+      );
+      void [call('emit'), send([3, 1, 0, 100, null]), send([4, 1, 'name', 0])];
+      return state.scalars.resultHash;
+    });
+    expect(new Set(hashes).size).toBe(4);
+  });
+
+  it('ask for no timer before the entry has ended, because it may be skipped', () => {
+    const { send, callerId, compared } = start(
+      base
+        .timer('ring', v.void(), () => undefined)
+        .command('set', v.void(), ({ after }) => after(1).ring())
+        .command('hang', v.void(), () => compared.push('hangs')),
+    );
+    send(['set', 'hang'].map((name, id) => [1, id, callerId, SECRET, 0, null, name]));
+    expect(compared.slice(0, 2)).toEqual(['hangs', 'timer 1']);
+  });
+
+  it('drop only some expired keys in one entry', () => {
+    const { send, callerId, state, cluster } = start(base.command('run', v.void(), () => 1));
+    for (let key = 0; key < 12_000; key++) {
+      state.keys.add('', `${key}`, { outcome: [null], length: 0, callHash: 0, timeMs: 0 });
+    }
+    const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, callerId, SECRET, 0, null, 'run']);
+    send(list(0));
+    expect(state.keys.get('', '5000')).toBeDefined();
+    cluster.time += 1000;
+    send(list(3));
+    expect(state.keys.get('', '5000')).toBeUndefined();
+  });
+});
+
+describe('events', () => {
+  const service = defineService({
+    version: 1,
+    events: { text: v.string(), bytes: v.any() },
+    limits: { whenEventsFull: 'refuse' },
+  })
+    .command('text', v.number(), ({ emit }, length) => emit('text', 'x'.repeat(length)))
+    .command('emitBytes', v.void(), ({ emit }) => emit('bytes', Uint8Array.of(1)));
+
+  it('cost one entry a bounded length, however many reads of one caller wait', () => {
+    const { send, call, answers } = start(service);
+    for (let id = 0; id < 128; id++) {
+      send([3, id, 0, 1e6, ['text', `${id}`]], 'mallory', 'onMessage', 2 + (id >> 6));
+    }
+    send([3, 999, 0, 1e6, null], 'ada', 'onMessage', 9);
+    const all = [[0, ...(call('text', 400_000) as [])], ...answers] as [number, null, [unknown[], unknown, unknown]?][];
+    const batches = all.flatMap(([, , batch]) => (batch === undefined ? [] : [batch]));
+    expect([batches.length, batches[0]?.[0].length]).toEqual([129, 1]); // the first is that of ada
+    const empty = batches.filter(([events]) => events.length === 0);
+    expect([empty.length > 110, empty[0]?.[2]]).toEqual([true, [0, 0]]);
+  });
+
+  it('wait only for consumers that are allowed to, if they can make commands fail', () => {
+    const codes = (definition: Definition) =>
+      ['mallory', 'member', ''].map((principal) => start(definition).send([4, 1, 'name', 0], principal)?.[1]);
+    expect(codes(service)).toEqual(['FORBIDDEN', null, null]);
+    expect([...start(service, [[4, 1, 'early', 0]]).state.events.consumers]).toEqual([]);
+    expect(codes(service.allow('consumers', () => true))).toEqual([null, null, null]);
+  });
+
+  it('have fingerprints that a caller can not compute from a guess of a forbidden event', () => {
+    const fingerprints = ['a', 'b'].map((secret) => {
+      const { call, send, state } = start(service);
+      state.scalars.memberSecret = secret;
+      return [call('text', 1), send([5, 1])?.[2]];
+    });
+    expect(fingerprints[0]).not.toEqual(fingerprints[1]);
+  });
+
+  it('can not be changed by a permission', () => {
+    const { call, send } = start(service.allow('bytes', (_, bytes) => bytes.fill(2).length === 1));
+    call('emitBytes');
+    expect(JSON.stringify(send([3, 1, 0, 100, null]))).toContain('{"0":1}');
+  });
+});
+
 describe('a handler', () => {
   const resultOf = (run: () => unknown) => start(base.command('run', v.void(), () => run())).call('run');
 
@@ -265,15 +389,27 @@ describe('a handler', () => {
     expect(resultOf(run)).toEqual(['HANDLER_FAILED', expect.stringContaining(problem)]);
   });
 
-  it('of a query can change no table, and reads the clock only outside of the log', () => {
+  it('draws the same random numbers on a member that has a tracer, even one without a context manager', () => {
+    class Tracer {
+      startSpan(): number {
+        return Math.random();
+      }
+    }
+    const api = Symbol.for('opentelemetry.js.api.1');
+    Object.assign(globalThis, { [api]: { trace: { getTracer: () => new Tracer() } } });
+    const result = resultOf(() => [new Tracer().startSpan() === 0.25, Math.random()]);
+    Object.assign(globalThis, { [api]: undefined });
+    expect(result).toEqual([null, [false, 0.25]]);
+  });
+
+  it('of a query can change no table, and reads the clock of its member', () => {
     const { send } = start(
       base
         .query('time', v.void(), () => Date.now())
         // @ts-expect-error the tables of a query have no set
         .query('write', v.void(), ({ state }) => state.rows.set('a', 1)),
     );
-    expect(send([2, 1, 'time'])?.[2]).toBe(TIME_MS);
-    expect(send([2, 1, 'time'], '', 'onQuery')?.[2]).toBeGreaterThan(TIME_MS);
+    expect(send([2, 1, 'time'])?.[2]).toBeGreaterThan(TIME_MS);
     expect(send([2, 1, 'write'])?.[2]).toContain('only while a command');
   });
 });
@@ -283,6 +419,7 @@ it.each([
   [() => base.upgrade({ version: 1 }), 'above 1'],
   [() => defineService({ version: 1, errors: { TIMEOUT: v.void() } }), 'code=TIMEOUT'],
   [() => defineService({ version: 1, limits: { keyTtlMs: -1 } }), 'keyTtlMs=-1'],
+  [() => defineService({ version: 1, events: { admin: v.void() } }), 'name=admin'],
   [() => base.command('then', v.void(), () => 1), 'reserved'],
   [() => base.command('a', v.void(), async () => 1), 'async'],
   [() => base.command('a', {} as never, () => 1), 'Standard Schema'],

@@ -3,7 +3,7 @@
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
-import { refusal, type StoredOutcome, workOfBytes } from '../state/budgets.ts';
+import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
 import {
@@ -32,12 +32,13 @@ import {
   PROTOCOL_VERSION,
   QUERY,
   READ_EVENTS,
+  type Request,
   type ServiceStatus,
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { EventRequests, type RequestDependencies } from './event-requests.ts';
-import { checkpointOf, type Execution, Executor } from './executor.ts';
+import { checkpointOf, Executor } from './executor.ts';
 import { identityOf, isMember, Replies } from './replies.ts';
 import { isAgreed, requireRules } from './versions.ts';
 
@@ -93,7 +94,8 @@ export class Requests {
     this.#newest = newest;
     this.#listener = listener;
     this.#replies = new Replies(cluster);
-    this.#dependencies = { cluster, state, replies: this.#replies, executor: new Executor(cluster, state, rules) };
+    const parts = { cluster, state, replies: this.#replies };
+    this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
     this.#events = new EventRequests(this.#dependencies);
   }
 
@@ -108,8 +110,10 @@ export class Requests {
       void (isFirstVersion(message) && this.#onFirstVersion(message));
     } else if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
-    } else {
+    } else if (isRequest(message)) {
       this.#onRequest(session, message);
+    } else {
+      this.#replies.answer(session, idOf(message), INVALID.outcome);
     }
     this.#endEntry();
   }
@@ -123,14 +127,23 @@ export class Requests {
     this.#endEntry();
   }
 
-  /** A message that has bypassed the log, and must change nothing. */
+  /** Only the leader runs it, also if it has come through the log. It must change nothing. */
   onQuery(session: ClientSession, message: unknown): void {
-    this.#answerQuery(session, message, false);
-    this.#replies.flush();
+    const replies = this.#replies;
+    if (isRequest(message) && message[0] === QUERY) {
+      const call = callOf('queries', message[2], identityOf(session), message[3]);
+      const { executor } = this.#dependencies;
+      const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
+      replies.answer(session, message[1], replies.track(execution, call.name).outcome);
+    } else {
+      const isStatus = isRequest(message) && message[0] === STATUS;
+      replies.answer(session, idOf(message), isStatus ? [null, this.#status()] : INVALID.outcome);
+    }
+    replies.flush();
   }
 
   onTimer(timerId: number): void {
-    const [name, input] = this.#state.timers.delete(timerId)?.value ?? [];
+    const [name, input] = this.#state.timers.delete(timerId) ?? [];
     if (name !== undefined) {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
       const execution = this.#listener.run(callOf('timers', name, '', input), execute);
@@ -147,7 +160,7 @@ export class Requests {
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
       scalars.memberSecret = secret;
       tables.declare(rules.tables);
-      this.#begin(new Executor(this.#cluster, this.#state, rules), outline);
+      this.#begin(new Executor(this.#dependencies, rules), outline);
       this.#listener.onSwitch(false);
     }
   }
@@ -160,11 +173,7 @@ export class Requests {
     }
   }
 
-  #onRequest(session: ClientSession, message: unknown): void {
-    if (!isRequest(message)) {
-      this.#replies.answer(session, idOf(message), INVALID.outcome);
-      return;
-    }
+  #onRequest(session: ClientSession, message: Request): void {
     switch (message[0]) {
       case COMMAND:
         this.#replies.answer(session, message[1], this.#onCommand(session, message)?.outcome);
@@ -188,21 +197,7 @@ export class Requests {
         this.#onActivate(session, message);
         break;
       default:
-        this.#answerQuery(session, message, true);
-    }
-  }
-
-  #answerQuery(session: ClientSession, message: unknown, isInLog: boolean): void {
-    const replies = this.#replies;
-    if (isRequest(message) && message[0] === QUERY) {
-      const call = callOf('queries', message[2], identityOf(session), message[3]);
-      const { executor } = this.#dependencies;
-      const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller, isInLog));
-      replies.answer(session, message[1], replies.track(execution, call.name).outcome);
-    } else if (isRequest(message) && message[0] === STATUS) {
-      replies.answer(session, message[1], [null, this.#status()]);
-    } else {
-      replies.answer(session, idOf(message), INVALID.outcome);
+        this.#cluster.asQuery(() => this.onQuery(session, message));
     }
   }
 
@@ -214,8 +209,9 @@ export class Requests {
     } else if (scalars.version === 0) {
       earlyHellos.set(session.id, [type, id, protocolVersion, secret]);
     } else {
-      callers.add(++scalars.lastCallerId, identityOf(session), secret);
-      callers.trim(identityOf(session), this.rules.limits.answerMemoryLength);
+      const { nowMs } = this.#dependencies.executor;
+      callers.add(++scalars.lastCallerId, identityOf(session), secret, nowMs);
+      callers.trim(identityOf(session), nowMs, this.rules.limits);
       this.#replies.answer(session, id, [null, scalars.lastCallerId]);
     }
   }
@@ -251,31 +247,30 @@ export class Requests {
     const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: sentName, 7: input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
-    const { limits } = executor.rules;
+    const { nowMs, rules } = executor;
     const identity = identityOf(session);
-    const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId);
+    const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
     if (caller === undefined) {
       return refusal('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
     }
     if (id < caller.oldestPendingId) {
       return undefined;
     }
-    let stored = caller.answers.get(id);
-    if (stored === undefined) {
-      keys.expire(executor.nowMs, limits);
-      const call = callOf('commands', sentName, identity, input, key);
-      const { name } = call;
-      const apply = (): Execution =>
-        key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
-      const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
-      // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
-      stored = { outcome: execution.outcome, length: execution.length };
-      callers.store(caller, id, stored);
-      callers.trim(identity, limits.answerMemoryLength);
-      this.#replies.track(execution, name);
-      this.#listener.onChange();
+    const stored = caller.answers.get(id);
+    if (stored !== undefined) {
+      return stored;
     }
-    return stored;
+    keys.expire(nowMs, rules.limits);
+    const call = callOf('commands', sentName, identity, input, key);
+    const { name } = call;
+    const apply = (): Execution =>
+      key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
+    const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
+    // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
+    callers.store(caller, id, storable(execution));
+    callers.trim(identity, nowMs, rules.limits);
+    this.#listener.onChange();
+    return this.#replies.track(execution, name);
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
@@ -299,9 +294,8 @@ export class Requests {
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    const { outcome, length } = execution;
-    if (!PASSING_REFUSALS.includes(outcome[0] as string)) {
-      keys.add(identity, key, { outcome, length, callHash, timeMs: nowMs });
+    if (!PASSING_REFUSALS.includes(execution.outcome[0] as string)) {
+      keys.add(identity, key, { ...storable(execution), callHash, timeMs: nowMs });
     }
     return execution;
   }
@@ -313,7 +307,10 @@ export class Requests {
     if (secret !== scalars.memberSecret || !isMember(session)) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      this.#replies.report(`an announcement of a version is ignored: ${problem}: ${facts}`);
+      // It is no failure of the entry, or any client could make all answers wait for a vote.
+      this.#cluster.asQuery(() =>
+        this.#cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${facts}`),
+      );
     } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
       const announced: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, outline, needsActivation];
       announcements.set(memberId, [session.id, announced]);
@@ -329,11 +326,11 @@ export class Requests {
     const answer = (outcome: Outcome): void => this.#replies.answer(session, id, outcome);
     const permission = executor.read(identityOf(session), () => {
       executor.requirePermission('admin', undefined, isMember(session));
-      return { outcome: [null], length: 0 };
+      return [null];
     });
     const ready = this.#announced().filter((each) => each[4] === version);
-    if (this.#replies.track(permission, 'activate').outcome[0] !== null || version === scalars.version) {
-      answer(permission.outcome);
+    if (permission[0] !== null || version === scalars.version) {
+      answer(permission);
     } else if (version === scalars.failedVersion) {
       answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
     } else if (ready[0] !== undefined && isAgreed(ready[0], ready)) {
@@ -350,7 +347,7 @@ export class Requests {
 
   #upgrade([, , , , version, outline]: Announce, onEnd: (outcome: Outcome) => void): void {
     const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
-    const executor = new Executor(this.#cluster, this.#state, rules, this.#state.tables.copy());
+    const executor = new Executor(this.#dependencies, rules, this.#state.tables.copy());
     this.#isMigrating = true;
     this.#cluster.continueEntry(this.#migrate(executor, outline, onEnd));
   }
@@ -360,12 +357,8 @@ export class Requests {
     const { version } = executor.rules;
     const execution = yield* executor.migrate();
     announcements.clear();
-    if (
-      this.#replies.requireSuccess(
-        execution,
-        `version ${version} never begins; repair it under a higher number. Its migration has failed`,
-      )
-    ) {
+    const consequence = `version ${version} never begins; repair it under a higher number. Its migration has failed`;
+    if (this.#replies.requireSuccess(execution, consequence)) {
       this.#begin(executor, outline);
     } else {
       scalars.failedVersion = version;
@@ -403,15 +396,8 @@ export class Requests {
 }
 
 function callOf(kind: HandlerKind, sent: CallName, caller: string, input: unknown, key: string | null = null): Call {
-  const isPlain = typeof sent === 'string';
-  return {
-    kind,
-    name: isPlain ? sent : sent[0],
-    caller,
-    input,
-    idempotencyKey: key,
-    traceparent: isPlain ? undefined : sent[1],
-  };
+  const name = typeof sent === 'string' ? sent : sent[0];
+  return { kind, name, caller, input, idempotencyKey: key, traceparent: name === sent ? undefined : sent[1] };
 }
 
 function idOf(message: unknown): number | null {

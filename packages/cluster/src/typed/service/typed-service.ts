@@ -3,7 +3,7 @@
 import type { AtomicBuffer } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import type { Rules } from '../definition/rules.ts';
+import { outlineOf, type Rules } from '../definition/rules.ts';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { decode, encode } from '../wire/encoding.ts';
@@ -12,7 +12,7 @@ import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
-import { type NextVersion, nextVersion, requireRules } from './versions.ts';
+import { nextVersion, requireRules } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The length of the secret, in 32-bit words. */
@@ -26,130 +26,89 @@ export interface TypedServiceOptions extends MemberCredentials {
 }
 
 export function createTypedService(options: TypedServiceOptions): ClusteredService {
-  let running: RunningService;
+  let state: ServiceState;
+  let requests: Requests;
+  /** Empty if the start has failed. */
+  let closeables: readonly { close(): void }[] = [];
+  /** True after an upgrade. The snapshot lets the next release drop the old rules. */
+  let isSnapshotDue = false;
+  let cluster: Cluster;
+  let rules: Rules;
+
+  function run(): void {
+    const announcer = new Announcer(cluster, state, options);
+    /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
+    const planWork = (isUpgrade: boolean): void => {
+      const next = nextVersion(rules, state.scalars.version, state.scalars.failedVersion);
+      let requestAtNs = Number.NEGATIVE_INFINITY;
+      isSnapshotDue ||= isUpgrade;
+      service.doBackgroundWork = (nowNs) => {
+        if (isSnapshotDue && nowNs >= requestAtNs) {
+          requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
+          cluster.requestSnapshot();
+        }
+        if (next !== undefined) {
+          return announcer.poll(next, nowNs);
+        }
+        announcer.close();
+        void (isSnapshotDue || delete service.doBackgroundWork);
+        return 0;
+      };
+    };
+    requests = new Requests(cluster, state, rules, {
+      run: (call, execute) => observer.run(call, execute),
+      onSwitch: planWork,
+      onChange: () => options.onChange?.(state.tables, state.scalars.version),
+      onEntryEnd() {
+        cluster.addToDigest(state.scalars.resultHash);
+        record.onEntry(state.scalars.resultHash);
+        observer.onChange();
+      },
+    });
+    const record = new ResultRecord(cluster);
+    const observer = new Observer(cluster, state, () => requests.rules);
+    closeables = [announcer, record, observer];
+    void (state.scalars.version > 0 && planWork(false));
+  }
+
   const service: ClusteredService = {
-    async onStart(cluster, snapshot) {
-      const { config, onError } = cluster.context;
+    async onStart(given, snapshot) {
+      const { config, onError } = given.context;
       const directory = `${config.clusterDirectoryName}/typed-events`;
-      const state = new ServiceState({ directory, files: cluster.aeron.platform.files, onError });
-      const { scalars } = state;
-      const rules = options.rules(cluster);
+      cluster = given;
+      rules = options.rules(cluster);
+      state = new ServiceState({ directory, files: cluster.aeron.platform.files, onError });
+      isSnapshotDue = false;
       if (snapshot !== undefined) {
-        await state.load(snapshot, () => requireRules(rules, scalars.version, scalars.outline, cluster.logPosition));
+        await state.load(snapshot, ({ version, outline }) =>
+          requireRules(rules, version, outline, cluster.logPosition),
+        );
       }
-      running = new RunningService(service, cluster, state, rules, options);
+      run();
     },
     onSessionMessage: (session, _timestamp, buffer, offset, length) =>
-      running.requests.onMessage(session, decodeMessage(buffer, offset, length)),
-    onSkippedMessage(session, buffer, offset, length) {
-      if (session !== undefined) {
-        running.requests.onSkippedMessage(session, decodeMessage(buffer, offset, length));
-      }
-    },
-    onQuery: (session, buffer, offset, length) =>
-      running.requests.onQuery(session, decodeMessage(buffer, offset, length)),
-    onTimerEvent: (timerId) => running.requests.onTimer(Number(timerId)),
-    onSessionClose: (session) => running.state.onSessionClose(session.id),
-    onNewLeadershipTerm: () => running.onNewTerm(),
+      requests.onMessage(session, decodeMessage(buffer, offset, length)),
+    onSkippedMessage: (session, buffer, offset, length) =>
+      session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
+    onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
+    onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
+    onSessionClose: (session) => state.onSessionClose(session.id),
+    onNewLeadershipTerm: () => void (state.scalars.version === 0 && offerFirstVersion(cluster, rules)),
     onTakeSnapshot() {
-      running.isSnapshotDue = false;
-      return { inBackground: running.state.snapshot() };
+      isSnapshotDue = false;
+      return { inBackground: state.snapshot() };
     },
-    // The start may have failed.
-    onTerminate: () => running?.close(),
+    onTerminate: () => closeables.forEach((each) => void each.close()),
   };
   return service;
 }
 
-export function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
-  return length > MAX_MESSAGE_LENGTH ? undefined : decode(buffer.bytes.subarray(offset, offset + length));
+function offerFirstVersion(cluster: Cluster, rules: Rules): void {
+  const { host } = cluster.aeron.platform;
+  const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
+  cluster.offerOwn(encode([rules.version, outlineOf(rules), secret.join('')] satisfies FirstVersion));
 }
 
-class RunningService {
-  readonly state: ServiceState;
-  readonly requests: Requests;
-  /** True after an upgrade. The snapshot lets the next release drop the old rules. */
-  isSnapshotDue = false;
-  readonly #service: ClusteredService;
-  readonly #cluster: Cluster;
-  readonly #rules: Rules;
-  readonly #announcer: Announcer;
-  readonly #record: ResultRecord;
-  readonly #observer: Observer;
-  #next: NextVersion | undefined;
-  #requestAtNs = Number.NEGATIVE_INFINITY;
-
-  constructor(
-    service: ClusteredService,
-    cluster: Cluster,
-    state: ServiceState,
-    rules: Rules,
-    options: TypedServiceOptions,
-  ) {
-    this.state = state;
-    this.#service = service;
-    this.#cluster = cluster;
-    this.#rules = rules;
-    this.requests = new Requests(cluster, state, this.#rules, {
-      run: (call, execute) => this.#observer.run(call, execute),
-      onSwitch: (isUpgrade) => {
-        this.isSnapshotDue ||= isUpgrade;
-        this.planWork();
-      },
-      onChange: () => options.onChange?.(state.tables, state.scalars.version),
-      onEntryEnd: () => this.#onEntryEnd(),
-    });
-    this.#announcer = new Announcer(cluster, state, options);
-    this.#record = new ResultRecord(cluster);
-    this.#observer = new Observer(cluster, state, () => this.requests.rules);
-    if (state.scalars.version > 0) {
-      this.planWork();
-    }
-  }
-
-  onNewTerm(): void {
-    if (this.state.scalars.version === 0) {
-      const { version, outline } = nextVersion(this.#rules, 0) as NextVersion;
-      const { host } = this.#cluster.aeron.platform;
-      const secret = Array.from({ length: SECRET_WORDS }, () =>
-        (host.randomInt32() >>> 0).toString(16).padStart(8, '0'),
-      );
-      this.#cluster.offerOwn(encode([version, outline, secret.join('')] satisfies FirstVersion));
-    }
-  }
-
-  /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
-  planWork(): void {
-    const { version, failedVersion } = this.state.scalars;
-    this.#next = nextVersion(this.#rules, version, failedVersion);
-    this.#service.doBackgroundWork = (nowNs) => this.#work(nowNs);
-  }
-
-  close(): void {
-    this.#announcer.close();
-    this.#record.close();
-    this.#observer.close();
-  }
-
-  #onEntryEnd(): void {
-    const { resultHash } = this.state.scalars;
-    this.#cluster.addToDigest(resultHash);
-    this.#record.onEntry(resultHash);
-    this.#observer.onChange();
-  }
-
-  #work(nowNs: number): number {
-    if (this.isSnapshotDue && nowNs >= this.#requestAtNs) {
-      this.#requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
-      this.#cluster.requestSnapshot();
-    }
-    if (this.#next !== undefined) {
-      return this.#announcer.poll(this.#next, nowNs);
-    }
-    this.#announcer.close();
-    if (!this.isSnapshotDue) {
-      delete this.#service.doBackgroundWork;
-    }
-    return 0;
-  }
+export function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
+  return length > MAX_MESSAGE_LENGTH ? undefined : decode(buffer.bytes.subarray(offset, offset + length));
 }

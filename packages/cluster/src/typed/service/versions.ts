@@ -12,9 +12,9 @@ export interface NextVersion {
   readonly needsActivation: boolean;
 }
 
-/** A new cluster begins at the newest version. @returns undefined if this code has nothing newer that can begin. */
-export function nextVersion(newest: Rules, fromVersion: number, failedVersion = 0): NextVersion | undefined {
-  const next = fromVersion === 0 ? newest : versionsOf(newest).find(({ version }) => version > fromVersion);
+/** @returns undefined if this code has nothing newer that can begin. */
+export function nextVersion(newest: Rules, fromVersion: number, failedVersion: number): NextVersion | undefined {
+  const next = versionsOf(newest).find(({ version }) => version > fromVersion);
   return next === undefined || next.version <= failedVersion
     ? undefined
     : { fromVersion, version: next.version, outline: outlineOf(next), needsActivation: next.needsActivation };

@@ -3,8 +3,9 @@
  * What a caller can make a service spend: work for one call, and memory for each identity. Both are counted, not
  * measured, so all members refuse the same calls.
  */
-import { type CallErrorCode, failure } from '../wire/call-error.ts';
+import { CALL_ERRORS, type CallErrorCode, failure, LONGEST_MESSAGE } from '../wire/call-error.ts';
 import type { Outcome } from '../wire/envelope.ts';
+import { mixText } from '../wire/frozen-copier.ts';
 
 /** The unit of work is one row of a loop over a table. */
 export const LOOKUP_WORK = 4;
@@ -22,20 +23,31 @@ export interface StoredOutcome {
   readonly length: number;
 }
 
+export interface Execution extends StoredOutcome {
+  /** Set if the handler has thrown something other than a declared error. */
+  readonly defect?: { readonly thrown: unknown };
+  /** No handler has run, because an earlier call had the same idempotency key. */
+  readonly isRepeated?: boolean;
+}
+
 export function refusal(code: CallErrorCode, message: string): StoredOutcome {
-  const outcome = failure(code, message);
-  return { outcome, length: 3 * (outcome[1] as string).length };
+  return { outcome: failure(code, message), length: 3 * LONGEST_MESSAGE };
+}
+
+/** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
+export function storable({ outcome, length }: StoredOutcome): StoredOutcome {
+  const isRefusal = outcome[0] !== null && Object.hasOwn(CALL_ERRORS, outcome[0]);
+  return isRefusal ? { outcome: [outcome[0], ''], length: 32 } : { outcome, length };
 }
 
 /** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */
 export class Rejection {
   readonly result: StoredOutcome;
-  /** Not of a text: that can change with the version of Node or of the schema library. */
   readonly hash: number;
 
-  constructor(result: StoredOutcome, hash = -1) {
+  constructor(result: StoredOutcome, dataHash = 0) {
     this.result = result;
-    this.hash = hash;
+    this.hash = mixText(dataHash, result.outcome[0] as string);
   }
 }
 
@@ -84,16 +96,17 @@ export class Shares {
   add(identity: string, amount: number): void {
     const sum = (this.#amounts.get(identity) ?? 0) + amount;
     this.#total += amount;
-    if (sum === 0) {
-      this.#amounts.delete(identity);
-    } else {
-      this.#amounts.set(identity, sum);
-    }
+    void (sum === 0 ? this.#amounts.delete(identity) : this.#amounts.set(identity, sum));
   }
 
   isFull(identity: string, limit: number): boolean {
     const used = this.#amounts.get(identity) ?? 0;
     return used >= limit - (this.#total - used) / 2;
+  }
+
+  /** Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep. */
+  isCrowded(limit: number): boolean {
+    return this.#total > 1.5 * limit;
   }
 
   /** The identity that holds most is the first to reach its limit. */

@@ -3,6 +3,7 @@
  * Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
  * them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
  */
+import type { ServiceLimits } from '../definition/shape.ts';
 import { ENTRY_LENGTH, Shares, type StoredOutcome, type Work } from './budgets.ts';
 import type { RowLoader, Section } from './sections.ts';
 
@@ -15,10 +16,12 @@ export interface Caller {
   readonly secret: number;
   /** The caller waits for no command below this id. */
   oldestPendingId: number;
+  /** When it was last heard of. */
+  timeMs: number;
   readonly answers: Map<number, StoredOutcome>;
 }
 
-type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number];
+type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number, timeMs: number];
 
 export class Callers {
   readonly shares = new Shares();
@@ -27,7 +30,6 @@ export class Callers {
   readonly #callers = new Map<number, Caller>();
   /** The same for each identity, so that finding its silent callers does not visit those of others. */
   readonly #idsByIdentity = new Map<string, Set<number>>();
-  #newestId = -1;
 
   constructor(work: Work) {
     this.#work = work;
@@ -36,33 +38,34 @@ export class Callers {
   sections(): Section[] {
     const callers = [...this.#callers];
     return [
-      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId]])],
+      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
       ...callers.map(([id, { answers }]): Section => [['answers', id], [...answers]]),
     ];
   }
 
-  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId]) => {
-    this.add(callerId, identity, secret).oldestPendingId = oldestPendingId;
+  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId, timeMs]) => {
+    this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
   };
 
   answerLoader(callerId: number): RowLoader<number, StoredOutcome> {
     return (id, stored) => this.store(this.#callers.get(callerId) as Caller, id, stored);
   }
 
-  add(callerId: number, identity: string, secret: number): Caller {
-    const caller = { identity, secret, oldestPendingId: 0, answers: new Map() };
+  add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new Map() };
     this.#append(callerId, caller);
     this.shares.add(identity, CALLER_LENGTH);
     return caller;
   }
 
   /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
-  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number): Caller | undefined {
+  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
     const caller = this.#callers.get(callerId);
     if (caller?.secret !== secret || caller.identity !== identity) {
       return undefined;
     }
-    if (callerId !== this.#newestId) {
+    if (caller.timeMs !== nowMs) {
+      caller.timeMs = nowMs;
       this.#remove(callerId, caller);
       this.#append(callerId, caller);
     }
@@ -71,11 +74,7 @@ export class Callers {
     const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
     this.#work.total += Math.min(rangeLength, answers.size);
     if (rangeLength > answers.size) {
-      for (const id of answers.keys()) {
-        if (id < oldestPendingId) {
-          this.#drop(caller, id);
-        }
-      }
+      answers.forEach((_, id) => void (id < oldestPendingId && this.#drop(caller, id)));
     } else {
       for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
         this.#drop(caller, id);
@@ -90,28 +89,31 @@ export class Callers {
     this.shares.add(identity, ENTRY_LENGTH + stored.length);
   }
 
-  /** Forgets the longest silent callers of this identity, until it is within its share. */
-  trim(identity: string, limit: number): void {
-    for (const callerId of this.shares.isFull(identity, limit) ? (this.#idsByIdentity.get(identity) ?? []) : []) {
+  /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
+  trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
+    const { shares } = this;
+    if (shares.isFull(identity, limit)) {
+      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => shares.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => shares.isFull(identity, limit));
+    }
+  }
+
+  #forgetWhile(callerIds: Iterable<number>, goesOn: (caller: Caller) => boolean): void {
+    for (const callerId of callerIds) {
       const caller = this.#callers.get(callerId) as Caller;
-      for (const id of caller.answers.keys()) {
-        this.#drop(caller, id);
-      }
-      this.#remove(callerId, caller);
-      this.shares.add(identity, -CALLER_LENGTH);
-      if (!this.shares.isFull(identity, limit)) {
+      if (!goesOn(caller)) {
         return;
       }
+      caller.answers.forEach((_, id) => void this.#drop(caller, id));
+      this.#remove(callerId, caller);
+      this.shares.add(caller.identity, -CALLER_LENGTH);
     }
   }
 
   #append(callerId: number, caller: Caller): void {
     this.#callers.set(callerId, caller);
-    this.#idsByIdentity.set(
-      caller.identity,
-      (this.#idsByIdentity.get(caller.identity) ?? new Set<number>()).add(callerId),
-    );
-    this.#newestId = callerId;
+    const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
+    this.#idsByIdentity.set(caller.identity, ids.add(callerId));
   }
 
   #remove(callerId: number, { identity }: Caller): void {

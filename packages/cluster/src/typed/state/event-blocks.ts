@@ -4,18 +4,16 @@
  * files are only a cache. They are never synced, and each start writes them anew. See ADR 198.
  */
 import { crc32 } from 'node:zlib';
+import type { Aeron } from '@aeron/client';
 import { AeronError, AgentTerminationError, type ErrorHandler } from '@aeron/core';
 import { messageOf } from '../wire/call-error.ts';
 
 export interface EventFiles {
   readonly directory: string;
-  readonly files: {
-    createDirectories(path: string): void;
-    deleteTree(path: string): void;
-    deleteFile(path: string): void;
-    read(path: string): Uint8Array;
-    write(path: string, content: Uint8Array): void;
-  };
+  readonly files: Pick<
+    Aeron['platform']['files'],
+    'createDirectories' | 'deleteTree' | 'deleteFile' | 'read' | 'write'
+  >;
   readonly onError: ErrorHandler;
 }
 

@@ -3,11 +3,11 @@
  * The retained events, and the positions of named consumers. Consumers ask for events, so a slow one holds up nobody.
  * The newest events are always retained, and older ones while a named consumer lacks them.
  */
+import { hash as digest } from 'node:crypto';
 import type { ServiceLimits } from '../definition/shape.ts';
 import { failure } from '../wire/call-error.ts';
-import { decodeAll, encode } from '../wire/encoding.ts';
+import { decode, encode } from '../wire/encoding.ts';
 import { type EncodedEvent, type EventBatch, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
-import { mix } from '../wire/frozen-copier.ts';
 import { Shares } from './budgets.ts';
 import { type Block, EventBlocks, type EventFiles } from './event-blocks.ts';
 import type { RowLoader, Section } from './sections.ts';
@@ -35,6 +35,7 @@ export interface Consumer {
 export interface EventScalars {
   tailPosition: number;
   tailFingerprint: number;
+  readonly memberSecret: string;
 }
 
 export class EventLog {
@@ -124,7 +125,9 @@ export class EventLog {
 
   append([length, hash, name, timeMs, data]: StoredEvent, limits: ServiceLimits): void {
     const scalars = this.#scalars;
-    const fingerprint = mix(mix(this.fingerprintAt(this.nextPosition) as number, hash), timeMs | 0) >>> 0;
+    // Anybody can read fingerprints. Without the secret, they would confirm guesses of forbidden events.
+    const text = `${scalars.memberSecret} ${this.fingerprintAt(this.nextPosition)} ${hash} ${timeMs}`;
+    const fingerprint = Number.parseInt(digest('sha256', text).slice(0, 8), 16);
     this.#push(endingWith([length, fingerprint, name, timeMs], data));
     if (this.#tailLength >= Math.min(MAX_BLOCK_LENGTH, limits.eventMemoryLength / MIN_BLOCKS_IN_MEMORY)) {
       this.#blocks.add(scalars.tailPosition, scalars.tailFingerprint, encode(this.#tail));
@@ -158,7 +161,7 @@ export class EventLog {
    *
    * @returns an `EventBatch`, which has no events if it has only passed over unwanted ones, or if there are none.
    */
-  read(wanted: number | null, maxLength: number, isWanted: (name: string, data: unknown) => boolean): Outcome {
+  read(wanted: number | null, maxLength: number, isWanted: (event: StoredEvent) => boolean): Outcome {
     const { firstPosition, nextPosition } = this;
     let position = wanted ?? firstPosition;
     if (position < firstPosition || position > nextPosition) {
@@ -170,20 +173,19 @@ export class EventLog {
     let room = Math.min(maxLength, MAX_VALUE_LENGTH);
     // Long events that nobody wants must not make one read decode thousands of blocks.
     let skipRoom = 4 * MAX_BLOCK_LENGTH;
-    for (
-      ;
-      position < nextPosition && position - start[0] - batch.length < MAX_SKIPPED_EVENTS && skipRoom > 0;
-      position++
-    ) {
-      const [length, fingerprint, name, timeMs, data] = this.#eventAt(position) as StoredEvent;
+    let skipCount = 0;
+    for (; position < nextPosition && skipCount < MAX_SKIPPED_EVENTS && skipRoom > 0; position++) {
+      const event = this.#eventAt(position) as StoredEvent;
+      const [length, fingerprint, name, timeMs, data] = event;
       if (length > room && batch.length > 0) {
         break;
       }
-      if (isWanted(name, data)) {
+      if (isWanted(event)) {
         room -= length;
         batch.push(endingWith([position, fingerprint, name, timeMs], data));
       } else {
         skipRoom -= length;
+        skipCount++;
       }
       lastFingerprint = fingerprint;
     }
@@ -238,7 +240,7 @@ export class EventLog {
       return known;
     }
     const block = this.#blocks.all.findLast(({ firstPosition }) => firstPosition <= position) as Block;
-    const events = [...decodeAll(this.#blocks.read(block))][0] as StoredEvent[];
+    const events = decode(this.#blocks.read(block)) as StoredEvent[];
     this.#decoded = { block, events };
     return events[position - block.firstPosition];
   }

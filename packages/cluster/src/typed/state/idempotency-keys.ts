@@ -6,7 +6,7 @@
 import type { ServiceLimits } from '../definition/shape.ts';
 import { ENTRY_LENGTH, Shares, type StoredOutcome } from './budgets.ts';
 import { OrderedMap } from './ordered-map.ts';
-import type { RowLoader, Section } from './sections.ts';
+import type { Section } from './sections.ts';
 
 /** Bounds the pause after a quiet time, in which all keys have expired. */
 const MAX_DROPS_PER_SWEEP = 5000;
@@ -31,10 +31,6 @@ export class IdempotencyKeys {
     return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
   }
 
-  loader(identity: string): RowLoader<string, KeyRecord> {
-    return (key, record) => this.add(identity, key, record);
-  }
-
   get(identity: string, key: string): KeyRecord | undefined {
     return this.#byIdentity.get(identity)?.get(key);
   }
@@ -56,19 +52,19 @@ export class IdempotencyKeys {
     return true;
   }
 
-  expire(nowMs: number, { keyMaxTtlMs }: ServiceLimits): void {
+  expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryLength }: ServiceLimits): void {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
-    let dropCount = 0;
+    let dropsLeft = MAX_DROPS_PER_SWEEP;
+    const beforeMs = (): number => nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs);
     for (const identity of this.#byIdentity.keys()) {
-      while (this.#dropOldest(identity, nowMs - keyMaxTtlMs)) {
-        if (++dropCount === MAX_DROPS_PER_SWEEP) {
-          return;
-        }
+      while (dropsLeft > 0 && this.#dropOldest(identity, beforeMs())) {
+        dropsLeft--;
       }
     }
-    this.#scalars.nextKeySweepMs = nowMs + SWEEP_INTERVAL_MS;
+    // All commands of an entry have the same time, so only the first one sweeps.
+    this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
   }
 
   /** @returns false if the identity has no key from before that time. */

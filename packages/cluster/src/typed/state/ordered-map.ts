@@ -89,8 +89,8 @@ export class Index {
   *range(prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}): Generator<Entry> {
     const { gt, gte, lt, lte, reverse = false } = bounds;
     const sign = this.#fields[prefix.length]?.sign ?? 1;
-    const low = this.#edge(prefix, gt ?? gte, -sign, gt !== undefined);
-    const high = this.#edge(prefix, lt ?? lte, sign, lt !== undefined);
+    const low = this.#edge(prefix, gt ?? gte, -sign, gt != null);
+    const high = this.#edge(prefix, lt ?? lte, sign, lt != null);
     const direction = reverse ? -1 : 1;
     let [last, end] = sign === direction ? [low, high] : [high, low];
     for (let changeCount = -1; changeCount !== this.#changeCount; ) {
@@ -114,7 +114,7 @@ export class Index {
 
   /** @param side -1 for the place before the entries of the range, and 1 for that behind them. */
   #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): Place {
-    const values = bound === undefined ? prefix : [...prefix, bound];
+    const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
     values.forEach((each, index) => {
       value[(this.#fields[index] as Field).name] = each;
@@ -159,25 +159,34 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return this.#byKey.get(treeKey(key))?.value;
   }
 
-  /** @returns the entry that was there. */
-  set(key: Key, value: Value): Entry<Key, Value> | undefined {
-    const before = this.find(key);
-    this.#replace(key, before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++ });
-    return before;
+  set(key: Key, value: Value): void {
+    this.replace(...this.changeOf(key, value));
   }
 
-  /** @returns the entry that was there. */
-  delete(key: Key): Entry<Key, Value> | undefined {
-    return this.restore(key, undefined);
+  /** @returns the value that was there. */
+  delete(key: Key): Value | undefined {
+    const before = this.find(key);
+    this.replace(before, undefined);
+    return before?.value;
   }
 
-  /** Undoes a change, including the place of the key. @param entry what the change has returned. */
-  restore(key: Key, entry: Entry<Key, Value> | undefined): Entry<Key, Value> | undefined {
+  /** What `set` would do. */
+  changeOf(key: Key, value: Value): [before: Entry<Key, Value> | undefined, after: Entry<Key, Value>] {
     const before = this.find(key);
-    if (before !== entry) {
-      this.#replace(key, before, entry);
+    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++ }];
+  }
+
+  /** Both entries have the same key. The opposite call undoes it, even if it has changed only some of the trees. */
+  replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
+    if (after !== undefined) {
+      this.#byKey.set(treeKey(after.key), after);
+    } else if (before !== undefined) {
+      this.#byKey.delete(treeKey(before.key));
     }
-    return before;
+    this.#byOrder.replace(before, after);
+    for (const index of this.indexes.values()) {
+      index.replace(before, after);
+    }
   }
 
   [Symbol.iterator](): Generator<Entry<Key, Value>> {
@@ -198,18 +207,6 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
       copy.indexes.set(name, index.copy());
     }
     return copy;
-  }
-
-  #replace(key: Key, before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
-    if (after === undefined) {
-      this.#byKey.delete(treeKey(key));
-    } else {
-      this.#byKey.set(treeKey(after.key), after);
-    }
-    this.#byOrder.replace(before, after);
-    for (const index of this.indexes.values()) {
-      index.replace(before, after);
-    }
   }
 }
 

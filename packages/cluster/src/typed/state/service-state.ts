@@ -2,7 +2,7 @@
 /** All that a typed service replicates. It changes only in entries of the log. */
 import { AeronError } from '@aeron/core';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
-import type { ServiceLimits, TableKey } from '../definition/shape.ts';
+import type { ServiceLimits } from '../definition/shape.ts';
 import type { Announce, Hello } from '../wire/envelope.ts';
 import { type Usage, Work } from './budgets.ts';
 import { Callers } from './callers.ts';
@@ -38,7 +38,7 @@ export class ServiceState {
     failedVersion: 0,
     /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
     memberSecret: '',
-    /** The hash of the changes, results, events and timers of all handlers so far. */
+    /** The hash of the changes, results, events and timers of all handlers so far, and of the events that each read has got. */
     resultHash: 0,
     lastCallerId: 0,
     lastTimerId: 0,
@@ -85,11 +85,11 @@ export class ServiceState {
    *
    * @param rulesOf is called when the scalars have been read, unless no version has begun.
    */
-  load(pieces: Pieces, rulesOf: () => Rules): Promise<void> {
+  load(pieces: Pieces, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
     return readSections(pieces, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
-        rules = this.scalars.version === 0 ? NO_RULES : rulesOf();
+        rules = this.scalars.version === 0 ? NO_RULES : rulesOf(this.scalars);
         this.tables.declare(rules.tables);
       }
       return this.#loaderOf(name, rules ?? NO_RULES);
@@ -126,13 +126,13 @@ export class ServiceState {
       case 'announcements':
       case 'earlyHellos':
       case 'waitingReads':
-        return (key: TableKey, value) => this[kind].set(key as number, value);
+        return (key, value) => this[kind].set(key, value);
       case 'callers':
         return this.callers.load;
       case 'answers':
         return this.callers.answerLoader(detail as number);
       case 'keys':
-        return this.keys.loader(detail as string);
+        return (key, record) => this.keys.add(detail as string, key, record);
       case 'consumers':
         return this.events.loadConsumer;
       case 'eventBlocks':

@@ -128,6 +128,26 @@ describe('a table', () => {
     expect([rows.size, reverse ? seen.reverse() : seen]).toEqual([0, [...Array(200).keys()]]);
   });
 
+  it('is whole after a command that has run out of stack', () => {
+    const state = newState();
+    const rows = rowsOf<Row>(state);
+    const recurse = (key: number): void => void [rows.set(key, { a: key, b: 0 }), recurse(key + 1)];
+    for (let padding = 0; padding < 3; padding++) {
+      state.tables.begin();
+      expect(() => Reflect.apply(() => recurse(0), undefined, Array(padding).fill(0))).toThrow(
+        expect.objectContaining({ stack: expect.stringMatching(/call stack.*\n.*at TableStore.*change/) }),
+      );
+      state.tables.rollBack();
+      expect([rows.size, [...rows.range('both')]]).toEqual([0, []]);
+    }
+  });
+
+  it('takes a bound that is null as none', () => {
+    const state = newState();
+    commit(state, () => rowsOf<Row>(state).set('a', { a: 1, b: 1 }));
+    expect([...rowsOf<Row>(state).range('both', [], { gt: null, lt: null } as never)]).toHaveLength(1);
+  });
+
   it('changes only by set and delete, within a command', () => {
     const state = newState();
     const rows = rowsOf<{ list: number[]; bytes: Uint8Array }>(state);
@@ -151,7 +171,7 @@ describe('a snapshot', () => {
         rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.store(state.callers.add(7, 'shop', 42), 4, { outcome: [null, 'kept'], length: 20 });
+    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, { outcome: [null, 'kept'], length: 20 });
     state.keys.add('shop', 'key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
     state.events.advance('shop', 'journal', 0);
     emit(state, 101);
@@ -172,7 +192,7 @@ describe('a snapshot', () => {
         rowsOf(state).set('key 450', pieces.length);
       });
       emit(state, 2); // uses the encoder
-      state.callers.onCommand(7, 'shop', 42, 5);
+      state.callers.onCommand(7, 'shop', 42, 5, 0);
     }
     const loaded = await load(pieces);
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
@@ -231,17 +251,34 @@ describe('events', () => {
 
 it('a caller keeps only the answers that it may lack, and no other identity can push it out', () => {
   const { callers } = newState();
-  callers.add(1, 'shop', 42);
+  const small = { ...limits, answerMemoryLength: 20_000 };
+  callers.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.onCommand(1, 'shop', 42, id - 2) as never, id, { outcome: [null], length: 100 });
-    callers.trim('shop', 20_000);
-    callers.add(2 + id, 'greedy', 1);
-    callers.trim('greedy', 20_000);
+    callers.store(callers.onCommand(1, 'shop', 42, id - 2, id) as never, id, { outcome: [null], length: 100 });
+    callers.trim('shop', id, small);
+    callers.add(2 + id, 'greedy', 1, id);
+    callers.trim('greedy', id, small);
   }
   expect(callers.shares.usage(20_000).used).toBeLessThan(20_000);
-  expect([...(callers.onCommand(1, 'shop', 42, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
-  expect(callers.onCommand(1, 'greedy', 42, 0)).toBeUndefined();
-  expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER)?.answers.size).toBe(0);
+  expect([...(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
+  expect(callers.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
+  expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
+});
+
+it('identities that have gone leave room for new ones', () => {
+  const { callers, keys } = newState();
+  const scaled = { ...NO_RULES.limits, keyMemoryLength: 40_000, answerMemoryLength: 40_000 };
+  const admitted = Array.from({ length: 200 }, (_, id) => {
+    const [identity, timeMs] = [`user ${id}`, 60_000 * id];
+    callers.add(id, identity, 42, timeMs);
+    callers.trim(identity, timeMs, scaled);
+    keys.expire(timeMs, scaled);
+    for (let key = 0; key < 20 && keys.makeRoom(identity, timeMs, scaled); key++) {
+      keys.add(identity, `${key}`, { outcome: [null], length: 0, callHash: 0, timeMs });
+    }
+    return callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get(identity, '19') !== undefined;
+  });
+  expect(admitted.indexOf(false)).toBe(-1);
 });
 
 it('the default limits carry 5,000 keys a second for good, each for two minutes', () => {

@@ -10,18 +10,16 @@ import type { RowLoader, Section } from './sections.ts';
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
+/** Arguments that fill 64 KiB of the stack. V8 needs 40 KiB to compile a function. */
+const STACK_PROBE = Array<number>(8192).fill(0);
+const CHANGES_PER_PROBE = 16;
 const copier = new FrozenCopier();
 /** The rows that must be copied when they are handed out. */
 const withBytes = new WeakSet<object>();
 
 type Rows = OrderedMap<TableKey, unknown>;
 
-interface Change {
-  readonly rows: Rows;
-  readonly key: TableKey;
-  readonly before: Entry | undefined;
-  readonly previous: Change | undefined;
-}
+type Change = readonly [rows: Rows, before: Entry | undefined, after: Entry | undefined, previous: Change | undefined];
 
 export class TableStore {
   readonly work: Work;
@@ -30,6 +28,7 @@ export class TableStore {
   readonly #tables = new Map<string, ManagedTable>();
   /** The end of the undo log. */
   #lastChange: Change | undefined;
+  #changeCount = 0;
   #isOpen = false;
 
   constructor(work: Work) {
@@ -87,6 +86,7 @@ export class TableStore {
   begin(): void {
     this.#isOpen = true;
     this.hash = 0;
+    this.#changeCount = 0;
   }
 
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
@@ -99,9 +99,12 @@ export class TableStore {
     }
   }
 
-  onChange(rows: Rows, key: TableKey, before: Entry | undefined, hash: number): void {
-    this.#lastChange = { rows, key, before, previous: this.#lastChange };
+  /** A recursion without end must run out of stack here, because within a change that would damage the trees. */
+  change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
+    void (++this.#changeCount % CHANGES_PER_PROBE === 0 && Reflect.apply(Number.isNaN, undefined, STACK_PROBE));
+    this.#lastChange = [rows, before, after, this.#lastChange];
     this.hash = mix(this.hash, hash);
+    rows.replace(before, after);
   }
 
   commit(): void {
@@ -110,8 +113,8 @@ export class TableStore {
   }
 
   rollBack(): void {
-    for (let change = this.#lastChange; change !== undefined; change = change.previous) {
-      change.rows.restore(change.key, change.before);
+    for (let change = this.#lastChange; change !== undefined; change = change[3]) {
+      change[0].replace(change[2], change[1]);
     }
     this.commit();
   }
@@ -170,7 +173,7 @@ class ManagedTable {
     for (const [name, index] of this.rows.indexes) {
       this.#requireUnique(name, index, storedKey, frozen);
     }
-    this.#store.onChange(this.rows, storedKey, this.rows.set(storedKey, frozen), hash);
+    this.#store.change(this.rows, hash, ...this.rows.changeOf(storedKey, frozen));
   }
 
   delete(key: TableKey): boolean {
@@ -178,7 +181,7 @@ class ManagedTable {
       return false;
     }
     this.#beginChange(key);
-    this.#store.onChange(this.rows, key, this.rows.delete(key), mix(~this.#nameHash, copier.hash));
+    this.#store.change(this.rows, mix(~this.#nameHash, copier.hash), this.rows.find(key));
     return true;
   }
 

@@ -2,7 +2,7 @@
 /** The errors of a call to a typed service. */
 import type { Outcome } from './envelope.ts';
 
-const LONGEST_MESSAGE = 500;
+export const LONGEST_MESSAGE = 500;
 
 /** The codes of the layer itself, with their meanings. A service declares its own in `errors`. */
 export const CALL_ERRORS = {
@@ -36,7 +36,7 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
    * `not-applied`: this call has changed nothing, and never will. `unknown`: it may have been applied, or may still be.
    */
   readonly outcome: 'not-applied' | 'unknown';
-  /** The data that the handler passed to `fail`. */
+  /** The data that the handler passed to `fail`. For an input that the client's schema rejects, the schema's issues. */
   readonly data: Data;
 
   /** @internal */
@@ -48,7 +48,7 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   }
 }
 
-/** The answer for an error of the layer. Its text may be stored, so it must come back unchanged from a snapshot. */
+/** The answer for an error of the layer. Its text differs between versions of Node and of libraries, so nothing may depend on it. */
 export function failure(code: CallErrorCode, message: string): Outcome {
   return [code, message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?')];
 }

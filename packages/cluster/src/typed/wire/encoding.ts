@@ -11,10 +11,7 @@ extensionCodec.register({
   type: BIGINT_TYPE,
   encode: (value) => (typeof value === 'bigint' ? Buffer.from(value.toString(), 'latin1') : null),
   decode: (digits) => {
-    let text = '';
-    for (let i = 0; i < digits.length && i <= MAX_BIGINT_DIGITS; i++) {
-      text += String.fromCharCode(digits[i] as number);
-    }
+    const text = String.fromCharCode(...digits.subarray(0, MAX_BIGINT_DIGITS + 1));
     if (text.length > MAX_BIGINT_DIGITS || !/^-?\d+$/.test(text)) {
       throw new RangeError('invalid bigint');
     }
@@ -22,7 +19,9 @@ extensionCodec.register({
   },
 });
 const encoder = new Encoder({ extensionCodec });
-const decoder = new Decoder({ extensionCodec });
+/** No cache of keys: for a key that is not valid UTF-8, it would return what this member has decoded earlier. */
+const decoder = new Decoder({ extensionCodec, keyDecoder: null });
+const snapshotDecoder = new Decoder({ extensionCodec });
 
 /** @returns bytes that are valid until the next call. */
 export function encode(value: unknown): Uint8Array {
@@ -40,7 +39,7 @@ export function decode(bytes: Uint8Array): unknown {
 
 /** The values of a snapshot, which the archive has checked. */
 export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
-  return decoder.decodeMulti(bytes);
+  return snapshotDecoder.decodeMulti(bytes);
 }
 
 /** Bytes after the marker, for the markers from 0xc0 to 0xdf. */

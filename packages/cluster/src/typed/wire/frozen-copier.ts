@@ -12,6 +12,8 @@ export const MAX_BIGINT_DIGITS = 1000;
 /** The decoder drops a leading byte order mark, and the encoder replaces lone surrogates. */
 const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
 const FIRST_SURROGATE = 0xd800;
+/** Mixed into the hash, so that 0, an empty text and an empty object differ. */
+const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
 const float = new DataView(new ArrayBuffer(8));
 
 /** One step of a 32-bit hash. It finds mistakes, not attacks. */
@@ -62,13 +64,13 @@ export class FrozenCopier {
       case 'number':
         return this.#number(value);
       case 'boolean':
-        this.hash = mix(this.hash, value ? -1 : -2);
+        this.hash = mix(mix(this.hash, TAGS.boolean), Number(value));
         return value;
       case 'bigint':
         if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
           throw this.#refusal(`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
         }
-        this.hash = mix(this.hash, -3);
+        this.hash = mix(this.hash, TAGS.bigint);
         return value;
       case 'object':
         if (depth === MAX_DEPTH) {
@@ -82,12 +84,12 @@ export class FrozenCopier {
 
   #object(value: object | null, depth: number): unknown {
     if (value === null) {
-      this.hash = mix(this.hash, -4);
+      this.hash = mix(this.hash, TAGS.null);
       return null;
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
-      this.hash = mix(this.hash, ~value.length);
+      this.hash = mix(mix(this.hash, TAGS.array), value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
@@ -96,7 +98,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.hasBytes = true;
-      this.hash = value.reduce(mix, mix(this.hash, value.length));
+      this.hash = value.reduce(mix, mix(mix(this.hash, TAGS.bytes), value.length));
       return new Uint8Array(value);
     }
     // Not a comparison with Object.prototype: a test runner has more than one.
@@ -124,25 +126,25 @@ export class FrozenCopier {
         sum = (sum + this.hash) | 0;
       }
     }
-    this.hash = mix(before, sum);
+    this.hash = mix(mix(before, TAGS.record), sum);
     return Object.freeze(copy);
   }
 
   #number(value: number): number {
     if ((value | 0) === value) {
-      this.hash = mix(this.hash, value);
+      this.hash = mix(mix(this.hash, TAGS.integer), value);
       return value | 0;
     }
     // Processors differ in the bits of a NaN.
     const canonical = Number.isNaN(value) ? Number.NaN : value;
     float.setFloat64(0, canonical);
-    this.hash = mix(mix(this.hash, float.getInt32(0)), float.getInt32(4));
+    this.hash = mix(mix(mix(this.hash, TAGS.float), float.getInt32(0)), float.getInt32(4));
     return canonical;
   }
 
   #text(text: string): string {
     this.#count(text.length);
-    let hash = mix(this.hash, text.length);
+    let hash = mix(mix(this.hash, TAGS.text), text.length);
     let bits = 0;
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i);

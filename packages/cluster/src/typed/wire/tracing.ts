@@ -11,7 +11,6 @@ type Carrier = Record<string, string | undefined>;
 type Parent = { setValue(key: symbol, value: unknown): Parent };
 export type Span = { setStatus(status: { code: number; message: string }): void; end(): void };
 export type Tracer = {
-  startSpan(...args: unknown[]): Span;
   startActiveSpan<Result>(name: string, options: object, parent: unknown, run: (span: Span) => Result): Result;
 };
 
@@ -45,12 +44,12 @@ export function tracedName(name: string): string | readonly [string, string] {
   return isTraceparent(carrier.traceparent) ? [name, carrier.traceparent as string] : name;
 }
 
-export function currentTracer(): Tracer | undefined {
-  const api = providers();
-  return api?.context && api.trace?.getTracer('@aeron/cluster');
-}
+export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTracer('@aeron/cluster');
 
-/** The parent for the span of a call. Call it only if there is a tracer. */
+/** Without a context manager, a span can't have a parent. */
+export const hasContext = (): boolean => providers()?.context !== undefined;
+
+/** The parent for the span of a call. Call it only if there is a context. */
 export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
   const { context, propagation } = providers() as Required<Providers>;
   const parent = propagation?.extract(context.active(), { traceparent }, ACCESS) ?? context.active();

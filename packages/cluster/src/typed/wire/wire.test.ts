@@ -39,6 +39,12 @@ describe('frozen copies', () => {
     expect(roundTrip(frozenCopy(value))).toEqual(value);
   });
 
+  it('of different types have different hashes', () => {
+    const copier = new FrozenCopier();
+    const values = [0, -1, -2, -3, -4, '', 'a', true, false, null, [], {}, Uint8Array.of(), Uint8Array.of(97), 1n, '1'];
+    expect(new Set(values.map((value) => frozenCopy([value], copier) && copier.hash)).size).toBe(values.length);
+  });
+
   const cycle: unknown[] = [];
   cycle.push(cycle);
   it.each([
@@ -65,6 +71,12 @@ describe('the envelope', () => {
 
   it('refuses a short message that announces huge arrays, without allocating them', () => {
     expect(decode(Buffer.from('dd01e00000'.repeat(10_000), 'hex'))).toBeUndefined();
+  });
+
+  it('decodes a message in the same way, whatever this member has decoded before', () => {
+    // The key ends within a character, so the decoder takes the rest from the next byte.
+    const keys = ['81a1c301', '81a1c302'].map((hex) => Object.keys(decode(Buffer.from(hex, 'hex')) as object));
+    expect(keys).toEqual([['\u00c1'], ['\u00c2']]);
   });
 
   it('takes any bytes without throwing', () => {
