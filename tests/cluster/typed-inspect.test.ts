@@ -84,7 +84,7 @@ it('handlers log, and a trace goes from the client into them', async () => {
 });
 
 it('the metrics have the role, calls, errors, durations and the lag of consumers', async () => {
-  await call('events', { name: 'journal' });
+  await call('events', { name: 'journal "ä"' });
   expect((await tool(join(directory, 'cluster'), 'snapshot'))[0]).toBe(0);
   await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' });
   await call('buy', { item: 'rum', count: 1, note: LONG_NOTE });
@@ -106,7 +106,7 @@ it('the metrics have the role, calls, errors, durations and the lag of consumers
       'aeron_service_errors_total{name="buy",code="SOLD_OUT"} 1',
       'aeron_service_call_seconds_bucket{name="buy",le="+Inf"} 4',
       expect.stringMatching(/^aeron_service_call_seconds_sum\{name="buy"\} \d{1,2}\.\d+$/),
-      'aeron_service_consumer_lag_events{name="journal",caller=""} 2',
+      'aeron_service_consumer_lag_events{name="journal %22%C3%A4%22",caller=""} 2',
       'aeron_service_used{name="consumerNames"} 1',
       expect.stringMatching(/^aeron_bytes_sent_total \d+$/),
     ]),
@@ -131,7 +131,10 @@ it('inspect shows the calls of a running member, and its tables at any position'
   expect(await records(directory, 'tables', 'tickets', '--to', String(calls[0]?.logPosition))).toEqual([
     { table: 'tickets', key: 'tea', row },
   ]);
-  expect(await tool(directory, 'inspect', changed, 'tables')).toEqual([255, expect.stringContaining('not the code')]);
+  expect(await tool(directory, 'inspect', changed, 'tables', '--to', String(calls[3]?.logPosition))).toEqual([
+    255,
+    expect.stringContaining('not the code'),
+  ]);
 });
 
 it('compare names the first difference in a backup, and tries new migrations', async () => {
@@ -154,7 +157,12 @@ it('compare names the first difference in a backup, and tries new migrations', a
       /^no difference: calls=6 .*\nthe migration works: version=2 .*\nthe migration fails.*version=3/,
     ),
   ]);
+  // The module also exports the link before the permission, under a name that comes first.
+  const closed = moduleOf('closed', `shopWith(10);\nexport const whole = shop.allow('consumers', () => false)`);
+  expect(await tool(backup, 'compare', closed, deployed)).toEqual([255, expect.stringContaining('in a permission')]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=6 /)]);
+
+  expect(await tool(root, 'compare', deployed)).toEqual([255, expect.stringContaining('expected the directory')]);
 
   const damaged = join(root, 'damaged');
   cpSync(backup, damaged, { recursive: true });

@@ -62,14 +62,22 @@ function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
 }
 
 function serviceLines(counters: CountersReader): string[] {
-  const samples: string[] = [];
+  // The counters of a service that was killed stay for some seconds beside those of the next one.
+  const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     if (counters.getCounterTypeId(id) === SERVICE_METRIC_TYPE_ID) {
       const label = counters.getCounterLabel(id);
       const divisor = /^\w+_seconds_sum\{/.test(label) ? 1e9 : 1;
-      samples.push(`${SERVICE_PREFIX}${label} ${counters.getCounterValue(id) / divisor}`);
+      const registrationId = counters.getCounterRegistrationId(id);
+      if (registrationId >= (samples.get(label)?.registrationId ?? 0)) {
+        samples.set(label, {
+          registrationId,
+          line: `${SERVICE_PREFIX}${label} ${counters.getCounterValue(id) / divisor}`,
+        });
+      }
     }
   }
+  const lines = Array.from(samples.values(), ({ line }) => line);
   return Object.entries(SERVICE_METRICS).flatMap(([metric, [type, help]]) => {
     const name = SERVICE_PREFIX + metric;
     const pattern = new RegExp(`^${name}(_bucket|_sum|_count)?(\\{[ -~]*\\})? \\S+$`);
@@ -77,7 +85,7 @@ function serviceLines(counters: CountersReader): string[] {
       name,
       type,
       help,
-      samples.filter((sample) => pattern.test(sample)),
+      lines.filter((line) => pattern.test(line)),
     );
   });
 }

@@ -20,9 +20,23 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
     const evidence = new Evidence(history, start);
     return withServices(call, async (startService) => {
       const service = await startService(rules, start);
-      for (const entry of history.entries(start.logPosition, toPosition)) {
+      let shownPosition: number | undefined;
+      const finish = (): number => {
+        void (subject === 'tables' && printTables(call, service, names));
+        return service.cluster.logPosition;
+      };
+      // It goes on behind the last position, up to the next hash that shows whether this is the right code.
+      for (const entry of history.entries(start.logPosition)) {
+        shownPosition ??= entry.position > toPosition ? finish() : undefined;
+        if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
+          break;
+        }
         for (const past of await service.apply(entry)) {
-          if (past.logPosition > from && (names.length === 0 || names.includes(past.name))) {
+          if (
+            past.logPosition > from &&
+            shownPosition === undefined &&
+            (names.length === 0 || names.includes(past.name))
+          ) {
             call.print(isJson ? jsonOf(callRecord(past)) : callText(past));
           }
         }
@@ -31,7 +45,7 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
           throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
         }
       }
-      void (subject === 'tables' && printTables(call, service, names));
+      void (shownPosition ?? finish());
       return SUCCESS;
     });
   });

@@ -29,7 +29,14 @@ export class StoredHistory {
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no history; FILE_ACCESS. */
   constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
-    const directory = files.kind(`${given}/cluster/${RECORDING_LOG_NAME}`) === 'file' ? `${given}/cluster` : given;
+    // `serve` and `aeron-cluster node` each keep the cluster directory within that of the member.
+    const directory = [`${given}/cluster`, `${given}/aeron-cluster`, given].find(
+      (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
+    );
+    if (directory === undefined) {
+      const problem = `expected the directory of a member or a backup, which has the file ${RECORDING_LOG_NAME}`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
+    }
     const notes = `${directory}/${RESULTS_FILE_NAME}`;
     this.note =
       files.kind(notes) === 'file' ? newestNote(new DataView(new Uint8Array(files.read(notes)).buffer)) : undefined;
