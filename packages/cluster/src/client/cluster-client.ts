@@ -574,7 +574,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
     }
     if (this.#link.session === undefined) {
-      return `; there is no session: ${(this.#connectError ?? this.#lossReason)?.message}`;
+      const reason = this.#connectError ?? this.#lossReason;
+      return isAeronError(this.#connectError, 'TIMEOUT')
+        ? `; ${reason?.message}`
+        : `; there is no session: ${reason?.message}`;
     }
     return this.isConnected ? '' : '; the client waits for a new leader';
   }

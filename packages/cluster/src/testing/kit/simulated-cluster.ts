@@ -108,7 +108,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
   }
 
-  /** Virtual time since the start. */
+  /** Virtual time since the start, in ms. It is not the `nowMs` of handlers, which is the leader's time since 1970. */
   get nowMs(): number {
     return this.#timeline.nowMs;
   }
