@@ -13,6 +13,7 @@ import { until } from '../support/until.ts';
 /** Only ends a test that hangs. */
 const LIMIT_MS = 300_000;
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
+const CLUSTER_TOOL = join(__dirname, '../../packages/cluster/dist/bin/cluster-tool.js');
 
 jest.setTimeout(LIMIT_MS);
 
@@ -86,20 +87,34 @@ it('a single member that was killed ends its process rather than replay with a c
   expect(await start(peers, 0, 2).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
-it('a member with keys serves clients with a trusted key, and no others', async () => {
+it('a member with keys serves clients and backups with a trusted key, and no others', async () => {
   const securityPeersFile = join(folder, 'peers.txt');
   const keysOf = (name: string, ...flags: string[]) => {
     const securityKeyFile = join(folder, `${name}.key`);
     execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, ...flags]);
     return { securityKeyFile, securityPeersFile };
   };
-  const [memberKeys, clientKeys] = [keysOf('member'), keysOf('shop', '--client')];
+  const [memberKeys, clientKeys, backupKeys] = [keysOf('member'), keysOf('shop', '--client'), keysOf('backup')];
   const peers = [await freeAddress()];
   const member = start(peers, 0, 1, memberKeys);
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
   await expect(connect(counter, { peers, connectTimeoutMs: 2000 })).rejects.toThrow();
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await expect(connect(counter, { peers, aeronDirectoryName: folder, ...clientKeys })).rejects.toThrow('runs already');
+
+  const [host, port] = `${peers[0]}`.split(':');
+  const settings = [`key.file=${backupKeys.securityKeyFile}`, `peers.file=${securityPeersFile}`].flatMap((each) => [
+    '-D',
+    `aeron.security.${each}`,
+  ]);
+  const backup = new Child(CLUSTER_TOOL, [
+    join(folder, 'backup'),
+    'backup',
+    `${host}:${Number(port) + 3}`,
+    ...settings,
+  ]);
+  children.push(backup);
+  expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
   await member.kill();
 });
 

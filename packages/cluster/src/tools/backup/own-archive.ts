@@ -30,13 +30,13 @@ export async function withOwnArchive<Result>(
   const { platform, print } = call;
   const aeronDirectoryName = `${defaultAeronDirectory(platform.host)}-${uniqueName(call)}`;
   const errorHandler = (error: Error): void => print(error.message);
-  const common = { platform, notice: print, threadingMode: 'SHARED', callingThread: 'guest' } as const;
+  const common = { platform, threadingMode: 'SHARED', callingThread: 'guest' } as const;
   const server = await ArchivingMediaDriver.launch({
     errorHandler,
     properties: { ...DEFAULTS, ...call.properties },
     environment: {}, // on the machine of a member it has the ports and directories of that member
-    driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true },
-    archive: { ...common, archiveDirectoryName, controlChannelEnabled: false },
+    driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, notice: (_stream, text) => print(text) },
+    archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, notice: print },
   });
   let archive: AeronArchive | undefined;
   try {
