@@ -137,6 +137,12 @@ it('inspect shows the calls of a running member, and its tables at any position'
   ]);
 });
 
+it('a replay records no spans if the module of the service sets up tracing', async () => {
+  const tracing = pathToFileURL(join(__dirname, 'programs', 'console-tracing.mjs'));
+  const traced = moduleOf('traced', `shopWith(10);\nimport '${tracing}'`);
+  expect(await tool(directory, 'compare', traced)).toEqual([0, expect.stringMatching(/^no difference: .*\n$/)]);
+});
+
 it('compare names the first difference in a backup, and tries new migrations', async () => {
   const backup = join(root, 'backup');
   const [host, port] = self.split(':');

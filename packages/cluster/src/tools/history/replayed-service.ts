@@ -20,6 +20,7 @@ import { requireRules } from '../../typed/service/versions.ts';
 import type { Definition } from '../../typed/service-definition.ts';
 import type { Execution } from '../../typed/state/budgets.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
+import { currentTracer, hasContext, parentOf } from '../../typed/wire/tracing.ts';
 import { uniqueName } from '../backup/own-archive.ts';
 import type { ClusterToolCall } from '../tool-call.ts';
 import type { HistoryStart } from './stored-history.ts';
@@ -75,8 +76,11 @@ export async function withServices<Result>(
   const { files, host } = call.platform;
   const scratch = `${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`;
   let count = 0;
+  const run = () => act((rules, at) => new ReplayedService(call, `${scratch}/${count++}`).start(rules, at));
+  // The module of the service may have set up tracing, and past calls must not reach the collector again.
+  const tracer = hasContext() ? currentTracer() : undefined;
   try {
-    return await act((rules, at) => new ReplayedService(call, `${scratch}/${count++}`).start(rules, at));
+    return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
   } finally {
     files.deleteTree(scratch);
   }
