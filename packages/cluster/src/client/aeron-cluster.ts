@@ -268,7 +268,9 @@ export class AeronCluster {
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
       this.#end(
-        from === 'AWAIT_NEW_LEADER' ? 'the cluster has no new leader' : 'timed out connecting to the new leader',
+        from === 'AWAIT_NEW_LEADER'
+          ? 'no new leader has contacted this client'
+          : 'timed out connecting to the new leader',
       );
     }
     return from === this.state ? 0 : 1;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks the other members what they have on their disks, and tells them what this one has. */
-import type { Task } from '@aeron/core/internal';
+import { isAeronError, type Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
@@ -135,7 +135,15 @@ export class DiskSurvey {
     archive.request(
       'StartPositionRequest',
       { recordingId: recording.recordingId },
-      { onDone: ({ error, relevantId }) => (error === undefined ? send(relevantId) : onError(error)) },
+      {
+        onDone: ({ error, relevantId }) => {
+          if (error === undefined) {
+            send(relevantId);
+          } else if (!isAeronError(error, 'CLOSED')) {
+            onError(error); // a member that closes ends its own requests
+          }
+        },
+      },
     );
   }
 }
