@@ -55,6 +55,14 @@ describe('the agreed time of three members', () => {
     clocks.onReading(0, 2 * WALL_MS, 10);
     expect(clocks.agreedMs(10, true)).toBe(WALL_MS + 10);
   });
+
+  it('does not follow many small steps of the only clock', () => {
+    const clocks = new WallClocks(0, 1);
+    for (let nowMs = 0; nowMs <= 10_000; nowMs += 250) {
+      clocks.onReading(0, WALL_MS + 1.8 * nowMs, nowMs);
+    }
+    expect(clocks.agreedMs(10_000, false)).toBeLessThan(WALL_MS + 10_100);
+  });
 });
 
 it('cluster time runs on during a pause that timeouts leave out', () => {

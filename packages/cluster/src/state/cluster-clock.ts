@@ -11,6 +11,8 @@ const SLEW_RATE = 0.0005;
 const READING_LIFE_MS = 5000;
 /** A member that can't ask a quorum believes a step forward of its own clock after this time. */
 const LASTING_MS = 60_000;
+/** Until then it lets its wall clock gain this share of the time. */
+const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
 const WRONG_OFFSET_MS = 2000;
 /** A message that was delayed carries an old reading, so one reading proves nothing. */
@@ -102,6 +104,7 @@ export class WallClocks {
   /** The offset of this member's clock, without the steps forward that have not lasted yet. */
   #lastingOffsetMs = Number.POSITIVE_INFINITY;
   #steppedAtMs: number | undefined;
+  #ownReadAtMs = 0;
 
   constructor(memberId: number, memberCount: number) {
     this.#memberId = memberId;
@@ -166,12 +169,13 @@ export class WallClocks {
     return [...this.#readings.values()].filter(({ isReported }) => isReported).length;
   }
 
-  /** Small changes count at once, because the two clocks are never read at quite the same time. */
+  /** Many small steps are no better than a large one, so they count only at the rate of a drift. */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
     const isStep = offsetMs - this.#lastingOffsetMs >= WRONG_OFFSET_MS / 2;
+    const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);
     this.#steppedAtMs = isStep ? (this.#steppedAtMs ?? nowMs) : undefined;
-    if (this.#steppedAtMs === undefined || nowMs - this.#steppedAtMs >= LASTING_MS) {
-      this.#lastingOffsetMs = offsetMs;
-    }
+    const hasLasted = nowMs - (this.#steppedAtMs ?? nowMs) >= LASTING_MS;
+    this.#lastingOffsetMs = hasLasted ? offsetMs : Math.min(offsetMs, this.#lastingOffsetMs + driftMs);
+    this.#ownReadAtMs = nowMs;
   }
 }
