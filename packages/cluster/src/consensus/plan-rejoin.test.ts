@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
-import { chooseHistory, isOutOfReach, type OwnDisk, type PeerDisk, planRejoin } from './plan-rejoin.ts';
+import { chooseHistory, isOutOfReach, isTurnToLeave, type OwnDisk, type PeerDisk, planRejoin } from './plan-rejoin.ts';
 
 const SETTINGS = { memberIds: [0, 1, 2], electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs: 10_000 };
 const PEER: PeerDisk = {
@@ -118,4 +118,12 @@ describe('the history of a member with disk id 1', () => {
     const disks = peers.map(([diskId, historyId]) => ({ diskId, historyId }));
     expect(chooseHistory({ diskId: 1, ...own }, 3, { disks, hasReferenceMember })).toBe(expected);
   });
+});
+
+it('members that want a repair never ask at the same time, and each gets a turn', () => {
+  const turns = Array.from({ length: 90 }, (_, step) =>
+    [0, 1, 2].filter((index) => [0, 1000].some((laterMs) => isTurnToLeave(index, 3, 100 * step + laterMs))),
+  );
+  expect(turns.filter(({ length }) => length > 1)).toEqual([]);
+  expect(new Set(turns.flat()).size).toBe(3);
 });

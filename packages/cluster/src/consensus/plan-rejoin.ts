@@ -49,6 +49,8 @@ type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTi
 type Identity = Pick<DiskReport, 'diskId' | 'historyId'>;
 
 const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
+/** Longer than the time between two checks of a member. */
+const TURN_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
 /**
@@ -118,6 +120,11 @@ export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): Rej
 /** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
 export function canLeaveForRepair(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
+}
+
+/** Two members that ask at the same time would both leave. So they take turns, with a pause for the answers. */
+export function isTurnToLeave(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
+  return Math.floor(clusterTimeMs / TURN_MS) % (2 * memberCount) === 2 * memberIndex;
 }
 
 /** Whether a member with this log can't follow the other one, which has deleted the entries or terms in between. */

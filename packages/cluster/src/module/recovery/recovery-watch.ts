@@ -8,7 +8,13 @@ import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
-import { canLeaveForRepair, chooseHistory, isOutOfReach, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import {
+  canLeaveForRepair,
+  chooseHistory,
+  isOutOfReach,
+  isTurnToLeave,
+  NO_HISTORY,
+} from '../../consensus/plan-rejoin.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
 import { damageText } from '../../recordings/snapshot-format.ts';
 import { restartRequest } from '../../restart-request.ts';
@@ -188,7 +194,7 @@ export class RecoveryWatch {
 
   /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
   *#repair(reason: string, isNeeded: boolean): Task<void> {
-    const { config, counters, onError, readiness } = this.#dependencies;
+    const { clusterClock, config, counters, onError, readiness } = this.#dependencies;
     const isNew = reason !== this.#lastReason;
     this.#lastReason = reason;
     if (isNew) {
@@ -198,7 +204,9 @@ export class RecoveryWatch {
       if (isNew) {
         yield* this.#transferLeadership();
       }
-      if (canRepair(config) && canLeaveForRepair(config.members.length, yield* this.#survey.ask())) {
+      const memberIndex = config.members.findIndex(({ id }) => id === config.clusterMemberId);
+      const mayAsk = canRepair(config) && isTurnToLeave(memberIndex, config.members.length, clusterClock.timeMs());
+      if (mayAsk && canLeaveForRepair(config.members.length, yield* this.#survey.ask())) {
         throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }
     } else if (config.members.length === 1 && this.#view.electionState === 'CLOSED') {
