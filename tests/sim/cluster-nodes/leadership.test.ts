@@ -381,3 +381,29 @@ it('a follower that dies in a long catch-up does not wait for the rest of the ol
     },
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m', 'aeron.archive.segment.file.length': '4m' },
   ));
+
+// So it is for a member with a new address, until the leader has resolved its name again.
+it.each([
+  ['the leader resends what it has missed', 20, false],
+  ['it catches up again if it has missed too much', 600, true],
+])('if the live log reaches a follower only some time after it has caught up, %s', (_, messageCount, rejoins) =>
+  play(
+    async ({ client, cluster, follower, leader }) => {
+      const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
+      follower.kill();
+      leader.kill();
+      leader.start();
+      await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
+      await cluster.advance(6000);
+      cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
+      follower.start();
+      await cluster.until(() => follower.role === 'FOLLOWER');
+      await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
+      await cluster.advance(3000);
+      cluster.heal();
+      await cluster.until(() => follower.service.count === leader.service.count);
+      expect(hasReported(follower, 'does not resend')).toBe(rejoins);
+    },
+    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
+  ),
+);

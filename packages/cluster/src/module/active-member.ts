@@ -274,7 +274,7 @@ export class ActiveMember {
     if (this.view.isAppending && publication !== undefined) {
       this.#started.serviceProgress?.check(nowNs, publication, this.view.commitPosition);
     }
-    const failure = this.#watch.failure;
+    const failure = this.#watch.failure(nowNs);
     if (failure !== undefined) {
       this.submit(failure);
     }

@@ -61,6 +61,8 @@ const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 
 /** Interval at which the conductor is told what no receiver needs any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
+/** A group keeps this much for receivers that it does not know yet, such as one that merges a replay with the live stream. */
+const GROUP_RESEND_LENGTH = 256 * 1024;
 
 /** A closing driver can't repeat the end of a stream later, so it sends several copies. */
 const LAST_HEARTBEAT_COUNT = 5;
@@ -534,6 +536,7 @@ export class SenderPublication {
     this.#resendStartDeadlineNs = now.ns + RESEND_START_INTERVAL_NS;
     this.#position.getInto(needed);
     this.#resender.followSender(needed);
+    needed.value -= this.spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
     this.#liveness.lowerToSlowest(needed, start);
     if (now.ns <= this.#setupDeadlineNs) {
       needed.value = Math.min(needed.value, this.#setupPosition);

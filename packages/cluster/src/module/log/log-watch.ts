@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Watches the recorded and the polled position of the log, and its failures. Publishes the commit position. */
 
-import { NS_PER_MS, type Topic } from '@aeron/core/internal';
+import type { Image } from '@aeron/client';
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { NS_PER_MS, NULL_COUNTER_ID, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
@@ -12,6 +14,9 @@ export class LogWatch {
   #polledPosition: number;
   #publishedPosition = 0;
   #statusAtNs: number | undefined;
+  #gapCheckAtNs = 0;
+  /** Where the image had a gap at the last check. */
+  #gapPosition: number | undefined;
 
   /** @param polledPosition the position up to which the module has applied the log. */
   constructor(dependencies: LogDependencies, polledPosition: number) {
@@ -66,7 +71,7 @@ export class LogWatch {
   }
 
   /** The reason why the member can't continue with this log; undefined if it can. */
-  get failure(): LogFailed | undefined {
+  failure(nowNs: number): LogFailed | undefined {
     const { reader, recording, streams } = this.#dependencies;
     if (recording.failure !== undefined) {
       return { type: 'logFailed', reason: recording.failure, isEndOfStream: false };
@@ -75,11 +80,30 @@ export class LogWatch {
       return { type: 'logFailed', reason: 'the log publication was closed', isEndOfStream: false };
     }
     const { image } = reader;
-    if (streams.subscription === undefined || image === undefined || !(image.isClosed || image.isEndOfStream)) {
+    if (streams.subscription === undefined || image === undefined) {
       return undefined;
+    }
+    if (!image.isClosed && !image.isEndOfStream) {
+      const reason = 'the leader does not resend a missing part of its log';
+      return this.#hasLastingGap(image, nowNs) ? { type: 'logFailed', reason, isEndOfStream: false } : undefined;
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
     return { type: 'logFailed', reason: 'the log of the leader has ended', isEndOfStream };
+  }
+
+  /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */
+  #hasLastingGap({ correlationId }: Image, nowNs: number): boolean {
+    if (nowNs < this.#gapCheckAtNs) {
+      return false;
+    }
+    const { aeron, config } = this.#dependencies;
+    const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM]
+      .map(({ typeId }) => aeron.countersReader.findByTypeIdAndRegistrationId(typeId, correlationId))
+      .map((id) => (id === NULL_COUNTER_ID ? undefined : aeron.countersReader.getCounterValue(id)));
+    const isLasting = position < highestPosition && position === this.#gapPosition;
+    this.#gapPosition = position < highestPosition && !isLasting ? position : undefined;
+    this.#gapCheckAtNs = nowNs + config.leaderHeartbeatTimeoutNs;
+    return isLasting;
   }
 }
 
