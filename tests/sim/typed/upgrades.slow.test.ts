@@ -150,6 +150,30 @@ describe('an upgrade', () => {
     });
   });
 
+  it("can't be activated after a rollback, though the sessions of the newer code are still open", async () => {
+    const second = bankV1.upgrade({ version: 2, activation: 'manual' });
+    const properties = { 'aeron.cluster.session.timeout': '60s' };
+    await simulateService(
+      { service: second, upgradeFrom: bankV1, properties },
+      async ({ cluster, connect, deploy }) => {
+        const client = await connect();
+        const rollOut = async (release: typeof bankV1 | typeof second, readyCount: number) => {
+          for (const node of cluster.nodes) {
+            deploy(node, release);
+            await cluster.settle();
+          }
+          await cluster.advance(2000);
+          expect((await client.status()).readyMembers).toHaveLength(readyCount);
+        };
+        await rollOut(second, 3);
+        await rollOut(bankV1, 0);
+        await expect(client.activate(2)).rejects.toMatchObject({ code: 'NOT_READY' });
+        await rollOut(second, 3);
+        await client.activate(2);
+      },
+    );
+  });
+
   it("can't be begun by a client, which would stop all members at each start", async () => {
     await simulateService(upgrade, async ({ cluster, connect }) => {
       const client = await connect();

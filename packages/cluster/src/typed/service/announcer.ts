@@ -22,10 +22,7 @@ const QUIET_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
-  /**
-   * The credentials with which a member connects to announce its version. The authenticator must give it the principal
-   * `member`.
-   */
+  /** A member connects with them to announce its version. The authenticator must give it the principal `member`. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 
@@ -50,11 +47,17 @@ export class Announcer {
     this.#credentials = credentials;
   }
 
+  /** Whether the log may count this member as ready. The session of an earlier process outlives it for a while. */
+  get isListed(): boolean {
+    const { announcements } = this.#state;
+    return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);
+  }
+
   /** @returns the work count. */
   poll(next: NextVersion, nowNs: number): number {
     try {
-      this.#membership ??= nowNs < this.#dueNs ? undefined : this.#resolve();
       if (this.#membership === undefined) {
+        this.#membership = nowNs < this.#dueNs ? undefined : this.#resolve();
         return 0;
       }
       return this.#session === undefined
@@ -105,12 +108,8 @@ export class Announcer {
     return step === this.#connecting?.step ? 0 : 1;
   }
 
-  #announce(
-    session: AeronCluster,
-    { memberId, memberCount, config }: ResolvedMembership,
-    next: NextVersion,
-    nowNs: number,
-  ): number {
+  #announce(session: AeronCluster, membership: ResolvedMembership, next: NextVersion, nowNs: number): number {
+    const { memberId, memberCount, config } = membership;
     const workCount = session.pollEgress();
     if (session.isClosed) {
       this.close();

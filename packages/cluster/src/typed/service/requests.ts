@@ -40,7 +40,7 @@ import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { EventRequests, type RequestDependencies } from './event-requests.ts';
 import { checkpointOf, Executor } from './executor.ts';
 import { identityOf, isMember, Replies } from './replies.ts';
-import { isAgreed, requireRules } from './versions.ts';
+import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
 const COMMANDS_OF_WORK = 2;
@@ -311,6 +311,8 @@ export class Requests {
       this.#cluster.asQuery(() =>
         this.#cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${facts}`),
       );
+    } else if (version === NO_VERSION.version) {
+      announcements.delete(memberId);
     } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
       const announced: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, outline, needsActivation];
       announcements.set(memberId, [session.id, announced]);

@@ -12,7 +12,7 @@ import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
 import { ResultRecord } from './result-record.ts';
-import { nextVersion, requireRules } from './versions.ts';
+import { NO_VERSION, nextVersion, requireRules } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The length of the secret, in 32-bit words. */
@@ -47,8 +47,8 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
           requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
           cluster.requestSnapshot();
         }
-        if (next !== undefined) {
-          return announcer.poll(next, nowNs);
+        if (next !== undefined || announcer.isListed) {
+          return announcer.poll(next ?? NO_VERSION, nowNs);
         }
         announcer.close();
         void (isSnapshotDue || delete service.doBackgroundWork);
@@ -63,6 +63,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
         cluster.addToDigest(state.scalars.resultHash);
         record.onEntry(state.scalars.resultHash);
         observer.onChange();
+        void (service.doBackgroundWork === undefined && announcer.isListed && planWork(false));
       },
     });
     const record = new ResultRecord(cluster);

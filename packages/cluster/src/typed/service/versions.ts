@@ -12,6 +12,9 @@ export interface NextVersion {
   readonly needsActivation: boolean;
 }
 
+/** A member that was rolled back announces this, which withdraws what it has announced before. */
+export const NO_VERSION: NextVersion = { fromVersion: 0, version: 0, outline: 'none', needsActivation: false };
+
 /** @returns undefined if this code has nothing newer that can begin. */
 export function nextVersion(newest: Rules, fromVersion: number, failedVersion: number): NextVersion | undefined {
   const next = versionsOf(newest).find(({ version }) => version > fromVersion);
@@ -26,11 +29,7 @@ export function isAgreed(latest: Announce, all: readonly Announce[]): boolean {
   return agreeing.length >= latest[2];
 }
 
-/**
- * Finds the rules that the log or a snapshot asks for.
- *
- * @throws AgentTerminationError that says what to do.
- */
+/** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
 export function requireRules(newest: Rules, version: number, outline: string, logPosition: number): Rules {
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);

@@ -54,7 +54,7 @@ export class ServiceState {
   readonly events: EventLog;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
-  /** Keyed by member id. An announcement ends with its session, so a member that was rolled back does not count. */
+  /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
   readonly announcements = new Map<number, readonly [sessionId: number, announcement: Announce]>();
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
