@@ -401,7 +401,8 @@ it.each([
       await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
       await cluster.advance(3000);
       cluster.heal();
-      await cluster.until(() => follower.service.count === leader.service.count);
+      const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
+      await cluster.until(() => countOf(follower) === countOf(leader));
       expect(hasReported(follower, 'does not resend')).toBe(rejoins);
     },
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },

@@ -56,14 +56,15 @@ describe('what the conductor may give back', () => {
     expect(report(2n, LENGTH)).toBe(LENGTH);
   });
 
-  it('ends at the last SETUP of a group for a while, and then at its slowest receiver, even a silent one', () => {
-    const { harness, report } = sent(true);
-    expect(report(1n, MTU_LENGTH)).toBe(0);
+  it('leaves the last part of the stream of a group to receivers that are not known yet', () => {
+    const { harness, peer, report } = sent(true);
     for (let i = 0; i < 10; i++) {
-      report(2n, LENGTH);
+      expect(report(1n, LENGTH)).toBe(0);
       harness.run(SECOND, 100 * MS);
     }
-    expect(report(2n, LENGTH)).toBe(MTU_LENGTH);
+    peer.sendNak(0, MTU_LENGTH);
+    harness.run(20 * MS);
+    expect(harness.system('RETRANSMITS_SENT')).toBe(1);
   });
 
   it('is never resent', () => {
