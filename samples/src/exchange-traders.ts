@@ -2,9 +2,11 @@
 /** Something to watch: the operator opens two accounts, and trades between them at random. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@aeron/cluster/typed';
+import { program } from 'commander';
 import { CASH, v2 } from './exchange/exchange.ts';
 
-const [securityKeyFile = 'operator.key', securityPeersFile = 'peers.txt', ...members] = process.argv.slice(2);
+program.arguments('[key] [keys] [members...]').parse();
+const [securityKeyFile = 'operator.key', securityPeersFile = 'peers.txt', ...members] = program.args;
 const peers = members.length > 0 ? members : undefined;
 const exchange = await connect(v2, { peers, securityKeyFile, securityPeersFile });
 const upTo = (max: number): number => Math.ceil(Math.random() * max) || 1;

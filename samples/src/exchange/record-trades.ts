@@ -8,7 +8,7 @@ import type { v2 } from './exchange.ts';
  * Each row has its checkpoint, so the table gets each trade once, whenever this process is killed. The name makes the
  * cluster keep the trades while it is away.
  */
-export async function recordTrades(exchange: ClientOf<typeof v2>, path: string): Promise<void> {
+export async function recordTrades(exchange: ClientOf<typeof v2>, path = 'trades.db'): Promise<void> {
   const database = new Database(path);
   database.exec(`PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS trades
     (position INTEGER PRIMARY KEY, checkpoint, timeMs, symbol, price, quantity, bidId, askId)`);
