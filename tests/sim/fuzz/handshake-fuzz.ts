@@ -3,7 +3,9 @@
  * Mutated handshakes and encrypted datagrams at both ends of a session that is made again and again. Half of the handshakes get a valid mac1,
  * as from somebody who knows the public keys. A trusted key also sends random payloads.
  */
+
 import type { SeededRandom } from '@aeron/core/testing';
+import { HANDSHAKE_TIMEOUT_MS, SESSIONS_PER_LINK } from '@aeron/driver/security/limits';
 import { type SecureEnd, SecureScene, type SeenDatagram } from '@aeron/driver/testing/security-harness';
 import { expectThat } from '../model/expect.ts';
 
@@ -52,7 +54,9 @@ export function fuzzHandshake(seed: number, count: number): void {
   expectThat(b.received.at(-1) === `message ${sentCount - 1}`, () => `no session at the end: errors=${b.errors}`);
   const isGenuine = b.received.every((text) => /^message \d+$/.test(text));
   expectThat(isGenuine && new Set(b.received).size === b.received.length, () => 'a forged datagram was delivered');
-  expectThat(b.sessionCount <= 3, () => `sessions remain: count=${b.sessionCount}`);
+  // A response that was never confirmed has a session too, until it times out.
+  scene.elapse(HANDSHAKE_TIMEOUT_MS, send, 100);
+  expectThat(b.sessionCount <= SESSIONS_PER_LINK, () => `sessions remain: count=${b.sessionCount}`);
   expectThat(b.counts.forged > 0 && scene.world.nonces.reusedCount === 0, () => JSON.stringify(b.counts));
 }
 
