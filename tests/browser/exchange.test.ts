@@ -8,18 +8,13 @@ import { connect } from '@aeron/cluster/typed';
 import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
+import { PATIENCE } from '../support/patience.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const LIMIT_MS = 90_000;
-/** Longer than any pause of a busy machine. */
-const PATIENCE = {
-  AERON_CLIENT_LIVENESS_TIMEOUT: '60s',
-  AERON_PUBLICATION_UNBLOCK_TIMEOUT: '70s',
-  AERON_DRIVER_TIMEOUT: '60000',
-};
 
 const directory = mkdtempSync(join(tmpdir(), 'aeron-exchange-'));
 const file = (name: string): string => join(directory, name);

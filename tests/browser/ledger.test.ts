@@ -4,17 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
+import { PATIENCE } from '../support/patience.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
 
 const PROGRAM = join(__dirname, '../../samples/dist/ledger-member.js');
-/** Longer than any pause of a busy machine. */
-const PATIENCE = {
-  AERON_CLIENT_LIVENESS_TIMEOUT: '60s',
-  AERON_PUBLICATION_UNBLOCK_TIMEOUT: '70s',
-  AERON_DRIVER_TIMEOUT: '60000',
-};
 
 const directory = mkdtempSync(join(tmpdir(), 'aeron-ledger-'));
 let viewer: Viewer;

@@ -8,18 +8,13 @@ import { ClusterTool } from '@aeron/cluster';
 import { connect } from '@aeron/cluster/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
+import { PATIENCE } from '../support/patience.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const LIMIT_MS = 240_000;
-/** Timeouts are longer than any pause of a busy machine. */
-const SETTINGS = {
-  AERON_CLIENT_LIVENESS_TIMEOUT: '60s',
-  AERON_PUBLICATION_UNBLOCK_TIMEOUT: '70s',
-  AERON_DRIVER_TIMEOUT: '60000',
-  AERON_CLUSTER_SESSION_TIMEOUT: '60s',
-};
+const SETTINGS = { ...PATIENCE, AERON_CLUSTER_SESSION_TIMEOUT: '60s' };
 
 jest.setTimeout(900_000);
 

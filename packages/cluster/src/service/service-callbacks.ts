@@ -113,7 +113,10 @@ export class ServiceCallbacks {
   continueEntry(steps: Iterator<unknown>): void {
     this.requireEntry('continueEntry');
     if (this.#rest !== undefined) {
-      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'continueEntry is possible only once for an entry');
+      throw new AeronError(
+        'CLUSTER_CALL_NOT_ALLOWED',
+        `continueEntry was called twice for one entry: logPosition=${this.#dependencies.state.logPosition}`,
+      );
     }
     this.#rest = { name: this.#current as CallbackName, steps };
   }

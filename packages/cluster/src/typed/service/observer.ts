@@ -105,13 +105,13 @@ export class Observer {
   }
 
   #publish(): void {
-    const { aeron } = this.#cluster;
+    const { aeron, context } = this.#cluster;
+    const onFailure = (error: Error): undefined => void (aeron.isClosed || context.onError(error));
     const earlier = this.#counters;
     this.#timer = undefined;
     this.#counters = new Map();
     for (const [label, value] of new Map(this.#samples())) {
-      // A driver that has no room for a counter logs that itself.
-      const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(() => undefined);
+      const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(onFailure);
       earlier.delete(label);
       this.#counters.set(label, added);
       void added.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
