@@ -10,6 +10,7 @@ export * from './agent/cached-clock.ts';
 export * from './agent/composite-agent.ts';
 export * from './agent/duty-cycle-tracker.ts';
 export * from './agent/ring-queue.ts';
+export * from './agent/schedule.ts';
 export * from './buffer/copy.ts';
 export * from './buffer/fence.ts';
 export * from './buffer/int64.ts';

@@ -6,6 +6,7 @@
 import {
   type CountersReader,
   counterTopic,
+  type Duty,
   NULL_COUNTER_ID,
   type Platform,
   Sleeper,
@@ -37,6 +38,8 @@ export class Poller {
   readonly agentWatches: WatchSet | undefined;
   readonly turns: Turns;
   readonly #sleeper = new Sleeper();
+  /** For each watch of the agent that runs the client: what moves it to the duty that it belongs to now. */
+  readonly #agentRoutes = new Set<(changed: Interest) => void>();
   readonly #due: Poll[] = [];
   readonly #ticked = new Set<Poll>();
   readonly #turn: Alarm;
@@ -76,17 +79,17 @@ export class Poller {
   watch(topic: Topic, kind: WatchKind, interest?: Interest): Watch {
     const own = interest?.watch(topic, kind);
     const common = this.anything.watch(topic, kind);
-    const ofAgent = this.agentWatches?.add(topic, kind);
+    const ofAgent = this.#watchForAgent(topic, kind, interest);
     return {
       want: () => {
         own?.want();
         common.want();
-        ofAgent?.want();
+        ofAgent.want();
       },
       close: () => {
         own?.close();
         common.close();
-        ofAgent?.close();
+        ofAgent.close();
       },
     };
   }
@@ -99,7 +102,14 @@ export class Poller {
       this.#counterWatch =
         counterId === NULL_COUNTER_ID
           ? undefined
-          : this.agentWatches?.add(counterTopic(this.file, counters, counterId));
+          : this.#watchForAgent(counterTopic(this.file, counters, counterId), 'standing');
+    }
+  }
+
+  /** For an interest whose duty has changed. */
+  reroute(changed: Interest): void {
+    for (const route of this.#agentRoutes) {
+      route(changed);
     }
   }
 
@@ -165,6 +175,27 @@ export class Poller {
     this.file?.close();
   }
 
+  #watchForAgent(topic: Topic, kind: WatchKind, interest?: Interest): Watch {
+    const add = (): Watch | undefined =>
+      (interest?.duty ?? this.anything.duty)?.watch(topic, kind) ?? this.agentWatches?.add(topic, kind);
+    let watch = add();
+    const route = (changed: Interest): void => {
+      if (changed === interest || (changed === this.anything && interest?.duty === undefined)) {
+        watch?.close();
+        watch = add();
+        watch?.want();
+      }
+    };
+    this.#agentRoutes.add(route);
+    return {
+      want: () => watch?.want(),
+      close: () => {
+        watch?.close();
+        this.#agentRoutes.delete(route);
+      },
+    };
+  }
+
   #start(): void {
     this.#isStarted = true;
     if (this.#sleeper.slotIn(this.file) >= 0) {
@@ -218,6 +249,8 @@ export interface Waiter {
 export class Interest {
   readonly poller: Poller;
   readonly watches: WatchSet;
+  /** See `wakes`. */
+  duty: Duty | undefined = undefined;
   readonly #waiters: Waiter[] = [];
   #version = 0;
 
@@ -233,6 +266,16 @@ export class Interest {
 
   watch(topic: Topic, kind: WatchKind = 'standing'): Watch {
     return this.watches.add(topic, kind, () => this.notify());
+  }
+
+  /**
+   * For an agent that runs the client: makes all that this interest stands for wake a duty. The duty of `Poller.anything` gets the
+   * events of the driver, and the topics of all interests without a duty.
+   */
+  wakes(duty: Duty | undefined): void {
+    this.duty = duty;
+    duty?.wake();
+    this.poller.reroute(this);
   }
 
   /** @returns a version. A waiter may sleep if it has polled between two calls that return the same one. */
@@ -256,6 +299,7 @@ export class Interest {
   }
 
   notify(): void {
+    this.duty?.wake();
     this.#version = (this.#version + 1) | 0;
     // Each waiter removes itself.
     for (let i = this.#waiters.length - 1; i >= 0; i--) {

@@ -3,6 +3,7 @@
  * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents of one thread, the ring queue in
  * ring-queue.ts connects agents of different threads. Commands must be plain data, so that both work.
  */
+import type { Duty } from './schedule.ts';
 
 /** Maximum number of commands in a queue, as in the reference. */
 const AGENT_QUEUE_CAPACITY = 1024;
@@ -18,6 +19,8 @@ export interface AgentProxy<Command> {
 /** The receiving end of a queue, polled by the agent in its duty cycle. */
 export interface AgentInbox<Command> {
   readonly isEmpty: boolean;
+  /** Makes each command wake this duty. Call it once. */
+  wakes(duty: Duty): void;
   /** Delivers at most `limit` commands. @returns how many were delivered. */
   drain(handler: (command: Command) => void, limit: number): number;
 }
@@ -26,6 +29,7 @@ export interface AgentInbox<Command> {
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
   readonly #commands: Command[] = [];
   readonly #capacity: number;
+  #duty: Duty | undefined;
 
   constructor(capacity: number = AGENT_QUEUE_CAPACITY) {
     this.#capacity = capacity;
@@ -44,7 +48,12 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
       return false;
     }
     this.#commands.push(command);
+    this.#duty?.wake();
     return true;
+  }
+
+  wakes(duty: Duty): void {
+    this.#duty = duty;
   }
 
   drain(handler: (command: Command) => void, limit: number): number {

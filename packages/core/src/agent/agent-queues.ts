@@ -51,7 +51,7 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
   readonly #topicOf: (name: keyof Contents) => Topic;
   readonly #watches: WatchSet | undefined;
 
-  /** @param topicOf what wakes the receiving end of a queue. @param watches of this thread. */
+  /** @param topicOf what wakes the receiving end of a queue. @param watches of a thread whose agents have no schedule. */
   constructor(
     memory: RingQueueMemory<Contents>,
     topicOf: (name: keyof Contents) => Topic = () => NO_TOPIC,
@@ -68,7 +68,7 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
 
   inbox<N extends keyof Contents>(name: N): AgentInbox<Contents[N]> {
     this.#watches?.add(this.#topicOf(name));
-    return new RingQueueInbox(this.#memoryOf(name));
+    return new RingQueueInbox(this.#memoryOf(name), this.#topicOf(name));
   }
 
   #memoryOf(name: keyof Contents): SharedArrayBuffer {

@@ -9,7 +9,7 @@ import { assert } from '../errors/assert.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Scheduler } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
-import type { Agent } from './agent.ts';
+import { type Agent, resume } from './agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
@@ -134,7 +134,7 @@ export class AgentRunner {
       this.#sleeper?.takeSignals();
       if (this.#isParkLong) {
         this.#isParkLong = false;
-        this.agent.onResume?.();
+        resume(this.agent);
       }
       answer = this.#runPasses();
     } catch (error) {

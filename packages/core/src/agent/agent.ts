@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The contract between an agent and whatever runs it: a runner, an invoker or a simulation. */
+import type { Schedule } from './schedule.ts';
 
 /** A part of a program that does its work in short duty cycles. */
 export interface Agent {
@@ -14,8 +15,10 @@ export interface Agent {
    * @throws AgentTerminationError to end the agent.
    */
   doWork(): number;
+  /** @internal What `doWork` runs. It tells the runner when the next duty cycle is due. */
+  readonly schedule?: Schedule | undefined;
   /** Whether all its work either wakes its thread or can wait for the end of a long park; default false. */
-  readonly isDormant?: boolean;
+  readonly isDormant?: boolean | undefined;
   /** The time until its next timer that must not be late, in ns. It shortens a long park; default unlimited. */
   readonly longestParkNs?: number | undefined;
   /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
@@ -30,3 +33,11 @@ export interface Agent {
 
 /** Takes errors that can't be thrown to a caller. */
 export type ErrorHandler = (error: Error) => void;
+
+/** @internal Tells an agent that a long park has ended. */
+export function resume(agent: Agent): void {
+  if (agent.schedule !== undefined) {
+    agent.schedule.hasRested = true;
+  }
+  agent.onResume?.();
+}

@@ -7,22 +7,32 @@
  */
 import { assert } from '../errors/assert.ts';
 import type { Agent } from './agent.ts';
+import { Schedule, type SchedulePorts } from './schedule.ts';
 
 export class CompositeAgent implements Agent {
   readonly roleName: string;
+  readonly schedule: Schedule | undefined;
   readonly #agents: readonly Agent[];
   #nextIndex = 0;
 
-  /** @param roleName default: the names of the agents, as in `[a,b]`. */
-  constructor(agents: readonly Agent[], roleName?: string) {
+  /**
+   * @param roleName default: the names of the agents, as in `[a,b]`.
+   * @param ports for agents that have schedules. Only those that are due then run.
+   */
+  constructor(agents: readonly Agent[], roleName?: string, ports?: SchedulePorts) {
     assert(agents.length > 0, 'a composite agent needs at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;
+    this.schedule = ports && new Schedule(ports);
+    for (const [stage, agent] of agents.entries()) {
+      assert(ports === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
+      this.schedule?.add(agent, { stage, inner: agent.schedule });
+    }
   }
 
   /** True if all agents are dormant. */
-  get isDormant(): boolean {
-    return this.#agents.every((agent) => agent.isDormant === true);
+  get isDormant(): boolean | undefined {
+    return this.schedule !== undefined ? undefined : this.#agents.every((agent) => agent.isDormant === true);
   }
 
   /** The shortest of all agents. */
@@ -46,8 +56,8 @@ export class CompositeAgent implements Agent {
   }
 
   onResume(): void {
-    for (const agent of this.#agents) {
-      agent.onResume?.();
+    for (let i = 0; i < this.#agents.length; i++) {
+      this.#agents[i]?.onResume?.();
     }
   }
 
@@ -57,6 +67,9 @@ export class CompositeAgent implements Agent {
   }
 
   doWork(): number {
+    if (this.schedule !== undefined) {
+      return this.schedule.doWork();
+    }
     let workCount = 0;
     while (this.#nextIndex < this.#agents.length) {
       const agent = this.#agents[this.#nextIndex++] as Agent;

@@ -14,8 +14,13 @@ export interface StallCounters {
   readonly cycleTimeThresholdNs: number;
 }
 
+/** Longer cycles are always reported, in case somebody has reset the counter. */
+const LONG_CYCLE_NS = 1_000_000;
+
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
+  /** Reporting a duty cycle up to this duration would change nothing. */
+  unremarkableNs = 0;
   private readonly stalls: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;
 
@@ -48,6 +53,11 @@ export class DutyCycleTracker {
       return;
     }
     stalls.maxCycleTime.proposeMaxRelease(durationNs);
+    this.unremarkableNs = Math.min(
+      Math.max(this.unremarkableNs, durationNs),
+      LONG_CYCLE_NS,
+      stalls.cycleTimeThresholdNs,
+    );
     if (durationNs > stalls.cycleTimeThresholdNs) {
       stalls.cycleTimeThresholdExceededCount.incrementRelease();
     }

@@ -9,6 +9,7 @@ import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor
 import { AeronError } from '../errors/aeron-error.ts';
 import { NO_TOPIC, type Topic } from '../wake/topic.ts';
 import type { AgentInbox, AgentProxy } from './agent-queue.ts';
+import type { Duty } from './schedule.ts';
 
 const COMMAND_TYPE_ID = 1;
 const RECORDS_LENGTH = 1024 * 1024;
@@ -46,9 +47,16 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
 /** The receiving end. Create it in one thread only. */
 export class RingQueueInbox<Command> implements AgentInbox<Command> {
   readonly #ring: OneToOneRingBuffer;
+  readonly #topic: Topic;
 
-  constructor(memory: SharedArrayBuffer) {
+  /** @param topic that the sending end signals. */
+  constructor(memory: SharedArrayBuffer, topic = NO_TOPIC) {
+    this.#topic = topic;
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
+  }
+
+  wakes(duty: Duty): void {
+    duty.watch(this.#topic);
   }
 
   get isEmpty(): boolean {

@@ -245,8 +245,8 @@ export interface DatagramOptions {
   /** Whether the socket receives long streams. Then several datagrams can be received as one; see `poll`. */
   readonly isBulkReceiver?: boolean;
   /**
-   * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll itself. Not called by
-   * transports that have `wait`.
+   * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll itself. A transport
+   * with `survey` calls it from there.
    */
   readonly onReadable?: () => void;
 }
@@ -327,6 +327,8 @@ export interface Datagrams {
    * turn for them.
    */
   readonly wait: ((timeoutNs: number) => void) | undefined;
+  /** Calls `onReadable` of each socket that has a datagram and was polled before. Absent if datagrams arrive on the event loop. */
+  readonly survey?: (() => void) | undefined;
   /** The operating system's default and maximum length of socket buffers, in bytes; 0 if unknown. */
   bufferLimits(): Promise<SocketBufferLimits>;
 }

@@ -25,13 +25,12 @@ export class EventLoopUse {
         name: datagrams.name,
         wait: datagrams.wait,
         open: (options) => {
-          const socket = datagrams.open({
-            ...options,
-            onReadable: () => {
-              this.onReadable();
-              options.onReadable?.();
-            },
-          });
+          const onReadable = (): void => {
+            this.onReadable();
+            options.onReadable?.();
+          };
+          const socket = datagrams.open(datagrams.wait === undefined ? { ...options, onReadable } : options);
+          this.#sockets = this.#sockets.filter((other) => !isClosed(other));
           this.#sockets.push(socket);
           return socket;
         },
@@ -72,8 +71,9 @@ export class EventLoopUse {
     return this.#sockets.length > 0 ? this.#platform.datagrams.wait : undefined;
   }
 
+  /** Afterwards the list is empty, or has an open socket. */
   #forgetClosed(): void {
-    if (this.#sockets.some(isClosed)) {
+    if (this.#sockets.length > 0 && isClosed(this.#sockets[0] as DatagramSocket)) {
       this.#sockets = this.#sockets.filter((socket) => !isClosed(socket));
     }
   }

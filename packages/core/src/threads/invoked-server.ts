@@ -47,8 +47,9 @@ function closingServer(server: Server, onClosed: () => void): Agent {
   const { agent } = server;
   return {
     roleName: agent.roleName,
+    schedule: agent.schedule,
     get isDormant() {
-      return agent.isDormant === true;
+      return agent.isDormant;
     },
     get longestParkNs() {
       return agent.longestParkNs;
@@ -56,7 +57,7 @@ function closingServer(server: Server, onClosed: () => void): Agent {
     hasPendingWork: () => agent.hasPendingWork?.() !== false,
     onResume: () => agent.onResume?.(),
     onStart: () => agent.onStart?.(),
-    doWork: () => agent.doWork(),
+    doWork: agent.doWork.bind(agent),
     onClose: () => {
       try {
         agent.onClose?.();

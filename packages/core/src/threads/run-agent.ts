@@ -49,7 +49,9 @@ export interface ThreadPlatform extends Platform {
 
 export function threadPlatform(platform: Platform): ThreadPlatform {
   const eventLoop = new EventLoopUse(platform);
-  return { ...platform, ...eventLoop.ports, eventLoop, watches: new WatchSet(new Sleeper(), platform.clock) };
+  const watches = new WatchSet(new Sleeper(), platform.clock);
+  watches.surveySockets = platform.datagrams.survey;
+  return { ...platform, ...eventLoop.ports, eventLoop, watches };
 }
 
 /** What wakes the thread of the agents that use this platform. Undefined if the application invokes them. */
@@ -75,6 +77,9 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
     throw startError ?? new AeronError('AERON', `agent did not start: role=${agent.roleName}`);
   }
   platform.eventLoop.onReadable = () => runner.wake();
+  if (agent.schedule !== undefined) {
+    agent.schedule.onWake = platform.eventLoop.onReadable;
+  }
   const removeListener = platform.files.onSyncEnd(() => runner.wake());
   const release = (): void => {
     removeListener();

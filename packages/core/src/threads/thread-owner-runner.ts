@@ -4,7 +4,7 @@
  * every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While the agent waits for
  * something on the event loop (see EventLoopUse), the runner returns to it whenever the agent idles, and often while it works.
  */
-import type { Agent } from '../agent/agent.ts';
+import { type Agent, resume } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
 import { toError } from '../errors/to-error.ts';
@@ -54,6 +54,8 @@ export class ThreadOwnerRunner {
   /** Whether the next slice waits for a timer. */
   #isParked = false;
   #isParkLong = false;
+  /** Whether nothing has ended the last park before its time. Then a turn of the event loop would only find its timers. */
+  #isAtRest = false;
 
   constructor(options: ThreadOwnerOptions, ports: Ports) {
     this.#invoker = new AgentInvoker(options);
@@ -153,7 +155,8 @@ export class ThreadOwnerRunner {
       const nowNs = clock.nanoTime();
       if (answer > 0 && this.#sleeper !== undefined) {
         // The event loop turns before a sleep. After it, that would delay the work.
-        if (nowNs - startNs >= SLICE_NS || !this.#mayRun || this.#needsEventLoop() || !this.#sleep(answer, wait)) {
+        const sliceNs = this.#isAtRest ? REST_NS : SLICE_NS;
+        if (nowNs - startNs >= sliceNs || !this.#mayRun || this.#needsEventLoop() || !this.#sleep(answer, wait)) {
           break;
         }
         busySinceNs = clock.nanoTime();
@@ -195,6 +198,7 @@ export class ThreadOwnerRunner {
         leftNs -= durationNs;
       } while (result === 'timeout' && leftNs > 0 && this.#agent.hasPendingWork?.() === false);
     }
+    this.#isAtRest = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
     this.#resume();
     return result !== 'event-loop';
   }
@@ -203,7 +207,7 @@ export class ThreadOwnerRunner {
     this.#sleeper?.takeSignals();
     if (this.#isParkLong && this.#mayRun) {
       this.#isParkLong = false;
-      this.#agent.onResume?.();
+      resume(this.#agent);
     }
   }
 

@@ -2,20 +2,26 @@
 /**
  * The idle strategy `wake` for the thread of an agent. Signals and datagrams end each of its parks.
  *
- *     no work ─▶ spin, if that pays ─▶ arm ─▶ one more duty cycle ─┬─ a producer wakes nobody ─▶ as `backoff`
- *                                                                  ├─ the agent is dormant ────▶ one long park
- *                                                                  └─ else ────────────────────▶ parks of up to 1 ms
+ *     no duty is due ─▶ spin, if that pays ─┬─ a producer wakes nobody ─▶ as `backoff`
+ *                                           ├─ a duty polls ────────────▶ parks of up to 1 ms
+ *                                           └─ else ────────────────────▶ one park until the next deadline
+ *
+ * Watches that belong to no duty are armed after the spin, and need one more duty cycle. An agent without a schedule polls.
  *
  * Under a heavy load it first idles as `backoff` does, until the parks become long.
  */
+
 import type { Agent } from '../agent/agent.ts';
 import { IDLE_CONTINUE, type IdleStrategy } from '../agent/idle-strategy.ts';
+import { REST_DUE, REST_POLLING, REST_UNSIGNALLED } from '../agent/schedule.ts';
 import type { Platform } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
+/** Timers of the event loop do not end a park. */
+const LONGEST_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /** The parks of `backoff` up to this one take less than a millisecond together. */
 const MAX_HEAVY_PARK_NS = 200_000;
@@ -48,35 +54,48 @@ export class WakeIdleStrategy implements IdleStrategy {
     this.#ports = ports;
     this.#spin = new Spin(ports.clock, ports.doorbells);
     this.#load = new HeavyLoad(ports.clock);
+    options.watches.isWoken = true;
+    options.watches.isArming = true;
   }
 
   idle(workCount: number): number {
-    const { watches, backoff, maySpin, countsBytes } = this.#options;
+    const { agent, watches, backoff, maySpin, countsBytes } = this.#options;
+    const { schedule } = agent;
     if (workCount > 0) {
       this.reset();
       if (countsBytes && maySpin) {
         this.#load.onBytes(workCount);
+        watches.isArming = !this.#load.isHeavy;
       }
+      if (schedule === undefined || agent.isDormant !== undefined) {
+        return IDLE_CONTINUE;
+      }
+    }
+    const restNs = schedule === undefined ? LONGEST_PARK_NS : schedule.restNs();
+    if (restNs === REST_DUE) {
       return IDLE_CONTINUE;
     }
-    if (this.#load.isHeavy && !watches.isPolled) {
+    if (this.#load.isHeavy) {
       const answer = backoff.idle(0);
       if (answer <= MAX_HEAVY_PARK_NS) {
         return answer;
       }
       this.#load.isHeavy = false;
-    }
-    if (maySpin && !watches.isPolled && this.#spin.goOn()) {
+      watches.isArming = true;
       return IDLE_CONTINUE;
     }
-    watches.sleeper.takeSignals();
+    const isPolled = watches.isPolled || restNs === REST_UNSIGNALLED;
+    if (maySpin && !isPolled && this.#spin.goOn()) {
+      return IDLE_CONTINUE;
+    }
+    const isSignalled = watches.sleeper.takeSignals();
     watches.arm();
     const { changeCount } = watches;
-    if (changeCount !== this.#changeCount) {
+    if (isSignalled || changeCount !== this.#changeCount) {
       this.#changeCount = changeCount;
       return IDLE_CONTINUE;
     }
-    return this.#park();
+    return this.#park(restNs);
   }
 
   reset(): void {
@@ -85,9 +104,9 @@ export class WakeIdleStrategy implements IdleStrategy {
     this.#parkNs = FIRST_PARK_NS;
   }
 
-  #park(): number {
-    const { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets } = this.#options;
-    if (watches.isPolled || hasUnwatchedSockets()) {
+  #park(restNs: number): number {
+    const { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin } = this.#options;
+    if (watches.isPolled || restNs === REST_UNSIGNALLED || hasUnwatchedSockets()) {
       return backoff.idle(0);
     }
     const { clock, doorbells } = this.#ports;
@@ -100,9 +119,14 @@ export class WakeIdleStrategy implements IdleStrategy {
       watches.sleeper.fireAll();
       return IDLE_CONTINUE;
     }
-    if (agent.isDormant === true) {
-      const longParkNs = Math.min(dormantParkPeriodNs, agent.longestParkNs ?? dormantParkPeriodNs);
-      return watches.isUnsure ? NS_PER_MS : Math.max(longParkNs, NS_PER_MS);
+    const { isDormant, schedule } = agent;
+    if (restNs !== REST_POLLING && (isDormant ?? schedule !== undefined)) {
+      const dormantNs = isDormant
+        ? Math.min(dormantParkPeriodNs, agent.longestParkNs ?? dormantParkPeriodNs)
+        : LONGEST_PARK_NS;
+      const longParkNs = Math.min(restNs, watches.isUnsure ? NS_PER_MS : Math.max(dormantNs, NS_PER_MS));
+      // A guest has only the timers of the event loop, and one that fires early would be in vain.
+      return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;
     this.#parkNs = Math.min(2 * parkNs, NS_PER_MS);

@@ -10,7 +10,12 @@ interface Listener {
   fire(): void;
 }
 
+const NO_STATE = new Int32Array(1);
+
 export class Sleeper {
+  /** Where its state is, so that a pass can look for signals without a call. */
+  words: Int32Array = NO_STATE;
+  stateIndex = 0;
   /** By the key of their topic. */
   readonly #listeners = new Map<number, Listener[]>();
   #berth: Berth | undefined;
@@ -26,7 +31,7 @@ export class Sleeper {
   slotIn(file: TopicFile | undefined): number {
     if (this.#mayClaim && file !== undefined) {
       this.#mayClaim = false;
-      this.#berth = file.claim();
+      this.#setBerth(file.claim());
     }
     const berth = this.#berth;
     return berth !== undefined && berth.file.directory === file?.directory ? berth.slot : -1;
@@ -80,7 +85,13 @@ export class Sleeper {
     this.#mayClaim = false;
     this.#berth?.doorbell.close();
     this.#berth?.file.close();
-    this.#berth = undefined;
+    this.#setBerth(undefined);
+  }
+
+  #setBerth(berth: Berth | undefined): void {
+    this.#berth = berth;
+    this.words = berth?.words ?? NO_STATE;
+    this.stateIndex = berth?.stateIndex ?? 0;
   }
 
   readonly #fire = (key: number): void => {

@@ -20,7 +20,15 @@ export interface Berth {
   readonly file: TopicFile;
   readonly slot: number;
   readonly doorbell: Doorbell;
+  /** The memory with the state of the sleeper, and its index there. */
+  readonly words: Int32Array;
+  readonly stateIndex: number;
 }
+
+/** The states of a sleeper. */
+export const AWAKE = 0;
+export const ASLEEP = 1;
+export const SIGNALLED = 2;
 
 /** A wake file, as topics and sleepers use it. `WakeFile` describes the calls. */
 export interface TopicFile {
@@ -87,30 +95,38 @@ export class Topic {
     }
   }
 
-  /** Asks for one wake-up. The caller needs a fence before it polls again. @returns the epoch, which is not negative. */
+  /**
+   * Asks for one wake-up. Poll once more afterwards.
+   *
+   * @returns the epoch, which is not negative; -1 if a producer does not signal.
+   */
   arm(slot: number): number {
-    Atomics.or(this.#words, SLEEPERS + (slot >> 5), 1 << slot);
-    return Atomics.or(this.#words, STATE, TOPIC_FLAGS) >>> 2;
+    const words = this.#words;
+    if (words[TOKEN] !== this.#token) {
+      return -1;
+    }
+    Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
+    const epoch = Atomics.or(words, STATE, TOPIC_FLAGS) >>> 2;
+    fullFence();
+    return words[TOKEN] === this.#token ? epoch : -1; // such a producer may have joined meanwhile
   }
 
   #signalFenced(): void {
-    fullFence();
-    const state = Atomics.load(this.#words, STATE);
-    if ((state & ARMED) !== 0) {
-      this.#unheardCount = 0;
-      this.#wakeSleepers();
-    } else if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
-      this.#unheardCount = 0;
-      Atomics.compareExchange(this.#words, STATE, state, ((state & ~TOPIC_FLAGS) + EPOCH_STEP) | 0);
-    }
-  }
-
-  #wakeSleepers(): void {
     const words = this.#words;
+    fullFence();
+    const state = Atomics.load(words, STATE);
+    if ((state & ARMED) === 0) {
+      if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
+        this.#unheardCount = 0;
+        Atomics.compareExchange(words, STATE, state, ((state & ~TOPIC_FLAGS) + EPOCH_STEP) | 0);
+      }
+      return;
+    }
+    this.#unheardCount = 0;
     Atomics.and(words, STATE, ~ARMED);
     for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
       for (let bits = Atomics.exchange(words, SLEEPERS + i, 0); bits !== 0; bits &= bits - 1) {
-        this.file?.wake((i << 5) + lowestBit(bits), this.key);
+        this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
       }
     }
   }
@@ -118,7 +134,3 @@ export class Topic {
 
 /** Stands for every topic of a driver that wakes nobody. It is never announced. */
 export const NO_TOPIC: Topic = new Topic(undefined, NO_WORDS, 0);
-
-export function lowestBit(bits: number): number {
-  return 31 - Math.clz32(bits & -bits);
-}

@@ -1,19 +1,13 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * The folder `wake` in the directory of a driver, which the reference ignores. It has one doorbell for each sleeper, and
- * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
- *
- *     version │ named topics │ topics of counters │ ids of clients that signal │ per sleeper: state, signalled keys
- */
-import { loadInt32Acquire } from '../buffer/memory-order.ts';
 import type { CountersReader } from '../counters/counters-reader.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
 import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';
 import {
+  ASLEEP,
+  AWAKE,
   type Berth,
   KEY_COUNT,
-  lowestBit,
   NO_TOPIC,
+  SIGNALLED,
   SLEEPER_COUNT,
   TOPIC_LENGTH,
   Topic,
@@ -37,10 +31,6 @@ const CLIENTS = (1 + TOPIC_NAMES.length + COUNTER_TOPIC_COUNT) * LINE;
 const SLEEPERS = CLIENTS + CLIENT_COUNT;
 const SLEEPER_WORDS = LINE + KEY_WORDS;
 const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
-
-const AWAKE = 0;
-const ASLEEP = 1;
-const SIGNALLED = 2;
 
 type Ports = Pick<Platform, 'files' | 'mapper' | 'doorbells'>;
 
@@ -115,7 +105,7 @@ export class WakeFile implements TopicFile {
       const doorbell = this.#ports.doorbells?.claim(`${this.directory}/${slot}`);
       if (doorbell !== undefined) {
         this.#userCount++;
-        return { file: this, slot, doorbell };
+        return { file: this, slot, doorbell, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
       }
     }
     return undefined;
@@ -149,9 +139,10 @@ export class WakeFile implements TopicFile {
     }
     for (let i = 0; i < KEY_WORDS; i++) {
       const index = state + LINE + i;
-      let bits = loadInt32Acquire(words, index) === 0 ? 0 : Atomics.exchange(words, index, 0);
+      // The exchange of the state has acquired the keys, so a plain load is enough.
+      let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0);
       for (; bits !== 0; bits &= bits - 1) {
-        onKey((i << 5) + lowestBit(bits));
+        onKey((i << 5) + 31 - Math.clz32(bits & -bits));
       }
     }
     return true;

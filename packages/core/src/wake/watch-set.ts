@@ -1,15 +1,9 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * The topics that somebody waits for. A watch stays armed until its topic is signalled, so idle topics cost nothing when
- * their owner falls asleep or wakes up.
- */
-import { fullFence } from '../buffer/fence.ts';
 import type { Clock } from '../platform/ports.ts';
 import type { Sleeper } from './sleeper.ts';
 import type { Topic } from './topic.ts';
 
 /** A store is visible to all cores long before this time is over. */
-const STORE_DELAY_NS = 200_000;
+export const STORE_DELAY_NS = 200_000;
 
 /**
  * `standing`: armed before each sleep; its owner polls while the topic is not announced. `optional`: the same, but it
@@ -34,6 +28,12 @@ interface Entry {
 
 export class WatchSet {
   readonly sleeper: Sleeper;
+  /** Whether the thread idles by the strategy `wake`. Only then do sockets wake its duties, and deadlines use their slack. */
+  isWoken = false;
+  /** Whether duties arm their topics. If not, a duty polls from its next signal on. */
+  isArming = false;
+  /** See `Datagrams.survey`. */
+  surveySockets: (() => void) | undefined = undefined;
   /** Result of `arm`: whether there is a producer that wakes nobody. */
   isPolled = false;
   /** Result of `arm`: whether the owner must poll again in a millisecond. See `Topic`. */
@@ -105,18 +105,17 @@ export class WatchSet {
   #tryArm(entry: Entry): boolean {
     const { topic } = entry;
     const slot = topic.isAnnounced ? this.sleeper.slotIn(topic.file) : -1;
-    if (slot < 0) {
+    const epoch = slot < 0 ? -1 : topic.arm(slot);
+    if (epoch < 0) {
       return false;
     }
-    const epoch = topic.arm(slot);
-    fullFence();
     if (epoch !== entry.epoch) {
       entry.epoch = epoch;
       this.isUnsure = true;
       this.#sureAtNs = this.#clock.nanoTime() + STORE_DELAY_NS;
     }
     entry.state = 'armed';
-    return topic.isAnnounced; // a producer that does not signal may have joined meanwhile
+    return true;
   }
 
   #reset(entry: Entry): void {

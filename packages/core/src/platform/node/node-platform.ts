@@ -34,7 +34,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     files: new NodeFiles(options.fileAccess),
     mapper: chooseMapper(options.mapping, options.fileAccess),
     datagrams,
-    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams : undefined, options.fileAccess),
+    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams.readiness : undefined, options.fileAccess),
     names: new NodeNames(),
     threads: new NodeThreads(),
     host: new NodeHost(),

@@ -22,6 +22,8 @@ const NO_DESCRIPTOR = -1;
 export interface PolledSockets {
   /** @returns a descriptor that is readable while one of them is; negative if there are none. */
   prepareWait(): number;
+  /** Set after a wait: whether none of them is readable. */
+  isQuiet: boolean;
 }
 
 export function nodeDoorbells(sockets: PolledSockets | undefined, access?: FileAccess): Doorbells | undefined {
@@ -80,6 +82,9 @@ class NodeDoorbells implements Doorbells {
     this.#timespec[0] = timeoutNs / NS_PER_SECOND;
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
     const count = this.#native.ppoll(polled, 3, this.#timespec, null);
+    if (this.#sockets !== undefined) {
+      this.#sockets.isQuiet = count >= 0 && polled[SOCKETS + 1] === POLLIN;
+    }
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
     }

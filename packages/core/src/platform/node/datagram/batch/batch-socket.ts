@@ -62,6 +62,7 @@ export class BatchSocket implements DatagramSocket {
   readonly droppedCount = 0; // the kernel drops datagrams if the receive buffer is full
   readonly runLimit = RUN_LIMIT;
   readonly #dependencies: BatchDependencies;
+  readonly #onReadable: DatagramOptions['onReadable'];
   #descriptor: number;
   #isConnected: boolean;
   #watch: Watch | undefined;
@@ -77,6 +78,7 @@ export class BatchSocket implements DatagramSocket {
     this.receiveBufferLength = 0;
     this.sendBufferLength = 0;
     this.#dependencies = dependencies;
+    this.#onReadable = options.onReadable;
     this.#descriptor = -1;
     this.#isConnected = options.connect !== undefined;
     this.#watch = undefined;
@@ -94,7 +96,7 @@ export class BatchSocket implements DatagramSocket {
       return 0;
     }
     const { readiness, receiveBatch } = this.#dependencies;
-    this.#watch ??= readiness.add(this.#descriptor);
+    this.#watch ??= readiness.add(this.#descriptor, this.#onReadable);
     if (!this.#hasBacklog && readiness.isEmpty(this.#watch)) {
       return 0;
     }

@@ -36,6 +36,8 @@ export interface BatchTransportOptions {
 /** @source aeron-driver/UdpChannelTransport */
 export class BatchTransport implements Datagrams {
   readonly name: BatchTransportKind;
+  readonly readiness: Readiness;
+  readonly survey: () => void;
   readonly #dependencies: BatchDependencies;
 
   /** @throws AeronError CONFIGURATION if the system calls or the offload can't be used. */
@@ -45,6 +47,8 @@ export class BatchTransport implements Datagrams {
       throw unusable(kind, native.message, native);
     }
     const dependencies = createDependencies(native);
+    this.readiness = dependencies.readiness;
+    this.survey = dependencies.readiness.survey;
     try {
       this.name = kind;
       this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;
@@ -64,10 +68,6 @@ export class BatchTransport implements Datagrams {
 
   bufferLimits(): Promise<SocketBufferLimits> {
     return probeBufferLimits();
-  }
-
-  prepareWait(): number {
-    return this.#dependencies.readiness.prepareWait();
   }
 
   readonly wait = (timeoutNs: number): void => {

@@ -39,9 +39,12 @@ const { floor } = Math;
 export interface Watch {
   usedSurvey: number;
   readySurvey: number;
+  readonly onReadable: (() => void) | undefined;
 }
 
 export class Readiness {
+  /** Set by a wait that has found no datagram. It saves the next survey. */
+  isQuiet = false;
   readonly #native: NativeSockets;
   readonly #block: NativeBlock;
   readonly #timeout: Uint8Array;
@@ -52,6 +55,8 @@ export class Readiness {
   #survey = 0;
   #isSurveyOld = true;
   #hasWaited = false;
+  /** Whether the thread calls `survey`, and so polls only what is readable. */
+  #isSurveyed = false;
   #nextYieldMs = 0;
 
   constructor(native: NativeSockets) {
@@ -63,7 +68,7 @@ export class Readiness {
   }
 
   /** @cold */
-  add(descriptor: number): Watch {
+  add(descriptor: number, onReadable?: () => void): Watch {
     if (this.#epoll < 0) {
       this.#open();
     }
@@ -72,7 +77,7 @@ export class Readiness {
     if (this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT) < 0) {
       throw systemCallError('epoll_ctl', this.#native.errno(), `descriptor=${descriptor}`);
     }
-    const watch = { usedSurvey: this.#survey, readySurvey: -1 };
+    const watch = { usedSurvey: this.#survey, readySurvey: -1, onReadable };
     this.#watches.set(descriptor, watch);
     return watch;
   }
@@ -87,7 +92,7 @@ export class Readiness {
    * That is safe only in a thread that sleeps in `wait`, because a datagram that was missed ends the sleep at once.
    */
   isEmpty(watch: Watch): boolean {
-    if (!this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
+    if (this.#isSurveyed || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
       return false;
     }
     if (this.#isSurveyOld || watch.usedSurvey === this.#survey) {
@@ -96,6 +101,16 @@ export class Readiness {
     watch.usedSurvey = this.#survey;
     return watch.readySurvey !== this.#survey;
   }
+
+  /** Tells each socket that has a datagram. */
+  readonly survey = (): void => {
+    this.#isSurveyed = true;
+    if (this.isQuiet) {
+      this.isQuiet = false;
+    } else if (this.#epoll >= 0) {
+      this.#takeSurvey();
+    }
+  };
 
   /** Call it before each sleep. @returns a descriptor that is readable while a socket is; -1 without sockets. */
   prepareWait(): number {
@@ -148,6 +163,7 @@ export class Readiness {
       const watch = this.#watches.get(this.#events.getInt32(i * EVENT_LENGTH + EVENT_DATA));
       if (watch !== undefined) {
         watch.readySurvey = this.#survey;
+        watch.onReadable?.();
       }
     }
   }

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
+import { runAgent, threadPlatform } from '../threads/run-agent.ts';
+import { Sleeper } from '../wake/sleeper.ts';
+import { namedTopic, WakeFile } from '../wake/wake-file.ts';
+import { WatchSet } from '../wake/watch-set.ts';
+import { DutyCycleTracker } from './duty-cycle-tracker.ts';
+import { createIdleStrategy } from './idle-strategy-names.ts';
+import {
+  type Duty,
+  type DutyOptions,
+  REST_DUE,
+  REST_POLLING,
+  REST_UNSIGNALLED,
+  Schedule,
+  type ScheduleOptions,
+} from './schedule.ts';
+
+const MS = 1e6;
+const SECOND = 1e9;
+
+function scene(isWoken = true, options: ScheduleOptions = {}) {
+  const world = new SimulatedWorld(1);
+  const topic = namedTopic(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
+  const clock = { nowNs: 0, nanoTime: () => clock.nowNs };
+  const watches = Object.assign(new WatchSet(new Sleeper(), clock), { isWoken, isArming: isWoken });
+  const ports = { clock, watches };
+  const schedule = new Schedule(ports, options);
+  let visits = '';
+  const add = (name: string, work: () => unknown = () => 0, dutyOptions?: DutyOptions, to = schedule): Duty => {
+    const doWork = (): number => {
+      visits += name;
+      return Number(work()) || 0;
+    };
+    return to.add({ doWork }, dutyOptions);
+  };
+  /** @returns the names of the visited duties. */
+  const pass = (stepNs = 0): string => {
+    visits = '';
+    clock.nowNs += stepNs;
+    schedule.doWork();
+    return visits;
+  };
+  return { world, topic, clock, ports, schedule, add, pass };
+}
+
+describe('a schedule', () => {
+  it('visits new and woken duties once, in the order of their stages, and no others', () => {
+    const { add, pass, schedule } = scene();
+    const late = add('c', undefined, { stage: 2 });
+    const early = add('a');
+    add('b', undefined, { stage: 1 });
+    expect([pass(), pass(), schedule.restNs()]).toEqual(['abc', '', SECOND]);
+    late.wake();
+    early.wake();
+    early.wake();
+    expect([schedule.restNs(), pass(), pass()]).toEqual([REST_DUE, 'ac', '']);
+  });
+
+  it('visits a duty of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
+    const { add, pass } = scene();
+    const duties = [add('a'), add('c', undefined, { stage: 2 })];
+    pass();
+    add('b', () => duties.map((duty) => duty.wake()), { stage: 1 });
+    expect([pass(), pass(), pass()]).toEqual(['bc', 'a', '']);
+  });
+
+  it('lets busy duties take turns at being first, and repeats only those that want it', () => {
+    const { add, pass } = scene();
+    for (const name of 'abc') {
+      add(name, () => 1);
+    }
+    add('d', () => 1, { repeats: false });
+    expect([pass(), pass(), pass(), pass()]).toEqual(['abcd', 'bca', 'cab', 'abc']);
+  });
+
+  it('visits each duty at its earliest deadline, and never after it has closed', () => {
+    const { world, add, pass, schedule } = scene();
+    const duties = Array.from({ length: 200 }, (_, i) => add(`${i},`));
+    pass();
+    const times = duties.map((duty) => {
+      const asked = [0, 1].map(() => 1 + ((world.random.nextInt32() >>> 0) % 50));
+      asked.map((time) => duty.wakeAt(time));
+      return Math.min(...asked);
+    });
+    for (let i = 0; i < duties.length; i += 3) {
+      duties[i]?.wake();
+      duties[i]?.close();
+      times[i] = 0;
+    }
+    for (let time = 1; time <= 50; time++) {
+      expect(schedule.restNs()).toBe(Math.min(...times.filter((other) => other >= time), SECOND + time - 1) - time + 1);
+      const due = times.flatMap((other, i) => (other === time ? [`${i}`] : []));
+      expect(pass(1).split(',').slice(0, -1).sort()).toEqual(due.sort());
+    }
+  });
+
+  it.each([
+    [true, 20 * MS],
+    [false, 3 * MS],
+  ])('uses the slack of a deadline only in a thread that is woken: %s', (isWoken, restNs) => {
+    const { add, pass, schedule } = scene(isWoken);
+    const duty = add('a');
+    pass();
+    duty.wakeAt(3 * MS, 20 * MS);
+    expect(schedule.restNs()).toBe(restNs);
+  });
+
+  it('passes wake-ups, polls and deadlines of an inner schedule outwards', () => {
+    const { add, pass, schedule, ports } = scene();
+    const inner = new Schedule(ports);
+    add('(', () => inner.doWork(), { inner });
+    const second = add('b', () => 1, { stage: 1, repeats: false }, inner);
+    const first = add('a', () => second.wake(), {}, inner);
+    schedule.onWake = jest.fn();
+    expect([pass(), pass()]).toEqual(['(ab', '']);
+    first.wakeAt(7);
+    second.wakeAt(9);
+    expect([schedule.restNs(), pass(7), schedule.restNs(), pass(2)]).toEqual([7, '(ab', 2, '(b']);
+    second.poll();
+    expect([schedule.restNs(), pass(), pass()]).toEqual([REST_POLLING, '(b', '']);
+    expect(schedule.onWake).toHaveBeenCalledTimes(2);
+  });
+
+  it('arms a topic before the visit, so that one visit per signal is enough', () => {
+    const { add, pass, topic } = scene();
+    let signalCount = 0;
+    add('a', () => signalCount-- > 0 && topic.signal()).watch(topic);
+    expect([pass(), pass(MS), pass(MS)]).toEqual(['a', 'a', '']);
+    topic.signal();
+    expect([pass(), pass()]).toEqual(['a', '']);
+    signalCount = 1;
+    topic.signal();
+    expect([pass(), pass(), pass()]).toEqual(['a', 'a', '']);
+  });
+
+  it('arms a watch on demand for one signal', () => {
+    const { add, pass, topic } = scene();
+    const watch = add('a').watch(topic, 'on-demand');
+    const afterSignal = (): string => {
+      topic.signal();
+      return pass();
+    };
+    expect([pass(), afterSignal()]).toEqual(['a', '']);
+    watch.want();
+    expect([pass(), afterSignal(), afterSignal()]).toEqual(['a', 'a', '']);
+  });
+
+  it('polls for a producer that does not signal, as long as that is there', () => {
+    const { add, pass, topic, schedule } = scene();
+    add('a').watch(topic);
+    add('b').watch(topic, 'optional');
+    pass();
+    topic.isAnnounced = false;
+    expect([pass(), pass(), schedule.restNs()]).toEqual(['ab', 'a', REST_UNSIGNALLED]);
+    topic.isAnnounced = true;
+    expect([pass(), pass()]).toEqual(['a', '']);
+  });
+
+  it('polls topics and sockets in a thread that nobody wakes', () => {
+    const { add, pass, topic } = scene(false);
+    add('a').watch(topic);
+    add('b', undefined, { needsWakeUps: true });
+    add('c');
+    expect([pass(), pass()]).toEqual(['abc', 'ba']);
+  });
+
+  it('finds and counts forgotten work once a second', () => {
+    const { add, pass, schedule } = scene();
+    let workCount = 0;
+    add('a', () => workCount, { repeats: false });
+    add('b');
+    pass();
+    workCount = 1;
+    expect([pass(SECOND - 1), pass(1), pass(), schedule.sweptWorkCount]).toEqual(['', 'ab', '', 1]);
+  });
+
+  it('goes on with the later stages after a duty has thrown', () => {
+    const { add, pass } = scene();
+    add('a', () => {
+      throw new Error('broken');
+    });
+    add('b', undefined, { stage: 1 });
+    expect(pass).toThrow('broken');
+    expect(pass()).toBe('b');
+    expect(pass).toThrow('broken');
+  });
+
+  it('reports the time of a pass, but not that of the long park after it', () => {
+    const tracker = new DutyCycleTracker();
+    const report = jest.spyOn(tracker, 'reportMeasurement');
+    const { add, pass, schedule, clock } = scene(true, { tracker });
+    add('a', () => {
+      clock.nowNs += 5;
+    });
+    pass();
+    schedule.restNs();
+    schedule.hasRested = true;
+    pass(50 * MS);
+    pass(7);
+    expect(report.mock.calls).toEqual([[5], [7]]);
+  });
+
+  it('makes its runner sleep until a deadline, a signal, or a wake-up from the event loop', () => {
+    const { world, topic } = scene();
+    const platform = threadPlatform(world.platform('host'));
+    platform.doorbells && Object.assign(platform.doorbells, { fallbackIntervalMs: Number.POSITIVE_INFINITY });
+    const schedule = new Schedule(platform);
+    const doWork = jest.fn(() => 0);
+    const duty = schedule.add({ doWork });
+    duty.watch(topic);
+    const agent = { roleName: 'test', schedule, doWork: () => schedule.doWork() };
+    runAgent({ agent, idleStrategy: createIdleStrategy('wake'), errorHandler: jest.fn() }, platform, 'guest');
+    const visitsIn = (durationMs: number, act?: () => void): number => {
+      doWork.mockClear();
+      act?.();
+      for (let i = 0; i < 10 * durationMs; i++) {
+        world.step(MS / 10);
+      }
+      return doWork.mock.calls.length;
+    };
+    visitsIn(10);
+    expect([visitsIn(300), visitsIn(1, () => topic.signal()), visitsIn(1, () => duty.wake())]).toEqual([0, 1, 1]);
+    expect([visitsIn(4, () => duty.wakeAt(platform.clock.nanoTime() + 5 * MS)), visitsIn(3)]).toEqual([0, 1]);
+  });
+});
