@@ -118,7 +118,8 @@ function lateStreams(streams: readonly Stream[], counters: CountersReader): Map<
     const unreadLength = position - (slowest.get(registrationId) ?? position);
     if (unreadLength > 0) {
       late.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
-    } else if (receipts.isSupported && receipts.stateAt(position) !== 'delivered') {
+    } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
+      // A stream can end during the wait. The sender then clears `isDeliveredAtClose`, and answers no request.
       late.set(stream, 'a receiver has not confirmed the end of a stream');
     }
   }

@@ -4,8 +4,10 @@ import { finished } from 'node:stream/promises';
 import { RecordingPos } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { Aeron, DRIVER_COUNTERS, type Publication, writable, writableStream } from '@aeron/client';
+import { Receipts } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
+import { deliverAtClose } from '../../../packages/driver/src/deliver-at-close.ts';
 import { IPC, openScene } from './call-scene.ts';
 
 const COUNT = 40;
@@ -135,6 +137,20 @@ it('a closed publication stays until it has its receipts, however short its ling
   await stage.advance(2500, 10);
   network.setDefaultLink({ lossRate: 0 });
   expect([await stage.settle(aeron.close().then(received)), errors]).toEqual([position, []]);
+});
+
+it('a driver that closes does not wait for a stream that ends meanwhile', async () => {
+  const { stage, publication, subscription, offerAll, received } = await openStream();
+  const position = offerAll();
+  await stage.until(() => received() === position);
+  subscription.close();
+  await stage.until(() => !publication.isConnected, 10);
+  publication.close();
+  // The sender releases the stream after the close has found it, and before it asks for receipts.
+  const request = jest.spyOn(Receipts.prototype, 'request').mockImplementationOnce(() => undefined);
+  const errors = await stage.settle(deliverAtClose(stage.platform(), stage.driver.config, () => false));
+  expect([errors, request.mock.calls.length]).toEqual([[], 1]);
+  request.mockRestore();
 });
 
 it('a flush does not wait for a destination that was removed', async () => {
