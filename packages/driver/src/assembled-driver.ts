@@ -152,10 +152,13 @@ export class AssembledDriver {
       return;
     }
     this.#isClosed = true;
-    const { toDriver } = this.resources;
+    const { toDriver, config, platform } = this.resources;
     this.#servedDirectory.close();
     this.#errorHandler.close();
     this.#endPauseRequest?.();
+    if (!config.dirDeleteOnShutdown) {
+      this.#files.cnc.discardEmptyPages(platform.host.pageSize);
+    }
     signalShutdown(this.#files.cnc, toDriver, this.resources.isDirectoryRemoved?.());
     closeDriverFiles(this.#files);
   }

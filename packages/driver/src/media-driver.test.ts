@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -367,6 +367,9 @@ describe.each(['guest', 'owner'] as const)('a driver in the calling thread, as i
     await driver.close();
     expect(ring.consumerHeartbeatTimeMs).toBe(-1);
     expect(existsSync(aeronDirectoryName)).toBe(true);
+    if (process.platform === 'linux') {
+      expect(512 * statSync(cncFilePath(aeronDirectoryName)).blocks).toBeLessThan(2 ** 20);
+    }
   });
 
   it('closes on an allowed termination request', async () => {

@@ -119,6 +119,21 @@ export class CncFile {
     this.#mapped.sync();
   }
 
+  /** Gives back the pages that hold only zeros. For a driver that has ended: the content stays, for tools to read. */
+  discardEmptyPages(pageSize: number): void {
+    const mapped = this.#mapped;
+    const bytes = Buffer.from(mapped.memory, mapped.memoryOffset, mapped.length);
+    const emptyPage = Buffer.alloc(pageSize);
+    for (let start = 0, end = 0; start < bytes.length; start = end += pageSize) {
+      while (emptyPage.equals(bytes.subarray(end, end + pageSize))) {
+        end += pageSize;
+      }
+      if (end > start) {
+        mapped.discard(start, end - start);
+      }
+    }
+  }
+
   /** Unmaps the file. Idempotent. */
   close(): void {
     this.#mapped.unmap();
