@@ -10,6 +10,8 @@ const PROGRAMS = [
   'cluster-calls',
   'cluster-client',
   'cluster-service',
+  'count-calls',
+  'counted-client',
   'driver-collections',
   'duplex',
   'everyday',

@@ -24,6 +24,7 @@ export type ProgramName =
   | 'web-server'
   | 'cluster-calls'
   | 'cluster-client'
+  | 'counted-client'
   | 'typed-member'
   | 'typed-pause'
   | 'archive'

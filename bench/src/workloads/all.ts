@@ -16,7 +16,7 @@ import { presets } from './presets.ts';
 import { security } from './security.ts';
 import { streams } from './streams.ts';
 import { threads } from './threads.ts';
-import { typedPause } from './typed-pause.ts';
+import { typed } from './typed.ts';
 import { udp } from './udp.ts';
 import type { Workload } from './workload.ts';
 
@@ -37,6 +37,6 @@ export const WORKLOADS: readonly Workload[] = [
   ...eventLog,
   ...archive,
   ...cluster,
-  typedPause,
+  ...typed,
   ...everyday,
 ];

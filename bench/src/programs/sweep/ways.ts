@@ -21,6 +21,7 @@ import type { Call } from '../everyday/site.ts';
 const WINDOW_LENGTH = 4 << 20;
 /** The time for opening the streams of a point. It is not measured. */
 export const SET_UP_MS = 120_000;
+const OPENED_AT_ONCE = 50;
 const MAX_CALLS = 1000;
 const BATCH_COUNT = 100;
 const RECORDED_LENGTH = 64 << 20;
@@ -217,8 +218,11 @@ function requestChannels({ channel }: Point, id: number) {
 async function request(point: Point): Promise<void> {
   const { aeron, message, streamIds } = point;
   const requesters = await Promise.all(streamIds.map((id) => aeron.addRequester(requestChannels(point, id))));
-  // The first request opens the stream for the responses.
-  await Promise.all(requesters.map((each) => each.request(message, { timeoutMs: SET_UP_MS })));
+  // The first request opens the stream for the responses. A responder waits only so long for that: see docs/performance.md.
+  for (let i = 0; i < requesters.length; i += OPENED_AT_ONCE) {
+    const group = requesters.slice(i, i + OPENED_AT_ONCE);
+    await Promise.all(group.map((each) => each.request(message, { timeoutMs: SET_UP_MS })));
+  }
   await Promise.all(requesters.map((each) => keepCalling(point, streamIds.length, () => each.request(message))));
 }
 
